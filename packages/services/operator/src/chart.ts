@@ -1,4 +1,4 @@
-/** What is derived from the controllers at build time: the rights of the chart, and the pages of the manual. */
+/** Derives two things from the controllers at build time: the RBAC rules of the Helm chart, and the field reference of the manual. */
 import { CONTROLLERS } from './controllers/controllers.ts';
 import { POOL_FATES } from './core/cluster/fates.ts';
 import { POOL } from './core/cluster/resources.ts';
@@ -7,7 +7,7 @@ import { EVENT, LEASE, MACHINE, NAMESPACE, ROUTE } from './core/kinds.ts';
 import type { Kind } from './core/objects.ts';
 import { LEASE_NAME } from './host/lease.ts';
 
-/** Every kind that is served, with the fates of its fields. */
+/** Every kind of custom resource that the operator reconciles, with the support level of each of its fields. */
 export const SERVED_KINDS: readonly { readonly kind: Kind; readonly fates: Fates }[] = CONTROLLERS.flatMap(
   (controller) => (controller.kind.kind === 'Kafka' ? [controller, { kind: POOL, fates: POOL_FATES }] : controller),
 );
@@ -25,7 +25,7 @@ function ruleOf({ apiVersion, plural }: Kind, verbs: readonly string[], part?: s
   return { apiGroups: [apiVersion.replace(/\/?v[^/]*$/, '')], resources: [part ? `${plural}/${part}` : plural], verbs };
 }
 
-/** Returns the rules for the served namespaces, for the operator's own, and for the machines. None of them creates roles or bindings. */
+/** Returns the RBAC rules for the watched namespaces, for the leader election Lease, and for reading Kubernetes nodes. No rule allows creating roles or role bindings. */
 export function operatorRules(): Record<'namespaced' | 'lease' | 'nodes', Rule[]> {
   const rules = CONTROLLERS.flatMap(({ kind, owns = [], watches = [], rights = [] }) => [
     ruleOf(kind, [...READ, 'patch']),
@@ -47,7 +47,7 @@ export function operatorRules(): Record<'namespaced' | 'lease' | 'nodes', Rule[]
   };
 }
 
-/** Returns the generated pages by their paths. */
+/** Returns the generated Markdown pages, keyed by their paths in the repository. */
 export function operatorPages(): Record<string, string> {
   const lines = [
     '# Fields',

@@ -1,4 +1,4 @@
-/** The operator as a whole: it waits for the lease, and then serves the resources until it is closed or loses the lease. */
+/** The operator process: it waits to be elected leader, and then reconciles resources until it is closed or loses the Lease. */
 import { type Clock, type Logger, type Random, silentLogger, systemClock, systemRandom } from '@skarab/base';
 import { HttpServer, healthRoutes } from '@skarab/http';
 import { HttpClient } from '@skarab/http-client';
@@ -17,11 +17,11 @@ import { Pki } from './host/pki.ts';
 export interface OperatorOptions {
   readonly api: KubernetesApi;
   readonly installation: Installation;
-  /** The namespaces that it serves; empty for all. */
+  /** The namespaces to watch. An empty list means all namespaces. */
   readonly namespaces: readonly string[];
-  /** Who holds the lease, such as the name of the pod. Without it, the operator begins at once, and must be the only one. */
+  /** This replica's name for leader election, such as its pod name. Without it, there is no election, and this must be the only operator. */
   readonly name?: string | undefined;
-  /** Where it serves /metrics, /healthz and /readyz. Default: nowhere. */
+  /** The address on which to serve /metrics, /healthz and /readyz. By default, no port is opened. */
   readonly address?: { readonly host: string; readonly port: number } | undefined;
   readonly logger?: Logger;
   /** The remaining options are for tests and the simulator. */
@@ -33,11 +33,11 @@ export interface OperatorOptions {
   readonly connect?: (context: ConnectionContext) => ClusterConnections;
 }
 
-/** The labels by which network policies know the operator's pods. The chart sets them. */
+/** The labels by which the generated NetworkPolicies recognize the operator's pods. The Helm chart sets them. */
 export const POD_LABELS = { 'app.kubernetes.io/name': 'skarab-operator' };
 
 export class Operator implements AsyncDisposable {
-  /** Rejects when the lease is lost. The process must then end, because another one takes over. */
+  /** Rejects when the Lease is lost. The process must then exit, because another replica takes over. */
   readonly failed: Promise<never>;
   readonly #stop = new AbortController();
   readonly #dispatcher: Dispatcher;
@@ -107,14 +107,14 @@ export class Operator implements AsyncDisposable {
     this.#running = this.#lease?.run(work, lose) ?? Promise.resolve(work());
   }
 
-  /** Errors: TransportError LISTEN. */
+  /** Errors: TransportError LISTEN if the metrics port cannot be opened. */
   static async start(options: OperatorOptions): Promise<Operator> {
     const operator = new Operator(options);
     await operator.#http?.start();
     return operator;
   }
 
-  /** Ends the passes at their next step, and hands the lease over. */
+  /** Stops the running reconciliations at their next step, and releases the Lease. */
   async close(): Promise<void> {
     const hasWorked = this.#lease !== undefined && this.#state === 'working' && !this.#stop.signal.aborted;
     this.#stop.abort();

@@ -6,7 +6,7 @@ export interface CommandContext {
   /** The arguments after the name of the command. */
   readonly operands: readonly string[];
   readonly api: KubernetesApi;
-  /** Its `namespace` is that of the command, and its `image` is '' unless the user has named one. */
+  /** The operator settings to assume. `namespace` is the command's namespace, and `image` is '' unless the user has named one. */
   readonly installation: Installation;
   /** The properties of a Kafka client, from --bootstrap-server and --command-config. */
   readonly client: ReadonlyMap<string, string>;
@@ -16,5 +16,5 @@ export interface CommandContext {
   print(line: string): void;
 }
 
-/** Resolves with the exit code. */
+/** Runs one subcommand of `skarab operator`, and resolves with its exit code. */
 export type RunCommand = (context: CommandContext) => Promise<number>;

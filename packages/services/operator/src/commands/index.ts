@@ -1,4 +1,4 @@
-/** The commands below `skarab operator`. This file imports only types, so that the help costs nothing. */
+/** The subcommands of `skarab operator`. This file imports only types, so that printing the help loads none of their code. */
 import type { RunCommand } from './command.ts';
 
 interface OperatorCommand {

@@ -1,4 +1,4 @@
-/** What `plan` can say about one resource without its cluster and its Secrets. */
+/** The offline validation of `skarab operator plan`: checks one resource without access to its cluster or its Secrets. */
 import { SERVED_KINDS } from '../chart.ts';
 import { type Notice, Refusal } from '../core/conditions.ts';
 import { configTexts } from '../core/config-values.ts';
@@ -22,7 +22,7 @@ function warningsOf(workload: Workload): readonly Notice[] {
   return workload.warnings;
 }
 
-/** The checks of values, by kind. Each returns its warnings. Errors: Refusal. */
+/** The value checks of each kind. A check returns its warnings. Errors: InvalidResourceError. */
 const CHECKS: Readonly<Record<string, (resource: never) => readonly Notice[] | undefined>> = {
   KafkaTopic: ({ spec }: TopicResource) => void configTexts(spec?.config),
   KafkaUser: ({ metadata, spec }: UserResource) => void aclsOf(metadata.name, spec?.authorization?.acls),
@@ -38,7 +38,7 @@ const CHECKS: Readonly<Record<string, (resource: never) => readonly Notice[] | u
 
 export const isRefusal = (line: string): boolean => line.startsWith('Refused: ');
 
-/** The operator relies on the definitions of its resources, but the API server has not checked a file against them. Errors: all others. */
+/** Formats a validation error for the report, and rethrows any other error. A TypeError counts as a validation error: the operator's code assumes that a resource matches its CRD, but the API server has not validated a local file. */
 export function refusalOf(error: unknown): string[] {
   if (error instanceof Refusal) return [`Refused: ${error.message}`];
   if (!(error instanceof TypeError)) throw error;
@@ -47,7 +47,7 @@ export function refusalOf(error: unknown): string[] {
   ];
 }
 
-/** Returns a line for each refusal and each warning. */
+/** Validates a resource, and returns one report line for each error and each warning. */
 export function judge(resource: Resource): string[] {
   const served = SERVED_KINDS.find(({ kind }) => kind.kind === resource.kind);
   if (served === undefined)

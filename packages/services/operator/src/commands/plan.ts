@@ -16,7 +16,7 @@ import { belongingTo, CLUSTER_LABEL } from '../core/ownership.ts';
 import type { CommandContext } from './command.ts';
 import { isRefusal, judge, refusalOf } from './judge.ts';
 
-/** Resolves with 1 if anything would be refused. */
+/** Prints the plan. Resolves with exit code 1 if the operator would reject any of the resources. */
 export async function plan(context: CommandContext): Promise<number> {
   const { operands, installation, print } = context;
   if (operands.length === 0)

@@ -1,4 +1,4 @@
-/** Drives connectors through the REST API of their workers. */
+/** Manages connectors through the Kafka Connect REST API. */
 import { type Notice, Refusal } from '../core/conditions.ts';
 import {
   autoRestartOf,
@@ -14,7 +14,7 @@ import type { Context } from '../host/controller.ts';
 
 const STATE_CALLS = { RUNNING: 'resume', PAUSED: 'pause', STOPPED: 'stop' };
 const MAX_REMEMBERED = 10_000;
-/** The configurations that each operator has sent, by the URL of the connector. Without an entry, one with secrets is sent again. */
+/** The connector configuration that each operator instance has last sent, keyed by connector URL. Workers mask secrets in their responses, so a configuration with secrets is sent again if it has no entry here. */
 const written = new WeakMap<object, Map<string, Texts>>();
 
 export interface ConnectorOutcome {
@@ -51,13 +51,13 @@ export class ConnectApi {
     ]?.topics.sort();
   }
 
-  /** The offsets stay. */
+  /** Deletes a connector. Kafka Connect keeps its offsets. */
   async delete(name: string): Promise<void> {
     await this.#call('DELETE', pathOf(name));
     this.#written.delete(this.#url + pathOf(name));
   }
 
-  /** Gives a connector its configuration and its state, and restarts it if that is due. */
+  /** Creates or updates a connector, moves it to the desired state (running, paused or stopped), and restarts it if an automatic restart is due. */
   async apply(connector: Connector, former: AutoRestart | undefined): Promise<ConnectorOutcome> {
     const { name, state } = connector;
     const status = (await this.#configure(connector))
@@ -73,7 +73,7 @@ export class ConnectApi {
     return { status, trouble, autoRestart: next };
   }
 
-  /** `options` may contain the words `includeTasks` and `onlyFailed`. */
+  /** Restarts a connector. `options` is the value of the restart annotation, and may contain `includeTasks` and `onlyFailed`. */
   async restart(name: string, options: string): Promise<void> {
     const query = ['includeTasks', 'onlyFailed'].map((option) => `${option}=${options.includes(option)}`);
     await this.#call('POST', `${pathOf(name)}/restart?${query.join('&')}`);
@@ -85,7 +85,7 @@ export class ConnectApi {
     await this.#call('POST', `${pathOf(name)}/tasks/${task}/restart`);
   }
 
-  /** Lists, alters or resets the offsets of a connector. `key` names them in the ConfigMap. Errors: Refusal. */
+  /** Lists, alters or resets the offsets of a connector. `key` is the ConfigMap key that holds the offsets. Errors: InvalidResourceError. */
   async offsets(command: string, { name, spec, state }: Connector, key: string, owner: KubeObject): Promise<void> {
     const { objects, namespace } = this.#context;
     const path = `${pathOf(name)}/offsets`;
@@ -93,7 +93,7 @@ export class ConnectApi {
       const target = spec.listOffsets?.toConfigMap.name;
       if (target === undefined)
         throw new Refusal('Name a ConfigMap in listOffsets, to which the offsets can be written.');
-      // Parsing the offsets would round those of 64 bits.
+      // Store the response unparsed, because JSON.parse would round 64-bit offsets.
       const data = {
         ...objects.get(CONFIG_MAP, namespace, target)?.data,
         [key]: (await this.#send('GET', path)) ?? '',
@@ -112,7 +112,7 @@ export class ConnectApi {
     await this.#send('PATCH', path, text);
   }
 
-  /** Resolves with whether it has sent the configuration. */
+  /** Sends the connector configuration unless the worker already has it. Resolves with true if it was sent. */
   async #configure(connector: Connector): Promise<boolean> {
     const { name, config, state } = connector;
     const key = this.#url + pathOf(name);
@@ -130,7 +130,7 @@ export class ConnectApi {
     return text ? JSON.parse(text) : undefined;
   }
 
-  /** Resolves with undefined for the status 404, and for `absent`. */
+  /** Sends a request and resolves with the response body, or with undefined if the status is 404 or equals `absent`. */
   async #send(method: string, path: string, body?: string, absent?: number): Promise<string | undefined> {
     const { request, signal } = this.#context;
     const response = await request(this.#url + path, {

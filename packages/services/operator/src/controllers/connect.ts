@@ -1,4 +1,4 @@
-/** KafkaConnect and its KafkaConnectors. */
+/** The controllers for KafkaConnect and KafkaConnector resources. */
 import { notReady, READY, Refusal } from '../core/conditions.ts';
 import { connectorOf } from '../core/connect/connector.ts';
 import {
@@ -20,7 +20,7 @@ import { readSecrets, runWorkload, WORKLOAD_KINDS, watchingSecrets } from './wor
 const FINALIZER = new Finalizer(CONNECTOR, 'skarab.io/connector');
 export const OFFSETS = 'strimzi.io/connector-offsets';
 
-/** Workers report no changes, so the operator asks them. */
+/** How long until a connector's status is polled again, since Kafka Connect has no watch API. It is short while the connector changes its state. */
 export const nextCheckMs = (reason: string | undefined): number => (reason === 'ConnectorState' ? 1000 : 15_000);
 
 const apiOf = (connect: ConnectResource, context: Context) => new ConnectApi(urlOf(connect, CONNECT_WORKERS), context);

@@ -1,4 +1,4 @@
-/** Runs proposals of the rebalancer for resources. A cluster has one execution at a time, and keeps it in a topic. */
+/** Executes rebalance proposals on behalf of KafkaRebalance and KafkaTopic resources. A cluster runs one execution at a time, and stores its progress in a topic. */
 import type { ExecutionStatus, RebalanceRequest, Rebalancer } from '@skarab/rebalancer/engine';
 import { Refusal } from '../core/conditions.ts';
 import type { KubeObject } from '../core/objects.ts';
@@ -7,7 +7,7 @@ import { ignoring } from './members.ts';
 
 type Limits = Parameters<Rebalancer['propose']>[1];
 
-/** Returns the latest execution, if it has this ID or none is given. One that a former operator has left open continues here. */
+/** Returns the status of the latest execution, or undefined if `id` is given and differs. If an earlier operator process left the execution unfinished, this call resumes it. */
 export async function followExecution(
   connection: ClusterConnection,
   id?: string,
@@ -20,7 +20,7 @@ export async function followExecution(
   return { ...status, isOpen };
 }
 
-/** Errors: Refusal if the request is wrong or impossible; KafkaError. */
+/** Asks the rebalancer for a proposal. Errors: InvalidResourceError if the request is invalid or cannot be satisfied; KafkaError. */
 export async function proposalFor(connection: ClusterConnection, request: RebalanceRequest, limits?: Limits) {
   return (await connection.rebalancer()).propose(request, limits).catch((error: Error & { code?: string }) => {
     throw error.name === 'RebalanceError' && error.code !== 'BUSY'
@@ -29,7 +29,7 @@ export async function proposalFor(connection: ClusterConnection, request: Rebala
   });
 }
 
-/** Computes a proposal and starts it, unless another execution is open or nothing has to move. Errors: as `proposalFor`. */
+/** Computes a proposal and starts executing it, unless another execution is in progress or no replica has to move. Errors: those of `computeProposal`. */
 export async function startExecution(
   connection: ClusterConnection,
   { kind, metadata }: KubeObject,
@@ -44,7 +44,7 @@ export async function startExecution(
   const running = await (await connection.rebalancer())
     .execute(proposal, { id, origin, settings })
     .catch(ignoring('BUSY'));
-  // After a failure, the execution stays open, and `followExecution` continues it.
+  // The failure can be ignored here: the execution stays open, and `followExecution` resumes it.
   running?.ended.catch(() => {});
   return running === undefined ? 'busy' : 'started';
 }

@@ -1,4 +1,4 @@
-/** What the resources share that belong to another one by the label `strimzi.io/cluster`. */
+/** Helpers for child resources, such as a KafkaTopic, that name their parent resource in the label `strimzi.io/cluster`. */
 import { KAFKA, type KafkaResource } from '../core/cluster/resources.ts';
 import { Refusal } from '../core/conditions.ts';
 import { type Kind, type KubeObject, labelOf } from '../core/objects.ts';
@@ -6,7 +6,7 @@ import { CLUSTER_LABEL } from '../core/ownership.ts';
 import type { ClusterConnection } from '../host/cluster-connection.ts';
 import type { Context } from '../host/controller.ts';
 
-/** Returns undefined if the parent is missing or is being deleted. */
+/** Returns the parent resource, or undefined if it does not exist or is being deleted. */
 export function parentOf<Type extends KubeObject>(
   kind: Kind<Type>,
   resource: KubeObject,
@@ -16,7 +16,7 @@ export function parentOf<Type extends KubeObject>(
   return parent?.metadata.deletionTimestamp === undefined ? parent : undefined;
 }
 
-/** Errors: Refusal if there is none. */
+/** Returns the parent resource. Errors: InvalidResourceError if it does not exist or is being deleted. */
 export function requireParent<Type extends KubeObject>(kind: Kind<Type>, resource: KubeObject, context: Context): Type {
   const parent = parentOf(kind, resource, context);
   if (parent !== undefined) return parent;
@@ -28,7 +28,7 @@ export function requireParent<Type extends KubeObject>(kind: Kind<Type>, resourc
   );
 }
 
-/** Errors: Refusal if the resource has no Kafka, or that has not started yet. */
+/** Returns the parent Kafka resource and a connection to its cluster. Errors: InvalidResourceError if there is no such Kafka, or it has not started yet. */
 export async function clusterOf(
   resource: KubeObject,
   context: Context,
@@ -39,7 +39,7 @@ export async function clusterOf(
   return { kafka, connection };
 }
 
-/** A finalizer lets the operator clean up after a resource that was deleted while it was away. */
+/** Adds and removes one finalizer. It lets the operator clean up after a resource that was deleted while the operator was not running. */
 export class Finalizer {
   readonly #kind: Kind;
   readonly #name: string;
@@ -53,7 +53,7 @@ export class Finalizer {
     return resource.metadata.finalizers?.includes(this.#name) === true;
   }
 
-  /** Errors: ApiError 409 if the resource has changed. */
+  /** Adds or removes the finalizer. Errors: ApiError 409 if the resource has changed since it was read. */
   async set(resource: KubeObject, isWanted: boolean, { objects }: Context): Promise<void> {
     if (this.isOn(resource) === isWanted) return;
     const { finalizers = [], resourceVersion } = resource.metadata;
@@ -61,13 +61,13 @@ export class Finalizer {
     await objects.patch(this.#kind, resource, { metadata: { resourceVersion, finalizers: next } });
   }
 
-  /** Without its parent, there is nothing left to clean up, and the finalizer would only block the deletion of the namespace. */
+  /** Removes the finalizer if the parent resource is gone. There is nothing left to clean up then, and the finalizer would only block the deletion of the namespace. */
   async dropIfOrphan(parent: Kind, resource: KubeObject, context: Context): Promise<void> {
     if (parentOf(parent, resource, context) === undefined) await this.set(resource, false, context);
   }
 }
 
-/** Removes annotations that have been acted upon, unless a user has changed them meanwhile. */
+/** Removes command annotations that the operator has acted on, unless a user has changed their values in the meantime. */
 export async function consume(
   kind: Kind,
   object: KubeObject,
@@ -83,7 +83,7 @@ export async function consume(
     });
 }
 
-/** Returns a handler that turns the errors of Kafka with these codes into undefined. */
+/** Returns a `catch` handler that swallows errors with these codes, and rethrows all others. */
 export const ignoring =
   (...codes: readonly string[]) =>
   (error: unknown): undefined => {

@@ -1,4 +1,4 @@
-/** KafkaMirrorMaker2: workers of Connect with the connectors of each mirror. */
+/** The KafkaMirrorMaker2 controller: runs Kafka Connect workers, and the MirrorMaker connectors of each mirror on them. */
 import { notReady, READY, Refusal } from '../core/conditions.ts';
 import type { Connector } from '../core/connect/connector.ts';
 import { clustersOf, isMirrorConnector, mirroringOf } from '../core/connect/mirrors.ts';
@@ -24,7 +24,7 @@ export const mirrorMakerController: Controller<MirrorResource> = {
     const { workload, connectors } = mirroringOf(resource, await readSecrets(clustersOf(resource), context));
     const pods = await runWorkload(workload, context);
     const restarts = resource.status?.autoRestartStatuses;
-    // A new connector may need files that only the new pods have.
+    // Change no connector until the rollout has finished, because a new connector may need files that only the new pods have.
     if (!pods.isReady || workload.spec.replicas === 0)
       return { ...pods, status: { ...pods.status, autoRestartStatuses: restarts } };
     const api = new ConnectApi(urlOf(resource, workload), context);

@@ -1,4 +1,4 @@
-/** KafkaRebalance: a proposal of the built-in rebalancer, which runs after an approval. */
+/** The KafkaRebalance controller: computes a proposal with the built-in rebalancer, and executes it once it is approved. */
 import type { ExecutionStatus } from '@skarab/rebalancer/engine';
 import { KAFKA } from '../core/cluster/resources.ts';
 import { type Notice, notReady, Refusal } from '../core/conditions.ts';
@@ -14,7 +14,7 @@ import { hasStatus } from '../host/kubernetes-api.ts';
 import { followExecution, proposalFor, startExecution } from './executions.ts';
 import { clusterOf, consume, Finalizer, parentOf } from './members.ts';
 
-/** It is set only while replicas move, so that a deletion stops them and removes the throttles. */
+/** The finalizer is present only while replicas move, so that deleting the resource stops the moves and removes the throttles. */
 const FINALIZER = new Finalizer(REBALANCE, 'skarab.io/rebalance');
 const CHECK_MS = 2000;
 const RETRY_MS = 10_000;
@@ -23,7 +23,7 @@ const inState = (type: State, notice?: Notice): Outcome => ({
   conditions: [{ type, status: 'True', ...notice }],
   isProgress: true,
 });
-/** Most operators never rebalance, and need not load this. */
+/** The rebalancer engine is loaded on first use, because most installations never rebalance. */
 const loadEngine = () => import('@skarab/rebalancer/engine');
 
 export const rebalanceController: Controller<RebalanceResource> = {
@@ -37,7 +37,7 @@ export const rebalanceController: Controller<RebalanceResource> = {
     try {
       return await advance(resource, (await clusterOf(resource, context)).connection, context);
     } catch (error) {
-      // NotReady would lose the state, and with it the approval.
+      // Keep the current state after a transient error. Reporting NotReady would lose the state, and with it the user's approval.
       const state = stateOf(resource);
       if (state === undefined || state === 'PendingProposal' || error instanceof Refusal) throw error;
       if (state !== 'Rebalancing' || hasStatus(error, 409)) return { againMs: CHECK_MS };
@@ -104,7 +104,7 @@ async function propose(resource: RebalanceResource, connection: ClusterConnectio
   return { ...inState('ProposalReady'), status, againMs: 0 };
 }
 
-/** The cluster may have changed since the proposal, so the moves are computed again. */
+/** Starts an approved rebalance. The moves are computed again, because the cluster may have changed since the proposal. */
 async function start(resource: RebalanceResource, connection: ClusterConnection): Promise<Outcome> {
   const { spec, status } = resource;
   const started = await startExecution(

@@ -1,4 +1,4 @@
-/** KafkaTopic: changes go from the resource to Kafka, and never back. */
+/** The KafkaTopic controller. It is unidirectional: changes go from the resource to Kafka, and never back. */
 import { isUuid } from '@skarab/base';
 import type { Admin, TopicDescription } from '@skarab/client';
 import { KAFKA } from '../core/cluster/resources.ts';
@@ -45,7 +45,7 @@ export const topicController: Controller<TopicResource> = {
     const isWanted =
       INTERNAL_TOPICS.includes(topicName) ||
       rivalsOf(resource, context.objects.list(TOPIC, context.namespace)).length > 0;
-    // The ID protects a topic that the resource has never managed.
+    // Delete by topic ID, so that a topic of the same name that this resource never managed is safe.
     if (isManaged(resource) && isUuid(topicId) && !isWanted && parentOf(KAFKA, resource, context) !== undefined) {
       const { connection } = await clusterOf(resource, context);
       await connection.admin.deleteTopics({ topicId }).catch((error) => {
@@ -98,7 +98,7 @@ async function reconcile(resource: TopicResource, context: Context): Promise<Out
   };
 }
 
-/** It asks for moves only if a partition does not have the `expected` number of replicas. */
+/** Reads a topic's configuration overrides and the replication factor of each partition. It lists reassignments only if some partition does not have the `expected` number of replicas. */
 export async function readTopic(
   admin: Admin,
   { name, partitions }: TopicDescription,
@@ -112,7 +112,7 @@ export async function readTopic(
   if (partitions.every(({ replicas }) => replicas.length === (expected ?? replicas.length)))
     return { ...read, factors: finalFactors(partitions, []) };
   const moves = await admin.listPartitionReassignments(partitions.map(({ partition }) => ({ topic: name, partition })));
-  // A move may have ended since the description.
+  // Describe the topic again, because a reassignment may have finished since the first description.
   return { ...read, factors: finalFactors((await admin.describeTopics(name)).partitions, moves) };
 }
 
@@ -124,12 +124,12 @@ async function alter(
 ): Promise<void> {
   const change = configChange(wanted, configs);
   if (change !== undefined) await admin.alterConfigs({ type: 'TOPIC', name, ...change });
-  // INVALID_PARTITIONS means that a stale broker has hidden the partitions of the previous pass.
+  // INVALID_PARTITIONS means that the previous reconciliation has already added the partitions, and a broker with stale metadata did not show them.
   if (partitions > factors.length)
     await admin.createPartitions({ topic: name, total: partitions }).catch(ignoring('INVALID_PARTITIONS'));
 }
 
-/** `targetReplicas` is undefined if the partitions have, or are getting, the wanted number of replicas. */
+/** Starts or follows a change of the replication factor, and returns its status. `targetReplicas` is undefined if all partitions have, or are moving to, the desired number of replicas. */
 async function changeReplicas(
   resource: TopicResource,
   targetReplicas: number | undefined,

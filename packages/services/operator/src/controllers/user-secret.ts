@@ -1,4 +1,4 @@
-/** The Secret of a KafkaUser. */
+/** Writes the Secret that holds a KafkaUser's password or client certificate. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { Signer } from '../core/cluster/authority.ts';
 import type { KafkaResource } from '../core/cluster/resources.ts';
@@ -20,7 +20,7 @@ const FORCE_RENEW = 'strimzi.io/force-renew';
 /** Source: RFC 5280, ub-common-name. */
 const MAX_NAME_LENGTH = 64;
 
-/** `signer` is the clients CA. It keeps the password or the certificate of the `existing` Secret for as long as that is good. Errors: Refusal. */
+/** Writes the user's Secret. The password or certificate in the `existing` Secret is kept for as long as it is valid. `signer` is the clients CA. Errors: InvalidResourceError. */
 export async function writeUserSecret(
   user: UserResource,
   existing: DataObject | undefined,
@@ -65,7 +65,7 @@ async function readPassword(
   { objects, namespace }: Context,
 ): Promise<string> {
   const source = name === '' ? undefined : await objects.fetch(SECRET, namespace, name);
-  // The user's Secret would reveal the key of an authority or a node. An authority that a user or Strimzi has made has no owner here.
+  // The value is copied into the user's Secret, which must not reveal the private key of a CA or a node. A CA Secret that a user or Strimzi has created has no owner annotation, so the name is checked too.
   if (source !== undefined && (ownerOf(source)?.kind === 'Kafka' || /-(cluster|clients)-ca$/.test(name)))
     throw new Refusal(`The Secret ${name} belongs to a Kafka. Put the password into one of your own.`);
   if (source !== undefined) checkPasswordSource(source, user, kafka);
@@ -91,7 +91,7 @@ async function certificateData(
   const authority = secretData({ 'ca.crt': signer.pem });
   if (!isDue && !isAnnotated(existing, FORCE_RENEW)) return { ...existing?.data, ...authority };
   const identity = await pki.issue(signer, { commonName: name, validityMs });
-  // A client that reloads the store may still have the old password.
+  // Keep the keystore password, because a client that reloads the keystore may still use the old one.
   const password = secretText(existing, 'user.password') || pki.password();
   const files = {
     'user.crt': identity.chain,
@@ -102,7 +102,7 @@ async function certificateData(
   return { ...secretData(files), ...authority };
 }
 
-/** Returns 0 unless the Secret is complete, and has a certificate of this signer for its key. */
+/** Returns when the certificate in the Secret expires. Returns 0 if the Secret is incomplete, or the certificate does not match the user, the private key or the signer. */
 function expiryOf(secret: DataObject | undefined, name: string, signer: Signer): number {
   try {
     const certificate = new X509Certificate(secretText(secret, 'user.crt') ?? '');

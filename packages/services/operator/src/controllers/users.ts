@@ -1,4 +1,4 @@
-/** KafkaUser: a Secret, and the user's password, ACLs and quotas in Kafka. */
+/** The KafkaUser controller: manages the user's Secret, and the user's SCRAM credential, ACLs and quotas in Kafka. */
 import type { AclBinding, Admin } from '@skarab/client';
 import { KAFKA, type KafkaResource } from '../core/cluster/resources.ts';
 import { READY, Refusal } from '../core/conditions.ts';
@@ -15,7 +15,7 @@ import { writeUserSecret } from './user-secret.ts';
 
 const FINALIZER = new Finalizer(USER, 'skarab.io/user-operator');
 const mechanism = 'SCRAM-SHA-512';
-/** A stale broker may have hidden a recent change, so a pass that has changed something is repeated. */
+/** A reconciliation that has changed ACLs or quotas is repeated after this delay, because it may have read them from a broker with stale metadata. */
 const RECHECK_MS = 2000;
 
 export const userController: Controller<UserResource> = {
@@ -76,12 +76,12 @@ async function reconcile(resource: UserResource, context: Context): Promise<Outc
     await context.objects.delete(SECRET, existing);
   const former = resource.status?.username ?? username;
   if (former !== username) await revoke(admin, kafka, former);
-  // The limits come before the password that lets the user in.
+  // Set ACLs and quotas before the password, so that they apply from the user's first connection.
   const changes = [
     hasAcls(kafka) && (await setAcls(admin, username, acls)),
     await setQuotas(admin, username, quotasOf(quotas)),
   ];
-  // Kafka does not reveal a password, so it is set in every pass. A new salt each time would fail the logins in flight.
+  // Kafka does not reveal passwords, so every reconciliation sets it. The salt is fixed, because a new salt would fail the SCRAM authentications in flight.
   if (username === name) await setPassword(admin, name, secretText(secret, 'password') ?? null, Buffer.from(uid!));
   return {
     conditions: [READY],

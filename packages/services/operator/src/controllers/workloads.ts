@@ -1,4 +1,4 @@
-/** Runs the pods of a service. */
+/** Reconciles the pods of Kafka Connect, MirrorMaker 2, the schema registry and the gateway, each of which runs as a StatefulSet. */
 
 import { isReady, troubleOf } from '../core/cluster/pods.ts';
 import { notReady, READY, warning } from '../core/conditions.ts';
@@ -42,7 +42,7 @@ export interface WorkloadOutcome {
   readonly againMs: number | undefined;
 }
 
-/** Gives a resource a pass as soon as the operator changes a Secret that it names, such as that of an authority. */
+/** Returns a watch that queues a resource for reconciliation when an operator-managed Secret that it refers to changes, such as a CA certificate. */
 export const watchingSecrets = <Type extends Resource>(
   kind: Kind<Type>,
   clientsOf: (resource: Type) => readonly ClientSpec[],
@@ -98,7 +98,7 @@ export async function runWorkload(workload: Workload, context: Context): Promise
   };
 }
 
-/** Resolves with the revision of the files. */
+/** Writes the Secret with the service's configuration files. Resolves with their revision, which changes whenever their content does. */
 async function writeFiles(workload: Workload, { objects, namespace, random }: Context): Promise<string> {
   const [name, data] = [`${nameOf(workload.resource, workload)}-config`, filesOf(workload)];
   const existing = objects.get(SECRET, namespace, name);
@@ -136,5 +136,5 @@ export const serviceController = (service: ServiceKind): Controller<ServiceResou
     runWorkload(serviceWorkload(service, resource, await readSecrets([resource.spec!], context)), context),
 });
 
-/** Its fate refuses every resource before this is called. */
+/** KafkaBridge is unsupported: field validation rejects every such resource, so `reconcile` is never called. */
 export const bridgeController: Controller = { kind: BRIDGE, fates: BRIDGE_FATES, reconcile: async () => ({}) };

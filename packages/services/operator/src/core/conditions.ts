@@ -1,13 +1,13 @@
 /** The conditions in the status of a resource. */
 import { type Condition, timestampOf } from './objects.ts';
 
-/** Why a resource is not ready, or what is odd about it. `reason` is one word in upper camel case; `message` says what to do. */
+/** The reason and message of a condition or an event. `reason` is one word in UpperCamelCase, and `message` tells the user what to do. */
 export interface Notice {
   readonly reason: string;
   readonly message: string;
 }
 
-/** A resource is wrong or dangerous. Thrown by a controller, it becomes the condition NotReady. */
+/** A resource is invalid, or asks for a dangerous change. When a controller throws this error, the resource gets the condition NotReady. */
 export class Refusal extends Error implements Notice {
   readonly reason: string;
 
@@ -33,7 +33,7 @@ export const warning = ({ reason, message }: Notice): Condition => ({
   message,
 });
 
-/** Gives each condition the time since which it has held. */
+/** Sets each condition's `lastTransitionTime`. A condition with the same type, status and reason as before keeps its time. */
 export function withTimes(next: readonly Condition[], previous: readonly Condition[], nowMs: number): Condition[] {
   return next.map((condition) => {
     const same = previous.find(

@@ -4,10 +4,10 @@ import { isRecord } from './objects.ts';
 
 export type ConfigValues = Readonly<Record<string, unknown>>;
 
-/** JSON rounds this number to 2^63. Users write it for "no limit". */
+/** Java's Long.MAX_VALUE, which users write for "no limit". JSON parsing rounds it to 2^63. */
 const MAX_LONG = '9223372036854775807';
 
-/** Returns the values as Kafka reads them. Errors: Refusal for a value that is nested, or that JSON may have rounded. */
+/** Converts configuration values to strings, and lists to comma-separated strings. Errors: InvalidResourceError for a nested object, or a number that JSON may have rounded. */
 export function configTexts(values: ConfigValues = {}): Record<string, string> {
   const textOf = (name: string, value: unknown): string => {
     if (Array.isArray(value)) return value.map((item) => textOf(name, item)).join();

@@ -1,26 +1,23 @@
-/** What becomes of each field of a resource: it works, it has no meaning here, or it is refused. */
+/** Declares for each field of a custom resource whether it is supported, ignored with a warning, or rejected, and validates resources against that. */
 import type { Notice } from './conditions.ts';
 import { isRecord, type Resource } from './objects.ts';
 
 export interface Fate {
   readonly kind: 'works' | 'ignored' | 'refused';
-  /** Whole sentences, for the condition and the manual. */
+  /** An explanation in whole sentences, which appears in the status condition and in the manual. */
   readonly text: string;
 }
 
-/**
- * The fates of a kind, by paths below `spec`, such as `kafka.listeners.{name,port}`. Paths leave out the indexes of lists. A fate also applies to all
- * fields below its path that have none of their own. The empty path stands for the whole resource.
- */
+/** The support levels of a kind's fields, keyed by path below `spec`, such as `kafka.listeners.{name,port}`. Paths leave out list indexes. An entry also covers all nested fields that have no entry of their own. The empty path stands for the whole resource. */
 export type Fates = Readonly<Record<string, Fate>>;
 
 export const works = (text = ''): Fate => ({ kind: 'works', text });
-/** The field causes a Warning. */
+/** Declares a field that has no effect. Setting it adds a Warning condition. */
 export const ignored = (text: string): Fate => ({ kind: 'ignored', text });
-/** The field causes NotReady, and nothing is changed. */
+/** Declares an unsupported field. Setting it makes the resource NotReady, and the operator changes nothing. */
 export const refused = (text: string): Fate => ({ kind: 'refused', text });
 
-/** Returns the same fates below a path. */
+/** Returns the same entries with `path` as a prefix. */
 export const below = (path: string, fates: Fates): Fates =>
   Object.fromEntries(Object.entries(fates).map(([name, fate]) => [`${path}.${name}`, fate]));
 
@@ -29,10 +26,10 @@ function expand(pattern: string): string[] {
   return choices === undefined ? [pattern] : choices.split(',').flatMap((one) => expand(`${before}${one}${after}`));
 }
 
-/** The fates of one kind, ready for look-ups. */
+/** The field support entries of one kind, with their `{a,b}` patterns expanded for lookup by path. */
 export class FateTable {
   readonly #byPath: ReadonlyMap<string, Fate>;
-  /** The paths that have fates below them. */
+  /** The paths that have entries for nested fields. */
   readonly #branches = new Set(['']);
 
   constructor(fates: Fates) {
@@ -41,7 +38,7 @@ export class FateTable {
       for (const { index } of path.matchAll(/\./g)) this.#branches.add(path.slice(0, index));
   }
 
-  /** Returns the warnings and refusals for the fields that a resource sets. An unknown field is refused, because it may restrict access. */
+  /** Returns the warnings and errors for the fields that a resource sets. An unknown field is an error, because it might be meant to restrict access. */
   judge(resource: Resource): { warnings: Notice[]; refusals: string[] } {
     const whole = this.#byPath.get('');
     if (whole?.kind === 'refused') return { warnings: [], refusals: [whole.text] };
@@ -60,7 +57,7 @@ export class FateTable {
     return { warnings: [...warnings].map((message) => ({ reason: 'IgnoredField', message })), refusals: [...refusals] };
   }
 
-  /** Compares the table with the schema of `spec`. Returns a line for each field without a fate, and for each fate without a field. */
+  /** Compares the table with the CRD schema of `spec`. Returns one line for each field without an entry, and for each entry without a field. */
   problemsWith(schema: Schema): string[] {
     const unused = new Set(this.#byPath.keys());
     const visit = ({ items, properties = items?.properties }: Schema, path: string, hasFate: boolean): string[] => {
@@ -82,7 +79,7 @@ const join = (path: string, name: string): string => (path === '' ? name : `${pa
 
 const WORDS = { works: 'works', ignored: 'no effect', refused: 'refused' } as const;
 
-/** Returns the lines of a table in Markdown. */
+/** Returns the lines of the Markdown table that documents these fields. */
 export function fateLines(fates: Fates): string[] {
   const rows = Object.entries(fates).map(
     ([path, { kind, text }]) =>

@@ -1,20 +1,20 @@
 import type { Texts } from './objects.ts';
 
-/** The settings of the operator that shape what it creates. */
+/** The operator's own settings that affect the objects that it creates. */
 export interface Installation {
   readonly version: string;
-  /** The image of pods whose resource names none. */
+  /** The default container image, for resources that name none. */
   readonly image: string;
   readonly imagePullPolicy?: string | undefined;
   readonly imagePullSecrets: readonly string[];
-  /** The operator's own namespace, and the labels of its pods, which network policies admit. */
+  /** The operator's namespace and pod labels. The generated NetworkPolicies use them to admit the operator. */
   readonly namespace: string;
   readonly podLabels: Texts;
-  /** Such as `cluster.local`. */
+  /** The DNS domain of the Kubernetes cluster, such as `cluster.local`. */
   readonly dnsDomain: string;
-  /** Whether the platform chooses the user of each pod, as OpenShift does. */
+  /** Whether the platform assigns each pod's user ID, as OpenShift does. The pods then get no default security context. */
   readonly leavesUser: boolean;
 }
 
-/** The ConfigMap of a ledger has a copy under this key, by which `plan` renders what the operator would. */
+/** The cluster state ConfigMap holds a copy of the `Installation` under this key, so that `plan` renders the same objects as the operator. */
 export const INSTALLATION_KEY = 'installation.json';

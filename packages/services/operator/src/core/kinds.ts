@@ -1,4 +1,4 @@
-/** The kinds of Kubernetes that the operator uses, with the fields that it reads. */
+/** The built-in Kubernetes kinds that the operator uses, with only the fields that it reads. */
 import { type Condition, type DataObject, type KubeObject, kindOf, type Texts } from './objects.ts';
 
 interface ContainerState {
@@ -37,7 +37,7 @@ export interface Route extends KubeObject {
   readonly status?: { readonly ingress?: readonly { readonly host?: string }[] };
 }
 
-/** A machine of Kubernetes. In this package, "node" always means a node of Kafka. */
+/** A Kubernetes Node. Elsewhere in this package, "node" alone always means a Kafka node. */
 export interface Machine extends KubeObject {
   readonly status?: { readonly addresses?: readonly { readonly type: string; readonly address: string }[] };
 }
@@ -66,7 +66,7 @@ export const INGRESS = kindOf('networking.k8s.io/v1', 'Ingress');
 export const ROUTE = kindOf<Route>('route.openshift.io/v1', 'Route');
 export const TLS_ROUTE = kindOf('gateway.networking.k8s.io/v1', 'TLSRoute');
 
-/** The version of Strimzi's resources. */
+/** The API group and version of Strimzi's custom resources. */
 export const STRIMZI_API = 'kafka.strimzi.io/v1';
-/** Only Strimzi installs this kind, so it shows that Strimzi is there. */
+/** Only Strimzi installs this CRD, so its presence shows that Strimzi is installed. */
 export const POD_SET = kindOf('core.strimzi.io/v1', 'StrimziPodSet');

@@ -1,4 +1,4 @@
-/** The shapes that all objects of Kubernetes share. */
+/** The types and helpers that all Kubernetes objects share. */
 
 export type Texts = Readonly<Record<string, string>>;
 
@@ -30,10 +30,10 @@ export interface KubeObject {
   readonly metadata: ObjectMeta;
 }
 
-/** An object whose other fields are only passed on. */
+/** A Kubernetes object with further fields that the operator writes but does not inspect. */
 export type Manifest = KubeObject & Readonly<Record<string, unknown>>;
 
-/** A ConfigMap, or a Secret, whose values are in Base64. */
+/** A ConfigMap or a Secret. The values of a Secret are Base64-encoded. */
 export interface DataObject extends KubeObject {
   readonly data?: Texts;
 }
@@ -52,16 +52,16 @@ export interface Resource<Spec = unknown, Status = unknown> extends KubeObject {
   readonly status?: Status & { readonly conditions?: readonly Condition[]; readonly observedGeneration?: number };
 }
 
-/** A kind of objects, with their type. */
+/** Identifies a Kubernetes kind in API requests, and carries the TypeScript type of its objects. */
 export interface Kind<Type extends KubeObject = KubeObject> {
   readonly apiVersion: string;
   readonly kind: string;
   readonly plural: string;
-  /** Never set. */
+  /** Never set at runtime. It only exists so that TypeScript can infer `Type`. */
   readonly type?: Type;
 }
 
-/** Returns a kind whose plural follows the rules of English, unless it is given. */
+/** Defines a kind. By default, the plural is derived from the name: `ingresses`, `networkpolicies`. */
 export function kindOf<Type extends KubeObject = Manifest>(
   apiVersion: string,
   kind: string,
@@ -82,7 +82,7 @@ export const isAnnotated = (object: KubeObject | undefined, name: string): boole
 export const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Returns JSON with sorted keys and without undefined fields, so that equal values have equal texts. */
+/** Returns JSON with sorted keys and without undefined fields, so that equal values give equal strings. */
 export function canonicalJson(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map((item) => canonicalJson(item ?? null)).join()}]`;
   if (!isRecord(value)) return JSON.stringify(value) ?? '';
@@ -95,7 +95,7 @@ export function canonicalJson(value: unknown): string {
 
 export const isSame = (a: unknown, b: unknown): boolean => canonicalJson(a) === canonicalJson(b);
 
-/** Returns 16 hexadecimal digits that change with the value. It detects changes, and protects nothing. */
+/** Returns a 64-bit hash of the value as 16 hexadecimal digits. It only serves to detect changes, and is not cryptographic. */
 export function digestOf(value: unknown): string {
   const text = canonicalJson(value);
   let [low, high] = [0x811c9dc5, 0x9e3779b9];
@@ -106,5 +106,5 @@ export function digestOf(value: unknown): string {
   return [high, low].map((half) => (half >>> 0).toString(16).padStart(8, '0')).join('');
 }
 
-/** Returns the time as Kubernetes writes it, in whole seconds. */
+/** Formats a time as a Kubernetes timestamp, which has whole seconds. */
 export const timestampOf = (timeMs: number): string => new Date(timeMs).toISOString().replace(/\.\d+/, '');

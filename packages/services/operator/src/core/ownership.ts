@@ -1,4 +1,4 @@
-/** Which objects belong to a resource, and how they are changed without harming what others have added. */
+/** Tracks which Kubernetes objects belong to a custom resource, and updates them without removing the labels, annotations and finalizers that others have added. */
 import { Refusal } from './conditions.ts';
 import {
   annotationOf,
@@ -12,23 +12,23 @@ import {
   type Texts,
 } from './objects.ts';
 
-/** Ties pools, topics and users to their cluster. Every owned object has it too, and the operator watches no others. */
+/** Names the cluster to which a pool, topic or user belongs. Every object that the operator creates has it too, and the operator's watches select on it. */
 export const CLUSTER_LABEL = 'strimzi.io/cluster';
 /** Where Strimzi is installed, the operator serves only resources on which this label is `true`. */
 export const SERVED_LABEL = 'skarab.io/operator';
 const MANAGER_LABEL = 'app.kubernetes.io/managed-by';
 const INSTANCE_LABEL = 'app.kubernetes.io/instance';
-/** `KIND/NAME`. Unlike an owner reference, it outlives the owner. */
+/** An annotation with the owner's `KIND/NAME`. Unlike an owner reference, it does not cause garbage collection, and still matches if the owner is recreated. */
 const OWNER = 'skarab.io/owner';
 const REVISION = 'skarab.io/revision';
-/** The labels and annotations that the operator has set, so that it can remove them. */
+/** An annotation that lists the label and annotation keys that the operator has set, so that it can later remove them and no others. */
 const KEYS = 'skarab.io/keys';
 
-/** GitOps tools delete what has their labels but is not in their repository. */
+/** Labels with these prefixes are not copied from a resource to its objects. GitOps tools would prune an object that has their labels but is not in their repository. */
 const UNINHERITED =
   /^(.+\.)?(kubernetes\.io|k8s\.io|argoproj\.io|fluxcd\.io|helm\.sh|k14s\.io|strimzi\.io|skarab\.io)\//;
 
-/** Returns a valid value of a label. */
+/** Shortens a string to a valid label value: at most 63 characters, ending in a letter or a digit. */
 const labelValue = (text: string): string => text.slice(0, 63).replace(/[^a-zA-Z0-9]+$/, '');
 
 export function referenceTo({ apiVersion, kind, metadata }: KubeObject): OwnerReference {
@@ -60,14 +60,14 @@ export function belongingTo(owner: KubeObject, objects: readonly KubeObject[]): 
   return new Map(own.map((object) => [`${object.kind}/${object.metadata.name}`, object]));
 }
 
-/** Errors: Refusal if the object is a stranger's. */
+/** Errors: InvalidResourceError if neither this operator nor Strimzi has created the object for `owner`. */
 export function checkOwner(object: KubeObject, owner: KubeObject): void {
   if (isOwnedBy(object, owner) || isFromStrimzi(object, owner)) return;
   const message = `The ${object.kind} ${object.metadata.name} exists and does not belong to this ${owner.kind}. Delete it, or choose another name.`;
   throw new Refusal(message, 'ForeignObject');
 }
 
-/** Adds the namespace, labels and annotations of an owned object. Kubernetes deletes it with its owner, unless it sets `ownerReferences: []`. */
+/** Adds the namespace, labels, annotations and owner reference that every owned object has. An object that sets `ownerReferences: []` is not garbage-collected with its owner. */
 export function owned<Type extends KubeObject>(object: Type, owner: KubeObject): Type {
   const { name, namespace, labels: ownerLabels = {} } = owner.metadata;
   const labels = {
@@ -87,12 +87,12 @@ export function owned<Type extends KubeObject>(object: Type, owner: KubeObject):
       .join(),
   };
   const metadata = { ownerReferences: [referenceTo(owner)], ...object.metadata, namespace, labels, annotations };
-  // A digest of a Secret's values would help to guess them.
+  // Leave `data` out of the digest, because a digest of a Secret's values would help an attacker to guess them.
   const revision = digestOf({ ...object, metadata, data: undefined });
   return { ...object, metadata: { ...metadata, annotations: { ...annotations, [REVISION]: revision } } };
 }
 
-/** Whether an object needs no write. It compares what the operator wanted then and now, so changes by admission policies do not count. */
+/** Whether an object needs no update. It compares digests of the previous and the current desired state, so fields that an admission webhook has changed cause no endless updates. */
 export function isUpToDate(existing: KubeObject, wanted: KubeObject): boolean {
   return (
     annotationOf(existing, REVISION) === annotationOf(wanted, REVISION) &&
@@ -101,7 +101,7 @@ export function isUpToDate(existing: KubeObject, wanted: KubeObject): boolean {
   );
 }
 
-/** Returns what replaces an existing object. Labels, annotations and finalizers of others stay. */
+/** Returns the update for an existing object: the desired state, plus the labels, annotations and finalizers that others have added. */
 export function merged(existing: KubeObject, wanted: KubeObject): Manifest {
   const ours = new Set(annotationOf(existing, KEYS)?.split(','));
   const others = (texts: Texts = {}): Texts =>

@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import type { DataObject, Texts } from './objects.ts';
 
-/** Returns the field `data` of a Secret. */
+/** Encodes values for the `data` field of a Secret. */
 export function secretData(values: Readonly<Record<string, string | Uint8Array>>): Texts {
   return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, Buffer.from(value).toString('base64')]));
 }

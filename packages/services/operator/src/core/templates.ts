@@ -1,4 +1,4 @@
-/** The templates by which Strimzi's resources adjust pods and other objects. All kinds with pods share them. */
+/** Strimzi's `template` sections, which customize pods and other generated objects. All kinds that run pods share them. */
 import { Refusal } from './conditions.ts';
 import { type Fates, works } from './fates.ts';
 import type { ObjectMeta, Texts } from './objects.ts';
@@ -26,7 +26,7 @@ export interface Probe {
   readonly periodSeconds?: number;
 }
 
-/** The fields that a pod has under the same names. */
+/** The pod template fields that are copied into the pod spec unchanged. */
 const PASSED_ON = [
   'imagePullSecrets',
   'securityContext',
@@ -49,7 +49,7 @@ export const CONTAINER_FATES: Fates = {
   volumeMounts: works('The paths must be below /mnt.'),
 };
 
-/** They meet the Pod Security level `restricted`. 1001 is the user of Strimzi's images, so that its volumes can be read. */
+/** The default security contexts, which meet the Pod Security Standard `restricted`. Strimzi's images run as user 1001, so that ID keeps existing volumes readable. */
 export const POD_SECURITY = {
   runAsNonRoot: true,
   runAsUser: 1001,
@@ -68,7 +68,7 @@ export const CONTAINER_SECURITY = {
 export const podFieldsOf = (template: PodTemplate = {}): object =>
   Object.fromEntries(Object.entries(template).filter(([name]) => PASSED_ON.includes(name)));
 
-/** Returns metadata with the labels and annotations of templates. The given labels win, because selectors depend on them. */
+/** Builds object metadata with the labels and annotations of the templates. `labels` override those of a template, because selectors depend on them. */
 export function metadataOf(
   name: string,
   labels: Texts,
@@ -79,7 +79,7 @@ export function metadataOf(
   return { name, labels: { ...all('labels'), ...labels }, annotations: all('annotations') };
 }
 
-/** Errors: Refusal if a mount could hide the program or its configuration. */
+/** Errors: InvalidResourceError if a volume is mounted outside /mnt, where it could hide the program or its configuration. */
 export function checkMounts({ volumeMounts = [] }: ContainerTemplate = {}): void {
   for (const { mountPath } of volumeMounts)
     if (!/^\/mnt(\/|$)/.test(mountPath) || mountPath.split('/').includes('..'))

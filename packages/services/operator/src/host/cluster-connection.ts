@@ -1,4 +1,4 @@
-/** The ports through which the operator reaches its clusters. */
+/** The interfaces through which the operator talks to its Kafka clusters. */
 import type { Admin, Kafka } from '@skarab/client';
 import type { Rebalancer } from '@skarab/rebalancer/engine';
 import type { Authority } from '../core/cluster/authority.ts';
@@ -8,25 +8,25 @@ import type { AuthorityName } from '../core/cluster/names.ts';
 import type { Live } from '../core/cluster/observed.ts';
 import type { ClusterSpec } from '../core/cluster/spec/cluster-spec.ts';
 
-/** A cluster as the controllers of topics, users and others see it. The login is a super user. */
+/** A connection to a Kafka cluster for the controllers of topics, users and rebalances. It authenticates as a super user. */
 export interface ClusterConnection {
   readonly kafka: Kafka;
   readonly admin: Admin;
-  /** A user's certificate is signed by `authority('clients').current`, with `context.pki.issue`. All nodes trust that signer. */
+  /** Returns the cluster CA or the clients CA. To issue a user certificate that all nodes trust, pass `ca('clients').current` to `context.pki.issue`. */
   authority(which: AuthorityName): Authority;
   /** Returns the rebalancer of this cluster, with the settings of `spec.cruiseControl.config`. Scaling uses it too. */
   rebalancer(): Promise<Rebalancer>;
 }
 
-/** The nodes of a cluster as its own controller sees them. */
+/** The access to a cluster's nodes that only the controller of the Kafka resource needs. */
 export interface Nodes {
-  /** It never rejects. */
+  /** Reads the state of the quorum and the brokers. It never rejects: a failure is reported in `problem`. */
   observe(spec: ClusterSpec, ledger: Ledger): Promise<Live>;
   perform(action: KafkaAction): Promise<void>;
 }
 
 export interface ClusterConnections {
-  /** Resolves with undefined if there is no such cluster, or it has never run. */
+  /** Resolves with a connection to a cluster, or with undefined if the cluster does not exist or has not started yet. */
   to(namespace: string, name: string): Promise<ClusterConnection | undefined>;
   nodes(namespace: string, name: string): Nodes;
   /** Closes the connection to a deleted cluster. */

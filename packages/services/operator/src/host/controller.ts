@@ -1,4 +1,4 @@
-/** What it takes to serve a kind of resources. `controllers/controllers.ts` lists all controllers. */
+/** The interface that a controller implements for one kind of custom resource. `controllers/controllers.ts` lists all controllers. */
 import type { Clock, Logger, Random } from '@skarab/base';
 import type { HttpClient } from '@skarab/http-client';
 import type { Notice } from '../core/conditions.ts';
@@ -9,9 +9,9 @@ import type { ClusterConnection, Nodes } from './cluster-connection.ts';
 import type { Objects } from './objects.ts';
 import type { Pki } from './pki.ts';
 
-/** What a controller gets for one pass over one resource. */
+/** What a controller can use during one reconciliation of one resource. */
 export interface Context {
-  /** The namespace of the resource. A controller must not reach into another one. */
+  /** The resource's namespace. A controller must not access any other. */
   readonly namespace: string;
   readonly objects: Objects;
   readonly installation: Installation;
@@ -19,46 +19,46 @@ export interface Context {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Fires when the operator stops or loses its lease. */
+  /** Aborted when the operator shuts down or loses the leader election lease. */
   readonly signal: AbortSignal;
   /** Returns the connection to a cluster of this namespace; undefined if there is no such Kafka, or it has never run. Do not keep or close it. */
   cluster(name: string): Promise<ClusterConnection | undefined>;
-  /** Only for the controller of Kafka. */
+  /** Returns access to a cluster's nodes. Only the controller of the Kafka resource uses it. */
   nodes(name: string): Nodes;
-  /** Calls the API of a service, such as that of Connect. */
+  /** Sends an HTTP request to a service, such as the Kafka Connect REST API. */
   readonly request: HttpClient['request'];
-  /** Records an event for the resource. It never rejects. */
+  /** Records a Kubernetes event for the resource. It never rejects. */
   event(notice: Notice, type?: 'Normal' | 'Warning'): Promise<void>;
 }
 
 export interface Outcome {
-  /** The conditions that state how the resource is, such as `[READY]` or `[notReady(…)]`. Times and the warnings about fields are added. Without them, no status is written. */
+  /** The status conditions, such as `[READY]` or `[notReady(…)]`. Transition times and field warnings are added automatically. If undefined, the status is not written. */
   readonly conditions?: readonly Condition[];
-  /** The other fields of the status. Without it, they stay as they are. */
+  /** The status fields other than the conditions. If undefined, they keep their values. */
   readonly status?: object | undefined;
-  /** Whether a NotReady is only the wait for work in progress. Its event is then no warning. */
+  /** Whether NotReady only means that work is in progress. Its event then has the type Normal instead of Warning. */
   readonly isProgress?: boolean | undefined;
-  /** When to look again if nothing changes. Default: after two minutes. */
+  /** When to reconcile the resource again if nothing changes. Default: after two minutes. */
   readonly againMs?: number | undefined;
 }
 
 export interface Controller<Type extends Resource = Resource> {
   readonly kind: Kind<Type>;
   readonly fates: Fates;
-  /** The kind that the label `strimzi.io/cluster` names. A resource is served if its parent is, and gets a pass when the parent changes. */
+  /** The kind of the parent resource that the label `strimzi.io/cluster` names. The operator manages a resource if it manages its parent, and reconciles it when the parent changes. */
   readonly parent?: Kind;
-  /** The kinds that it writes with `objects.apply`. They are watched, a change gives the owner a pass, and the chart grants the rights. */
+  /** The kinds that the controller writes with `objects.apply`. A change to an owned object queues its owner for reconciliation. The Helm chart grants the RBAC permissions for these kinds. */
   readonly owns?: readonly Kind[];
-  /** Other custom resources that it reads, or an owned kind. A change gives a pass to the resources of the same namespace that `names` returns. */
+  /** Further kinds to watch. When such an object changes, the resources that `names` returns are queued for reconciliation, in the object's namespace. */
   readonly watches?: readonly { readonly kind: Kind; names(object: KubeObject, objects: Objects): readonly string[] }[];
-  /** The rights that it needs beyond its own kind, `owns` and `watches`. `part` is a subresource. */
+  /** The RBAC permissions that the controller needs beyond those for `kind`, `owns` and `watches`. */
   readonly rights?: readonly { readonly kind: Kind; readonly part?: string; readonly verbs: readonly string[] }[];
-  /** How many resources may have a pass at once. Default: 8. */
+  /** The maximum number of concurrent reconciliations. Default: 8. */
   readonly concurrency?: number;
-  /** Makes one pass over a resource that is not paused and has no refused field. A Refusal becomes NotReady; so does any other error, with a retry. */
+  /** Reconciles a resource that is not paused and has no unsupported field. Any error makes the resource NotReady. Errors other than InvalidResourceError are retried with backoff. */
   reconcile(resource: Type, context: Context): Promise<Outcome>;
-  /** Runs instead of `reconcile` while a resource is paused or refused. */
+  /** Does the upkeep that must go on while a resource is paused or invalid, such as recreating deleted pods. */
   maintain?(resource: Type, context: Context): Promise<void>;
-  /** Runs instead of `reconcile` while a resource is being deleted, and removes the controller's finalizer. An outcome means that it must wait. */
+  /** Runs instead of `reconcile` while a resource is being deleted, and removes the controller's finalizer. It returns a result if the cleanup has not finished yet. */
   finalize?(resource: Type, context: Context): Promise<Outcome | undefined>;
 }

@@ -1,4 +1,4 @@
-/** Watches what the controllers need, and gives each resource a pass when something changes that concerns it. */
+/** Watches the kinds that the controllers need, and queues a resource for reconciliation whenever a change concerns it. */
 import { backoffMs, type Random, sleep } from '@skarab/base';
 import type { Notice } from '../core/conditions.ts';
 import { FateTable } from '../core/fates.ts';
@@ -28,7 +28,7 @@ export interface DispatcherContext extends InformerContext {
 const BACKOFF = { initialMs: 250, maxMs: 30_000 };
 const STRIMZI_CHECK_MS = 10_000;
 
-/** What a user has asked for. A change of the status or of the finalizers alone needs no pass. */
+/** The metadata whose change triggers a reconciliation. It includes `generation`, and so covers the spec, but not the status or the finalizers. */
 const intentOf = (object: KubeObject | undefined) =>
   object && { ...object.metadata, resourceVersion: undefined, finalizers: undefined };
 const stateOf = (resource: Resource | undefined) => resource?.status?.conditions?.map(({ type }) => type);
@@ -52,7 +52,7 @@ export class Dispatcher {
     );
   }
 
-  /** Resolves when the first passes have begun. */
+  /** Starts the watches. Resolves when their caches are filled and the first reconciliations have begun. */
   async start(): Promise<void> {
     const kinds = new Map<string, { kind: Kind; label?: string }>();
     const controllers = [...this.#queues.keys()];
@@ -71,12 +71,12 @@ export class Dispatcher {
     if (!this.#context.signal.aborted) for (const queue of this.#queues.values()) queue.open();
   }
 
-  /** Call it after the signal has fired. */
+  /** Waits for the running reconciliations to end. Abort the context's signal first. */
   async close(): Promise<void> {
     await Promise.all(this.#queues.values().map((queue) => queue.close()));
   }
 
-  /** Call it after `close` if the operator has worked until then. Its pod may be ending because its namespace does. */
+  /** Removes the finalizers in the operator's own namespace if that is being deleted, which may be why this pod is stopping. Call it after `close`, and only on the leader. */
   leave(): Promise<void> {
     return this.#ending.check(this.#context.installation.namespace);
   }
@@ -146,7 +146,7 @@ export class Dispatcher {
       failures.delete(key);
       if (resource === undefined) return undefined;
       if (this.#ending.released.has(resource.metadata.uid) && !resource.metadata.deletionTimestamp) return undefined;
-      // Strimzi may be uninstalled later.
+      // Check an unmanaged resource again later: it becomes ours if Strimzi is uninstalled.
       if (!this.#isServed(resource, controller)) return BACKOFF.maxMs;
       const { againMs, hasFailed } = await runPass(controller, fates, resource, this.#contextOf(resource));
       this.#context.onPass(resource.kind, hasFailed);

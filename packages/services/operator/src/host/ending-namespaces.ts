@@ -1,6 +1,7 @@
 /**
- * Lets the deletion of a namespace end. Kubernetes deletes its pods first, and then its resources together with the operator's rights. So the finalizers
- * must go while the pods stop: later, the operator has ended or may no longer remove them.
+ * Removes the operator's finalizers from a namespace that is being deleted, so that the deletion can complete.
+ *
+ * Kubernetes deletes a namespace's pods first, and then its custom resources together with the operator's RoleBinding. So the finalizers must be removed while the pods stop. Any later, the operator is gone or no longer has the permission.
  */
 import { NAMESPACE } from '../core/kinds.ts';
 import type { Kind, KubeObject } from '../core/objects.ts';
@@ -17,7 +18,7 @@ const CONCURRENCY = 32;
 const MAX_CONFLICTS = 3;
 
 export class EndingNamespaces {
-  /** The UIDs of the resources that get no more passes, because a pass would add the finalizer again. */
+  /** The UIDs of the resources whose finalizers have been removed. They are not reconciled again, because that would add the finalizer back. */
   readonly released = new Set<string | undefined>();
   readonly #context: InformerContext;
   readonly #servedIn: (namespace: string) => Served[];
@@ -27,7 +28,7 @@ export class EndingNamespaces {
     this.#servedIn = servedIn;
   }
 
-  /** Removes the finalizers in a namespace if it is being deleted. It also works after the signal, and never rejects. */
+  /** Removes the finalizers in a namespace if it is being deleted. It also works during shutdown, and never rejects. */
   async check(namespace: string): Promise<void> {
     const { api, logger } = this.#context;
     const warn = ({ message }: Error): undefined =>

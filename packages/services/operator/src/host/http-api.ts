@@ -1,7 +1,4 @@
-/**
- * `KubernetesApi` on the official client, which finds the server, logs in and sends each request. So kubeconfigs, credential plugins, proxies and rotated
- * tokens work. Objects stay plain JSON, because the client's generated models drop the fields that they do not know.
- */
+/** Implements `KubernetesApi` with the official Kubernetes client, which finds the API server, authenticates and sends the requests. So kubeconfigs, credential plugins, proxies and rotated tokens all work. Objects stay plain JSON, because the client's generated models drop unknown fields. */
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
@@ -20,9 +17,9 @@ import {
 
 const REQUEST_TIMEOUT_MS = 15_000;
 const PAGE_LENGTH = 250;
-/** New connections are made this often, because a client certificate may have been renewed. */
+/** The connection pool is replaced this often, so that a renewed client certificate is picked up. */
 const POOL_LIFE_MS = 60_000;
-/** Without a kubeconfig, the client chooses this server, and then refuses it because it lacks TLS. */
+/** The official client falls back to this address if there is no kubeconfig, and then fails with a misleading error about TLS. */
 const NO_SERVER = 'http://localhost:8080';
 
 type Pool = NonNullable<ReturnType<RequestContext['getDispatcher']>>;
@@ -36,7 +33,7 @@ function queryPath(kind: Kind, { namespace, label }: Selection, query: Record<st
   return `${pathOf(kind, namespace)}?${new URLSearchParams({ ...query, ...(label && { labelSelector: label }) })}`;
 }
 
-/** The record of who has set which field is half of most objects. The server keeps it if a write leaves it out. */
+/** Parses a response and drops `managedFields`, which is half the size of most objects. The API server keeps that field if an update leaves it out. */
 function parse(json: string) {
   const value = JSON.parse(json);
   for (const { metadata } of value.items ?? [value.object ?? value]) delete metadata?.managedFields;
@@ -49,7 +46,7 @@ function unlessStatus(...statuses: readonly number[]): (error: unknown) => undef
   };
 }
 
-/** The client gives the class of an API its server and its transport. */
+/** A stub API class. Passing it to `makeApiClient` is how we obtain the official client's server address and HTTP transport. */
 class GenericApi {
   readonly configuration: Configuration;
 
@@ -63,7 +60,7 @@ export class HttpApi implements KubernetesApi {
   readonly #config = new KubeConfig();
   #pool: { readonly dispatcher: Pool; readonly endMs: number } | undefined;
 
-  /** By default, it uses KUBECONFIG, ~/.kube/config, or the account of the pod. */
+  /** Without `kubeconfig`, it uses KUBECONFIG, ~/.kube/config, or the pod's service account. */
   constructor(clock: Clock, kubeconfig?: string) {
     this.#clock = clock;
     if (kubeconfig === undefined) this.#config.loadFromDefault();
@@ -92,7 +89,7 @@ export class HttpApi implements KubernetesApi {
         'GET',
         path,
       );
-      // The items of a list do not name their kind.
+      // The API server leaves `apiVersion` and `kind` out of the items of a list.
       for (const item of page.items) items.push({ ...item, apiVersion: kind.apiVersion, kind: kind.kind });
       if (!page.metadata.continue) return { items, resourceVersion: page.metadata.resourceVersion };
       next = page.metadata.continue;
@@ -183,7 +180,7 @@ export class HttpApi implements KubernetesApi {
     );
   }
 
-  /** The client gives each request a pool of its own, which would cost a TLS handshake each time. */
+  /** Makes requests share one connection pool. The official client creates a pool for each request, which costs a TLS handshake every time. */
   #reuseConnections(request: RequestContext): void {
     const dispatcher = request.getDispatcher();
     if (dispatcher === undefined) return;

@@ -1,4 +1,4 @@
-/** A copy of the objects of one kind, which a watch keeps current. */
+/** An informer: an in-memory cache of the objects of one kind, which a list and a watch keep current. */
 import { backoffMs, type Clock, type Logger, sleep } from '@skarab/base';
 import type { Kind, KubeObject } from '../core/objects.ts';
 import { hasStatus, type KubernetesApi, type Selection, WATCH_SECONDS, type WatchEvent } from './kubernetes-api.ts';
@@ -15,21 +15,21 @@ export interface InformerContext {
 
 const BACKOFF = { initialMs: 500, maxMs: 15_000 };
 const SILENCE_MS = (WATCH_SECONDS + 5) * 1000;
-/** For a kind that is not installed. It begins short, because the chart installs the kinds together with the operator. */
+/** The backoff for a kind whose CRD is not installed. It starts short, because the Helm chart installs the CRDs at the same time as the operator. */
 const MISSING_KIND = { ...BACKOFF, maxMs: 60_000 };
 
 const keyOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
 const versionOf = ({ metadata }: KubeObject): bigint => BigInt(metadata.resourceVersion ?? 0);
 
 export class Informer {
-  /** Resolves after the first list. */
+  /** Resolves when the initial list has filled the cache, or the kind has turned out not to be installed. */
   readonly synced: Promise<void>;
   readonly #kind: Kind;
   readonly #selection: Selection;
   readonly #context: InformerContext;
   readonly #onChange: OnChange;
   readonly #objects = new Map<string, KubeObject>();
-  /** The version up to which the list and the watch have reported everything. */
+  /** The `resourceVersion` up to which the cache is complete, and from which the next watch resumes. */
   #version: string | undefined;
 
   constructor(kind: Kind, selection: Selection, context: InformerContext, onChange: OnChange) {
@@ -48,12 +48,12 @@ export class Informer {
     return this.#objects.values();
   }
 
-  /** Records the result of an own write, so that the next decision sees it even if the watch is late. */
+  /** Caches the result of the operator's own write, so that the next decision sees it even if the watch event is late. */
   written(object: KubeObject): void {
     if (versionOf(object) > BigInt(this.#version ?? 0)) this.#put(object);
   }
 
-  /** Records an own deletion. */
+  /** Removes a deleted object from the cache, unless a newer object has taken its name. */
   deleted(object: KubeObject): void {
     const before = this.#objects.get(keyOf(object));
     if (before === undefined || before.metadata.uid !== object.metadata.uid) return;
@@ -82,7 +82,7 @@ export class Informer {
         if (hasStatus(error, 410) || hasStatus(error, 404) || hasStatus(error, 504)) this.#version = undefined;
         else if (!signal.aborted) logger.warn({ error: (error as Error).message }, `Cannot watch ${this.#kind.plural}`);
       }
-      // A watch that ends at once counts as a failure, whatever the server says.
+      // A watch that ends early counts as a failure even without an error, so that the loop backs off instead of spinning.
       failures = clock.monotonicMs() - startMs < BACKOFF.maxMs ? failures + 1 : 0;
       if (failures > 0) await sleep(clock, backoffMs(backoff, failures), signal).catch(() => {});
     }

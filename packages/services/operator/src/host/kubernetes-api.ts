@@ -1,9 +1,9 @@
-/** The port through which the operator reaches Kubernetes. */
+/** The interface through which the operator calls the Kubernetes API. */
 import type { Kind, KubeObject } from '../core/objects.ts';
 
-/** The API server has refused a request. */
+/** An error response from the Kubernetes API server. */
 export class ApiError extends Error {
-  /** The status of HTTP, such as 409 for a conflict. */
+  /** The HTTP status, such as 409 for a conflict. */
   readonly status: number;
 
   constructor(status: number, message: string) {
@@ -15,13 +15,13 @@ export class ApiError extends Error {
 export const hasStatus = (error: unknown, status: number): boolean =>
   error instanceof ApiError && error.status === status;
 
-/** The server ends each watch after this time, so a longer silence means that the connection is dead. */
+/** The API server is asked to end each watch after this time, so a longer silence means that the connection is dead. */
 export const WATCH_SECONDS = 45;
 
 export interface Selection {
   /** Undefined for all namespaces. */
   readonly namespace: string | undefined;
-  /** Only objects that have this label. */
+  /** Selects only the objects that have this label, with any value. */
   readonly label?: string | undefined;
 }
 
@@ -30,9 +30,9 @@ export interface WatchEvent {
   readonly object: KubeObject;
 }
 
-/** Errors of all methods: ApiError, and those of the network. */
+/** All methods reject with an ApiError or a network error. */
 export interface KubernetesApi {
-  /** Whether the API server knows a kind. It needs no rights. */
+  /** Whether the API server knows a kind. This discovery request needs no RBAC permission. */
   serves(kind: Kind): Promise<boolean>;
   get<Type extends KubeObject>(
     kind: Kind<Type>,
@@ -43,7 +43,7 @@ export interface KubernetesApi {
     kind: Kind<Type>,
     selection: Selection,
   ): Promise<{ items: Type[]; resourceVersion: string }>;
-  /** Reports the changes after a version. It resolves when the server ends the watch. Errors: status 410 if the version is too old. */
+  /** Reports the changes after `resourceVersion`, and resolves when the server ends the watch. Errors: ApiError 410 if that version is too old. */
   watch(
     kind: Kind,
     selection: Selection,
@@ -52,7 +52,7 @@ export interface KubernetesApi {
     signal: AbortSignal,
   ): Promise<void>;
   create<Type extends KubeObject>(kind: Kind<Type>, object: Type): Promise<Type>;
-  /** Errors: status 409 if the object has changed since its `resourceVersion`. */
+  /** Updates an object or its status. Errors: ApiError 409 if the object has changed since its `resourceVersion`. */
   replace<Type extends KubeObject>(kind: Kind<Type>, object: Type, part?: 'status'): Promise<Type>;
   /** Applies a JSON merge patch, in which null removes a field. */
   patch<Type extends KubeObject>(kind: Kind<Type>, object: KubeObject, patch: object): Promise<Type>;

@@ -1,4 +1,10 @@
-/** The lease by which only one of several operators works. Times are measured on the own clock, so the machines' clocks need not agree. */
+/**
+ * Leader election with a Kubernetes Lease, so that only one operator replica reconciles at a time.
+ *
+ * Two active operators could each restart a different broker. So the leader gives up before another replica may take over, and each replica measures these times on its own monotonic clock. The hosts' clocks need not agree.
+ *
+ * For example, the leader starts its last successful renewal at second 0, and then loses its connection to the API server. It retries every 2 seconds, and stops all work at second 10. A standby takes the Lease only after it has seen it unchanged for 15 seconds, so at second 15 at the earliest.
+ */
 import { sleep } from '@skarab/base';
 import { LEASE, type Lease } from '../core/kinds.ts';
 import type { InformerContext } from './informer.ts';
@@ -6,14 +12,14 @@ import { hasStatus } from './kubernetes-api.ts';
 
 export const LEASE_NAME = 'skarab-operator';
 const DURATION_MS = 15_000;
-/** The holder stops this long after the start of its last renewal, well before another operator may begin. */
+/** The leader stops working this long after the start of its last successful renewal, well before the Lease expires. */
 const HOLD_MS = 10_000;
 const RETRY_MS = 2000;
 
 export interface LeaseName {
   readonly namespace: string;
   readonly name: string;
-  /** Differs for each process. */
+  /** The Lease's `holderIdentity`, which is unique to this process. */
   readonly identity: string;
 }
 
@@ -27,7 +33,7 @@ export class LeaseHolder {
     this.#context = context;
   }
 
-  /** Waits for the lease and renews it until the signal fires. `onLost` must fire it. It never rejects. */
+  /** Acquires the Lease and keeps renewing it until the context's signal is aborted. `onLost` must abort that signal. It never rejects. */
   async run(onAcquired: () => void, onLost: () => void): Promise<void> {
     const { clock, logger, signal } = this.#context;
     let expiry: { cancel(): void } | undefined;
@@ -47,7 +53,7 @@ export class LeaseHolder {
     expiry?.cancel();
   }
 
-  /** Lets another operator begin at once. Call it after all work has ended. It never rejects. */
+  /** Gives up the Lease, so that a standby can take over at once. Call it after all work has ended. It never rejects. */
   async release(): Promise<void> {
     const lease = this.#seen?.lease;
     if (lease?.spec?.holderIdentity === this.#name.identity)

@@ -1,4 +1,4 @@
-/** The objects of Kubernetes as controllers use them: reads come from memory, and writes go to the API server and into the memory. */
+/** The Kubernetes client that controllers use. Reads come from the informer caches. Writes go to the API server, and their results into the caches. */
 import { assert } from '@skarab/base';
 import type { Kind, KubeObject } from '../core/objects.ts';
 import { checkOwner, isUpToDate, merged, owned } from '../core/ownership.ts';
@@ -8,16 +8,16 @@ import type { KubernetesApi } from './kubernetes-api.ts';
 export class Objects {
   readonly #context: InformerContext;
   readonly #namespaces: readonly (string | undefined)[];
-  /** By kind, then by namespace. */
+  /** The informers by kind, and then by namespace. The namespace is undefined for an informer that watches all of them. */
   readonly #informers = new Map<string, Map<string | undefined, Informer>>();
 
-  /** Without `namespaces`, it watches all. After the signal, every write fails. */
+  /** If `namespaces` is empty, it watches all namespaces. Once the context's signal is aborted, every write fails. */
   constructor(context: InformerContext, namespaces: readonly string[]) {
     this.#context = context;
     this.#namespaces = namespaces.length === 0 ? [undefined] : namespaces;
   }
 
-  /** Starts to watch the objects of a kind, or those of them with a label. Resolves when they are in memory. */
+  /** Starts to watch the objects of a kind, or only those that have `label`. Resolves when the cache is filled. */
   async watch(kind: Kind, label: string | undefined, onChange: OnChange): Promise<void> {
     const informers = new Map(
       this.#namespaces.map((namespace) => [
@@ -29,20 +29,20 @@ export class Objects {
     await Promise.all(informers.values().map(({ synced }) => synced));
   }
 
-  /** Returns a watched object. */
+  /** Returns an object of a watched kind from the cache. */
   get<Type extends KubeObject>(kind: Kind<Type>, namespace: string, name: string): Type | undefined {
     assert(this.#informers.has(kind.kind), `no controller watches ${kind.plural}`);
     return this.#informerOf(kind, namespace)?.get(namespace, name) as Type | undefined;
   }
 
-  /** Returns the watched objects of a kind in a namespace. */
+  /** Returns the cached objects of a watched kind in a namespace. */
   list<Type extends KubeObject>(kind: Kind<Type>, namespace: string | undefined): Type[] {
     assert(this.#informers.has(kind.kind), `no controller watches ${kind.plural}`);
     const all = [...(this.#informerOf(kind, namespace)?.values() ?? [])];
     return all.filter(({ metadata }) => metadata.namespace === namespace) as Type[];
   }
 
-  /** Returns an object that need not be watched, such as a user's own Secret. It asks the API server unless the object is in memory. */
+  /** Returns an object from the cache, or else from the API server. Use it for objects that may not be watched, such as a Secret that a user has created. */
   async fetch<Type extends KubeObject>(
     kind: Kind<Type>,
     namespace: string | undefined,
@@ -53,8 +53,8 @@ export class Objects {
   }
 
   /**
-   * Creates or updates an object of `owner`, in its namespace and with the usual labels. It writes nothing without a change.
-   * Errors: Refusal if a stranger has an object of this name; ApiError.
+   * Creates or updates an object for `owner`, in the owner's namespace and with the standard labels. It sends no request if nothing has changed.
+   * Errors: InvalidResourceError if an object of this name belongs to someone else; ApiError.
    */
   async apply<Type extends KubeObject>(kind: Kind<Type>, object: Type, owner: KubeObject): Promise<Type> {
     const wanted = owned(object, owner);
@@ -68,7 +68,7 @@ export class Objects {
     return this.#written(kind, await this.#api.create(kind, object));
   }
 
-  /** Errors: ApiError 409 if the object has changed since it was read. */
+  /** Updates an object or its status. Errors: ApiError 409 if the object has changed since it was read. */
   async replace<Type extends KubeObject>(kind: Kind<Type>, object: Type, part?: 'status'): Promise<Type> {
     return this.#written(kind, await this.#api.replace(kind, object, part));
   }

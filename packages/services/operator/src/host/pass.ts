@@ -1,4 +1,4 @@
-/** One pass over one resource: what all kinds share before and after their controller. */
+/** Runs one reconciliation of one resource: the field validation, pausing, error handling and status update that all controllers share. */
 import { notReady, PAUSED, Refusal, warning, withTimes } from '../core/conditions.ts';
 import type { FateTable } from '../core/fates.ts';
 import { isAnnotated, isSame, type Kind, type Resource } from '../core/objects.ts';
@@ -6,17 +6,17 @@ import type { Context, Controller, Outcome } from './controller.ts';
 import { hasStatus } from './kubernetes-api.ts';
 
 const RESYNC_MS = 120_000;
-/** What a refused resource lacks may be an object that is not watched. */
+/** How soon an invalid resource is checked again. It may only lack an object that is not watched, such as a user's Secret. */
 const REFUSED_MS = 30_000;
 export const PAUSE = 'strimzi.io/pause-reconciliation';
 
 export interface PassResult {
   readonly againMs: number;
-  /** A failed pass is retried with a back-off. */
+  /** Whether the reconciliation has failed. It is then retried with backoff. */
   readonly hasFailed: boolean;
 }
 
-/** Never rejects. */
+/** Reconciles one resource and writes its status. It never rejects. */
 export async function runPass(
   controller: Controller,
   fates: FateTable,
@@ -37,7 +37,7 @@ export async function runPass(
     await report(outcome);
     return { againMs: outcome?.againMs ?? RESYNC_MS, hasFailed: false };
   } catch (error) {
-    // A conflict only means that the pass has seen a stale object.
+    // A 409 conflict only means that the cache was stale, so it is retried without being reported.
     if (!hasStatus(error, 409) && !context.signal.aborted) {
       const { message } = error as Error;
       context.logger.warn({ kind: resource.kind, name: resource.metadata.name, error: message }, 'A pass has failed');
@@ -68,9 +68,9 @@ async function outcomeOf(
   }
 }
 
-/** Writes the status of a resource, unless it is the same. Resolves with the conditions that are new. */
+/** Writes a resource's status if it has changed. Resolves with the conditions that are new. */
 export async function writeStatus(kind: Kind<Resource>, resource: Resource, outcome: Outcome, context: Context) {
-  // The pass may have changed the resource, or removed its last finalizer.
+  // Read the resource again: the reconciliation may have changed it, or removed its last finalizer and so deleted it.
   const latest = context.objects.get(kind, context.namespace, resource.metadata.name);
   if (latest === undefined || latest.metadata.uid !== resource.metadata.uid) return [];
   const previous = latest.status?.conditions ?? [];

@@ -1,4 +1,4 @@
-/** Makes keys, certificates and stores. All texts are PEM. */
+/** Generates keys, certificates and PKCS #12 stores. Keys and certificates are passed as PEM strings. */
 import { createPrivateKey, createPublicKey, generateKeyPair, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { promisify } from 'node:util';
 import type { Clock, Random } from '@skarab/base';
@@ -18,13 +18,13 @@ export interface IdentityRequest {
   readonly organization?: string;
   readonly hosts?: readonly string[];
   readonly validityMs: number;
-  /** Default: a new key. */
+  /** An existing private key to certify. By default, a new key is generated. */
   readonly key?: string | undefined;
 }
 
-/** Certificates are valid from the past on, because the clocks of machines differ. */
+/** Certificates are backdated by this much, to allow for clock skew between hosts. */
 const SKEW_MS = 600_000;
-/** Each replacement adds a certificate to the chain, until the replaced authority has expired. */
+/** The maximum number of cross-signed certificates in a chain. Each CA key replacement adds one, which is used until the replaced CA expires. */
 const MAX_BRIDGES = 3;
 
 const certificateOf = (parsed: X509Certificate): Certificate => ({
@@ -32,7 +32,7 @@ const certificateOf = (parsed: X509Certificate): Certificate => ({
   notAfterMs: parsed.validToDate.getTime(),
 });
 
-/** Returns the signer of a key and its certificates; undefined unless one of them is for that key. */
+/** Builds a signer from a PEM private key and PEM certificates. Returns undefined if they are invalid, or no certificate matches the key. */
 export function signerOf(key: string | undefined, certificates: string | undefined): Signer | undefined {
   if (key === undefined || certificates === undefined) return undefined;
   try {
@@ -57,7 +57,7 @@ export class Pki {
   readonly #random: Random;
   readonly #keyType: 'rsa' | 'ec';
 
-  /** Keys are RSA, as Strimzi's are, because users' lists of cipher suites often allow no others. EC keys make tests faster. */
+  /** Keys are RSA by default, as with Strimzi, because users' cipher suite lists often allow nothing else. Tests use EC keys, which are faster to generate. */
   constructor(clock: Clock, random: Random, keyType: 'rsa' | 'ec' = 'rsa') {
     this.#clock = clock;
     this.#random = random;
@@ -93,7 +93,7 @@ export class Pki {
     };
   }
 
-  /** With `previous`, its chain leads to that signer too, so that clients which only trust the previous one go on working. */
+  /** Generates a self-signed CA. If `previous` is given, it cross-signs the new CA, so that clients that trust only the previous CA keep working. */
   async newSigner(
     subject: { commonName: string; organization: string },
     validityMs: number,
@@ -113,7 +113,7 @@ export class Pki {
     return { ...own, key, chain: [certificateOf(bridge), ...previous.chain].slice(0, MAX_BRIDGES) };
   }
 
-  /** Returns a new certificate with the same name and key. */
+  /** Returns the signer with a new self-signed certificate for the same subject and key. */
   renew(signer: Signer, validityMs: number): Signer {
     const subject = new X509Certificate(signer.pem);
     const request = { ...this.#validity(validityMs), subject, publicKey: subject.publicKey, isAuthority: true };

@@ -1,4 +1,4 @@
-/** Reads what the operator has stored about a cluster. */
+/** Reads the cluster state and the CA state that the operator has stored in Kubernetes. */
 import { AUTHORITY_KEY, type Authority } from '../core/cluster/authority.ts';
 import { LEDGER_KEY, type Ledger } from '../core/cluster/ledger.ts';
 import type { AuthorityName, Names } from '../core/cluster/names.ts';

@@ -1,4 +1,4 @@
-/** Runs work by keys: never twice at once for one key, and once more if the key was added meanwhile. */
+/** A work queue of keys. A key is never processed twice at the same time. If it is added while it is being processed, it is processed once more afterwards. */
 import type { Clock, Timer } from '@skarab/base';
 
 export class WorkQueue {
@@ -10,7 +10,7 @@ export class WorkQueue {
   readonly #timers = new Map<string, Timer>();
   #isOpen = false;
 
-  /** `work` resolves with the milliseconds after which it wants to run again, and never rejects. */
+  /** `work` must never reject. It resolves with the milliseconds after which to requeue the key, or with undefined to drop it. */
   constructor(clock: Clock, concurrency: number, work: (key: string) => Promise<number | undefined>) {
     this.#clock = clock;
     this.#concurrency = concurrency;
@@ -19,11 +19,11 @@ export class WorkQueue {
 
   add(key: string): void {
     this.#pending.add(key);
-    // The caller may be in the middle of a change.
+    // Start the work in a microtask, because the caller may be in the middle of updating the cache.
     if (this.#isOpen) queueMicrotask(() => this.#startSome());
   }
 
-  /** Until this call, keys are only collected. */
+  /** Starts processing. Until this call, added keys are only collected. */
   open(): void {
     this.#isOpen = true;
     this.#startSome();

@@ -1,4 +1,4 @@
-/** An API server in memory, with versions, generations, statuses, finalizers, owners and watches. It has no schemas and runs no pods. */
+/** An in-memory Kubernetes API server for tests, with resource versions, generations, statuses, finalizers, garbage collection and watches. It validates no schemas and runs no pods. */
 import type { Clock } from '@skarab/base';
 import { POD_SET } from '../core/kinds.ts';
 import { isRecord, isSame, type Kind, type KubeObject, labelOf, type Manifest, timestampOf } from '../core/objects.ts';
@@ -31,17 +31,17 @@ function patched(target: unknown, patch: unknown): unknown {
   return result;
 }
 
-/** The methods of `KubernetesApi` are the operator's, and are recorded. The synchronous ones are for the test, which plays user and kubelet. */
+/** The operator calls the `KubernetesApi` methods, and these calls are recorded. A test uses the synchronous methods to act as the user and the kubelet. */
 export class MemoryApi implements KubernetesApi {
-  /** Each request of the operator, such as `update Secret a` or `update Kafka/status a`. */
+  /** A log of the operator's requests, such as `update Secret a` or `update Kafka/status a`. */
   readonly requests: string[] = [];
-  /** The kinds that are not installed. */
+  /** The kinds whose CRDs are not installed. */
   readonly missingKinds = new Set([POD_SET.kind]);
-  /** Called before each request. It may throw. */
+  /** Called before each request. A test throws from it to make the request fail. */
   onRequest: (verb: string, kind: Kind, part: string | undefined) => void = () => {};
-  /** Changes each object that is created, as an admission policy does. It may throw. */
+  /** Acts as an admission webhook: it can change each object that is created, or throw to reject it. */
   admit: (object: Manifest) => Manifest = (object) => object;
-  /** While true, watches are open but receive nothing, not even their end. */
+  /** While true, watches stay open but receive no events and never time out, like a dead connection. */
   dropsWatches = false;
   readonly #clock: Clock;
   readonly #objects = new Map<string, Manifest>();
@@ -54,7 +54,7 @@ export class MemoryApi implements KubernetesApi {
     this.#clock = clock;
   }
 
-  /** The requests that have changed something, besides the lease. */
+  /** The recorded create, update, patch and delete requests, except those for the Lease. */
   get writes(): string[] {
     return this.requests.filter((request) => /^(create|update|patch|delete) (?!Lease)/.test(request));
   }
@@ -74,7 +74,7 @@ export class MemoryApi implements KubernetesApi {
     return this.#store(patched(before, object) as Manifest, before) as KubeObject as Type;
   }
 
-  /** Deletes as a user does. A pod on a machine and an object with finalizers only begin to terminate, unless `isForced`. */
+  /** Deletes an object as `kubectl delete` does. A scheduled pod or an object with finalizers only gets a deletion timestamp, unless `isForced` is set. */
   remove({ kind, metadata }: KubeObject, isForced = false): void {
     const object = this.#objects.get(keyOf(kind, metadata.namespace, metadata.name));
     if (object === undefined) return;

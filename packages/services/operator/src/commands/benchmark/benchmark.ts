@@ -1,4 +1,4 @@
-/** `skarab operator benchmark`: creates a cluster, measures it and its operator, and deletes it. It uses only what Strimzi has too. */
+/** `skarab operator benchmark`: creates a cluster, measures it and its operator, and deletes it. It uses only features that Strimzi also has, so it can measure either operator. */
 import { ConcurrencyLimit, sleep } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { isReady } from '../../core/cluster/pods.ts';
@@ -101,7 +101,7 @@ class Run {
     });
   }
 
-  /** The topics go first, because Strimzi would leave their finalizers without their cluster. */
+  /** Deletes what the benchmark has created. The KafkaTopics go first, because Strimzi never removes their finalizers once their cluster is gone. */
   async cleanUp(): Promise<void> {
     const { api } = this.#context;
     for (const [kind, object] of this.#created) if (kind === TOPIC) await api.delete(kind, object);

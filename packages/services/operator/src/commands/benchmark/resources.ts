@@ -1,4 +1,4 @@
-/** The settings of the benchmark, and the resources that it gives to whichever operator serves its namespace. */
+/** The benchmark's settings, and the custom resources that it creates for the operator under test. */
 import { KAFKA, POOL } from '../../core/cluster/resources.ts';
 import type { Kind, Manifest } from '../../core/objects.ts';
 import { CLUSTER_LABEL, SERVED_LABEL } from '../../core/ownership.ts';

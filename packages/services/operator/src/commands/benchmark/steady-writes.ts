@@ -1,4 +1,4 @@
-/** Writes to every partition of a topic while something else happens, and measures the longest wait. */
+/** Keeps producing to every partition of a topic during an operation such as a rolling update, and measures the slowest send. */
 import { type Clock, sleep } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 
@@ -8,7 +8,7 @@ const INTERVAL_MS = 20;
 export interface Writes {
   readonly acknowledged: number;
   readonly failed: number;
-  /** The acknowledged records that the partitions do not have in the end. */
+  /** The number of acknowledged records that are not in the topic at the end. */
   readonly missing: number;
   readonly longestMs: number;
 }

@@ -1,4 +1,4 @@
-/** Serves a Kafka and its pools: it observes, takes the step that the core decides, and repeats that until it must wait. */
+/** Reconciles a Kafka and its KafkaNodePools: observes the cluster, takes the step that `decide` returns, and repeats until it has to wait. */
 import { type Attempts, type Decision, decide, firstStepOf } from '../../core/cluster/decide/decide.ts';
 import { launchPods } from '../../core/cluster/decide/launching.ts';
 import { KAFKA_FATES } from '../../core/cluster/fates.ts';
@@ -17,11 +17,11 @@ import { storedLedger } from '../../host/stored.ts';
 import { DEPLOYMENT, OWNED_KINDS, observe, observePods } from './observe.ts';
 import { perform } from './perform.ts';
 
-/** How often Kafka is asked: for the budget of evictions, while the operator waits, and after a failed step. */
+/** Requeue intervals: when the cluster is ready (to keep the PodDisruptionBudget current), while waiting for a change, and after a failed step. */
 const [READY_MS, WAITING_MS, FAILED_MS] = [5000, 1000, 10_000];
-/** No decision rests on older responses of Kafka. */
+/** The maximum age of the Kafka state on which a decision is based. */
 const LIVE_MS = 1000;
-/** A step that is due again and again within one pass has no effect. */
+/** A step that is decided this often in one reconciliation evidently has no effect yet, so the operator waits instead of repeating it. */
 const MAX_REPEATS = 5;
 
 export const kafkaController: Controller<KafkaResource> = {
@@ -54,7 +54,7 @@ async function reconcile(resource: KafkaResource, context: Context): Promise<Out
   let spec: ClusterSpec | undefined;
   const decision = await takeSteps(resource, context, async (attempts, isLiveStale) => {
     const latest = objects.get(KAFKA, namespace, name);
-    // The next pass judges a changed resource.
+    // The resource has changed since this reconciliation began. Stop, so that the next one validates the new version first.
     if (spec !== undefined && !isUnchanged(latest, resource)) return { waits: [CHANGED], warnings: [] };
     const pools = objects
       .list(POOL, namespace)
@@ -89,7 +89,7 @@ function isUnchanged(latest: KafkaResource | undefined, { metadata }: KafkaResou
   );
 }
 
-/** Resolves with the first decision that has no step. */
+/** Takes the steps that `next` decides, one after another. Resolves with the first decision that has no step. */
 async function takeSteps(
   resource: KafkaResource,
   context: Context,
@@ -110,7 +110,7 @@ async function takeSteps(
       continue;
     }
     counts.set(text, (counts.get(text) ?? 0) + 1);
-    // Brokers learn of a change a moment after the controller.
+    // Don't repeat a change to Kafka in this reconciliation: brokers see it a moment after the controller, so it may not be visible yet.
     if (hasChangedKafka || counts.get(text)! >= MAX_REPEATS) attempts.set(text, '');
     if (reason === undefined) context.logger.debug({ cluster: resource.metadata.name }, text);
     else await context.event({ reason, message: `${text}.` }, reason === 'Unavailable' ? 'Warning' : 'Normal');

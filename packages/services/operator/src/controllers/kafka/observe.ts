@@ -1,4 +1,4 @@
-/** Collects what Kubernetes knows about a cluster. */
+/** Collects the Kubernetes side of a cluster's observed state: its objects, certificate authorities and listener keys. */
 import { randomUuid } from '@skarab/base';
 import { Cron } from 'croner';
 import type { AuthorityName } from '../../core/cluster/names.ts';
@@ -31,7 +31,7 @@ export const OWNED_KINDS = [
   kinds.TLS_ROUTE,
 ];
 
-/** Returns what is known without valid resources, which suffices to create pods. */
+/** Observes only what is needed to recreate pods. It works even if the Kafka resource or one of its pools is invalid. */
 export async function observePods(resource: KafkaResource, context: Context): Promise<Observed> {
   const { objects, namespace, clock, random } = context;
   const machines = new Map<string, kinds.Machine>();
@@ -49,7 +49,7 @@ export async function observePods(resource: KafkaResource, context: Context): Pr
   return { ...NOTHING_OBSERVED, nowMs: clock.nowMs(), objects: own, machines, newId: () => randomUuid(random.bytes) };
 }
 
-/** Reads the objects last, so that they are no older than `live`. Errors: Refusal. */
+/** Combines `live` with the cluster's Kubernetes objects. The objects are read last, so that they are no older than `live`. Errors: InvalidResourceError. */
 export async function observe(spec: ClusterSpec, live: Live, context: Context): Promise<Observed> {
   const listenerKeys = await readListenerKeys(spec, context);
   const leftovers = storedLedger(context.objects, spec.names)?.isTakingOver ? await readLeftovers(spec, context) : [];
@@ -81,7 +81,7 @@ async function readAuthority(
       objects.fetch(kinds.SECRET, namespace, name),
     ),
   );
-  // Whoever can create a Secret of this name must not become the authority of a cluster that generates its own.
+  // Check the owner, or anyone who can create a Secret of this name could plant a CA in a cluster that is meant to generate its own.
   for (const secret of [key, certificate]) if (isGenerated && secret !== undefined) checkOwner(secret, resource);
   return { state, given: signerOf(secretText(key, 'ca.key'), secretText(certificate, 'ca.crt')) };
 }
@@ -119,7 +119,7 @@ async function readLeftovers(
   );
 }
 
-/** The windows are expressions of Quartz, in UTC. Errors: Refusal. */
+/** Whether the current minute lies in a maintenance window, or no window is configured. Windows are Quartz cron expressions in UTC. Errors: InvalidResourceError. */
 export function isInWindow(windows: readonly string[], nowMs: number): boolean {
   const minuteMs = nowMs - (nowMs % 60_000);
   const matches = windows.map((window) => {

@@ -12,7 +12,7 @@ import { checkOwner } from '../../core/ownership.ts';
 import { secretData, secretText } from '../../core/secrets.ts';
 import type { Context } from '../../host/controller.ts';
 
-/** Resolves with whether the action has gone to Kafka. Errors: Refusal; ApiError; KafkaError. */
+/** Performs one action. Resolves with true if it was a request to Kafka, and with false if it went to Kubernetes. Errors: InvalidResourceError; ApiError; KafkaError. */
 export async function perform(action: Action, resource: KafkaResource, context: Context): Promise<boolean> {
   const { objects, namespace } = context;
   context.signal.throwIfAborted();
@@ -30,7 +30,7 @@ export async function perform(action: Action, resource: KafkaResource, context: 
       await objects.delete(action.kind, action.object);
       return false;
     case 'annotate':
-      // With the UID, the patch fails for a newer object of this name.
+      // The UID makes the patch fail if the object has been replaced by a newer one with the same name.
       await objects.patch(action.kind, action.object, {
         metadata: { uid: action.object.metadata.uid, annotations: action.annotations },
       });
@@ -58,7 +58,7 @@ async function secretOf(
   if (action.type === 'authority')
     return { metadata, values: { [AUTHORITY_KEY]: JSON.stringify(await changedAuthority(action, resource, context)) } };
   if (action.type === 'publish') {
-    // Clients may have the password in their configuration.
+    // Keep the truststore password, because clients may have it in their configuration.
     const password = secretText(objects.get(SECRET, namespace, metadata.name), 'ca.password') ?? pki.password();
     return {
       metadata,

@@ -1,6 +1,7 @@
 /**
- * A certificate authority of a cluster. Its key is replaced in three steps, each of which is one write of this value: nodes trust the `next` signer,
- * it becomes the `current` one, and the `old` certificate is dropped.
+ * The stored state of a cluster CA or clients CA.
+ *
+ * Its key is replaced in three steps, each of which is one write of this value: all nodes learn to trust the `next` signer, that signer becomes the `current` one, and finally the `old` certificate is dropped.
  */
 
 export interface Certificate {
@@ -9,9 +10,9 @@ export interface Certificate {
 }
 
 export interface Signer extends Certificate {
-  /** PEM. */
+  /** The private key, as PEM. */
   readonly key: string;
-  /** The certificates that are sent with those that it has signed, such as intermediate ones. */
+  /** The certificates, such as intermediate CAs, that are appended to each certificate that this signer issues. */
   readonly chain: readonly Certificate[];
 }
 
@@ -19,16 +20,16 @@ export interface Authority {
   readonly current: Signer;
   readonly next?: Signer | undefined;
   readonly old: readonly (Certificate & { readonly replacedMs: number })[];
-  /** Strimzi's counters, which some tools watch. */
+  /** The values of Strimzi's annotations `ca-cert-generation` and `ca-key-generation`, which some tools watch. */
   readonly certificateGeneration: number;
   readonly keyGeneration: number;
-  /** The annotation that has forced a change and is not removed yet, so that it acts only once. */
+  /** The force-renew or force-replace annotation that has been acted on but not yet removed. Storing it keeps the annotation from taking effect twice. */
   readonly forcedBy?: string | undefined;
 }
 
-/** The key of the JSON in the Secret. */
+/** The key under which the CA's state Secret holds this value as JSON. */
 export const AUTHORITY_KEY = 'authority.json';
 
-/** Returns the certificates to trust, as PEM. The first belongs to the key in use. */
+/** Returns the CA certificates that peers must trust, as concatenated PEM. The current one comes first. */
 export const trustBundleOf = ({ current, next, old }: Authority): string =>
   [current, ...(next ? [next] : []), ...old].map(({ pem }) => pem).join('');

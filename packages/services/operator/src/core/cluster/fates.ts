@@ -1,4 +1,4 @@
-/** The fates of the fields of Kafka and KafkaNodePool. */
+/** The support level of each field of Kafka and KafkaNodePool. */
 import { below, type Fates, ignored, refused, works } from '../fates.ts';
 import { CONTAINER_FATES, POD_FATES } from '../templates.ts';
 

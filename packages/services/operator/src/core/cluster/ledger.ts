@@ -1,47 +1,44 @@
-/** What the operator must remember about a cluster. It is kept in a ConfigMap, and each claim has a copy, so that it outlives the resources. */
+/** The state that the operator must keep about a cluster. It is stored in a ConfigMap, and copied into an annotation on each PVC, so that it survives the deletion of the Kafka resource. */
 import type { NodeName } from './names.ts';
 import type { Role } from './resources.ts';
 
 export interface LedgerVolume {
-  /** `data`, or `data-ID` with JBOD. */
+  /** The volume name: `data`, or `data-ID` with JBOD storage. */
   readonly name: string;
   readonly isPersistent: boolean;
 }
 
 export interface LedgerNode extends NodeName {
-  /** A node keeps a role until it has handed over its replicas or its vote. Without roles, it is being deleted. */
+  /** A node keeps the broker role until it has no replicas, and the controller role until it is no longer a voter. A node without roles is being deleted. */
   readonly roles: readonly Role[];
-  /** Likewise, a node keeps a volume until it is empty. */
+  /** A volume that was removed from the pool stays in this list until it has no replicas. */
   readonly volumes: readonly LedgerVolume[];
   readonly metadataVolume: string;
-  /** Its pool no longer wants it. */
+  /** Set if the node's pool has been scaled down or deleted, so that the node is to be drained and removed. */
   readonly isLeaving?: true | undefined;
-  /** It is a new broker, which the rebalancer is to fill. */
+  /** Set on a new broker until the automatic `add-brokers` rebalance has been started for it. */
   readonly needsReplicas?: true | undefined;
 }
 
 export interface Ledger {
-  /** Grows with each change, so that the newest copy can be found. */
+  /** Incremented on every change, so that the newest of the copies on the PVCs can be found. */
   readonly revision: number;
   readonly clusterId: string;
-  /** Set until the cluster has run for the first time. */
+  /** Set until a new cluster has formed its quorum and has its dynamic configurations. Until then, the bootstrap Service selects no pods. */
   readonly isNew?: true | undefined;
-  /**
-   * The controllers with which new volumes are formatted, until they have elected a leader. After that, a controller that loses its volume must not
-   * return with its old directory ID, because it has forgotten its votes.
-   */
+  /** The value of `--initial-controllers` with which new volumes are formatted. It is cleared once the quorum has a leader: from then on, a controller that loses its volume has forgotten its votes, and must not return with its old directory ID. */
   readonly founders?: string | undefined;
-  /** The static quorum of a cluster that was taken over from Strimzi. */
+  /** The value of `controller.quorum.voters`. It is set only for a cluster that was taken over from Strimzi, which has a static quorum. */
   readonly voters?: string | undefined;
   readonly isTakingOver?: true | undefined;
-  /** The dynamic configurations that the operator has set, and so may remove. */
+  /** The names of the dynamic configurations that the operator has set. It removes no others. */
   readonly configKeys: readonly string[];
   readonly hasQuotas?: true | undefined;
-  /** By ascending ID. */
+  /** Sorted by node ID. */
   readonly nodes: readonly LedgerNode[];
 }
 
-/** The key in the ConfigMap, and the annotation of claims. */
+/** The ConfigMap key and the PVC annotation that hold the cluster state as JSON. */
 export const LEDGER_KEY = 'ledger.json';
 export const LEDGER_ANNOTATION = 'skarab.io/ledger';
 

@@ -8,7 +8,7 @@ export const REPLICATION_PORT = 9091;
 export const METRICS_PORT = 9404;
 export const CONTROLLER_LISTENER = `CONTROLPLANE-${CONTROLLER_PORT}`;
 export const REPLICATION_LISTENER = `REPLICATION-${REPLICATION_PORT}`;
-/** The organization in the certificates of nodes and of the operator. No KafkaUser gets it. */
+/** The organization (O) in the certificate subjects of the nodes and the operator. KafkaUser certificates never have it, so they cannot impersonate either. */
 export const ORGANIZATION = 'io.strimzi';
 export const OPERATOR_NAME = 'cluster-operator';
 
@@ -19,7 +19,7 @@ export interface NodeName {
   readonly pool: string;
 }
 
-/** This listener keeps the names that it had before Strimzi allowed several. */
+/** Whether this is the `external` listener on port 9094, whose objects keep the names from before Strimzi supported several external listeners. */
 const isLegacy = ({ name, port, type }: Listener): boolean =>
   name === 'external' && port === 9094 && type !== 'internal' && type !== 'cluster-ip';
 
@@ -36,7 +36,7 @@ export const logDirOf = (volume: string, nodeId: number): string => `${mountPath
 export class Names {
   readonly cluster: string;
   readonly namespace: string;
-  /** The name of the service account and the disruption budget, and the common name of the nodes. */
+  /** `CLUSTER-kafka`: the name of the service account and the PodDisruptionBudget, and the common name in the node certificates. */
   readonly component: string;
   readonly bootstrap: string;
   readonly brokers: string;
@@ -54,7 +54,7 @@ export class Names {
     this.selector = { [CLUSTER_LABEL]: cluster, 'strimzi.io/kind': 'Kafka', 'strimzi.io/name': this.component };
   }
 
-  /** Also the name of the node's ConfigMap and Secret. */
+  /** Returns the name of a node's pod, which is also the name of its ConfigMap and Secret. */
   pod({ id, pool }: NodeName): string {
     return `${this.cluster}-${pool}-${id}`;
   }
@@ -71,18 +71,18 @@ export class Names {
     return `${this.pod(node)}.${this.serviceHost(this.brokers)}`;
   }
 
-  /** The Service of a listener that is not internal, for one broker or for the bootstrap. */
+  /** Returns the name of the Service that exposes a non-internal listener for one broker, or for bootstrapping if `node` is undefined. */
   listenerService(listener: Listener, node: NodeName | undefined): string {
     if (node === undefined) return `${this.component}-${listener.name}-bootstrap`;
     return isLegacy(listener) ? this.pod(node) : `${this.cluster}-${node.pool}-${listener.name}-${node.id}`;
   }
 
-  /** The Ingress, Route or TLSRoute in front of that Service. */
+  /** Returns the name of the Ingress, Route or TLSRoute in front of the listener's Service. */
   listenerRoute(listener: Listener, node: NodeName | undefined): string {
     return node === undefined && isLegacy(listener) ? this.bootstrap : this.listenerService(listener, node);
   }
 
-  /** The Secrets of an authority: Strimzi's two, and the one in which the operator keeps a replacement's progress. */
+  /** Returns the names of a CA's Secrets: Strimzi's key and certificate Secrets, and the one in which the operator stores the CA's state. */
   authority(which: AuthorityName): { readonly key: string; readonly certificate: string; readonly state: string } {
     const key = `${this.cluster}-${which}-ca`;
     return { key, certificate: `${key}-cert`, state: `${key}-state` };

@@ -1,4 +1,4 @@
-/** All that the operator knows about a cluster when it decides. */
+/** The observed state of a cluster: everything that `decide` knows about Kubernetes and Kafka. */
 import type { Machine } from '../kinds.ts';
 import type { Kind, KubeObject, Texts } from '../objects.ts';
 import type { Authority, Signer } from './authority.ts';
@@ -6,7 +6,7 @@ import type { Ledger } from './ledger.ts';
 import type { AuthorityName } from './names.ts';
 import type { ClusterSpec } from './spec/cluster-spec.ts';
 
-/** A node that fetches the metadata log. */
+/** A voter or an observer of the KRaft quorum. */
 export interface QuorumMember {
   readonly id: number;
   readonly directoryId: string;
@@ -32,7 +32,7 @@ export interface PartitionState {
 export interface BrokerState {
   readonly id: number;
   readonly isFenced: boolean;
-  /** Its own dynamic configurations; undefined if it does not respond. */
+  /** The broker's per-broker dynamic configurations; undefined if it does not respond. */
   readonly config?: Texts | undefined;
   /** The number of replicas in each log directory. It is only read for a broker that is to lose a volume. */
   readonly replicaCounts?: Readonly<Record<string, number>> | undefined;
@@ -42,43 +42,43 @@ export interface BrokerState {
 export interface KafkaState {
   readonly brokers: readonly BrokerState[];
   readonly partitions: readonly PartitionState[];
-  /** The dynamic defaults of the cluster. */
+  /** The cluster-wide dynamic broker configurations. */
   readonly config: Texts;
   readonly defaultQuotas: Readonly<Record<string, number>>;
   readonly metadataLevel: number;
-  /** Whether replicas are being moved. */
+  /** Whether a rebalance or a partition reassignment is in progress. It is only checked where scaling depends on it. */
   readonly isMoving: boolean;
 }
 
-/** What the running nodes report. A part is missing if they do not respond. */
+/** What the running nodes report. `quorum` is undefined if the controllers do not respond, and `kafka` if the brokers do not. */
 export interface Live {
   readonly quorum?: QuorumState | undefined;
   readonly kafka?: KafkaState | undefined;
-  /** Why a part is missing. */
+  /** The error that explains why `quorum` or `kafka` is undefined. */
   readonly problem?: string | undefined;
-  /** The serial number of the certificate that each node presents. */
+  /** The serial number of the TLS certificate that each running node presents, by node ID; '' if the node does not respond. */
   readonly serials: ReadonlyMap<number, string>;
 }
 
 export interface AuthorityState {
   readonly state: Authority | undefined;
-  /** What Strimzi's two Secrets hold, if a user or Strimzi has written them. */
+  /** The CA in Strimzi's key and certificate Secrets, if a user or Strimzi has provided it. */
   readonly given: Signer | undefined;
 }
 
 export interface Observed extends Live {
   readonly nowMs: number;
-  /** The objects with the label of the cluster, by `KIND/NAME`. */
+  /** The cluster's Kubernetes objects, keyed by `KIND/NAME`. */
   readonly objects: ReadonlyMap<string, KubeObject>;
   readonly authorities: Readonly<Record<AuthorityName, AuthorityState>>;
-  /** The key and certificates of each listener that has its own, as PEM. */
+  /** The PEM key and certificate chain of each listener that has `brokerCertChainAndKey`, by listener name. */
   readonly listenerKeys: ReadonlyMap<string, { readonly key: string; readonly chain: string }>;
-  /** The machines of the pods that wait for their placement. */
+  /** The Kubernetes nodes, by name, that host pods which still wait for their rack or node port address. */
   readonly machines: ReadonlyMap<string, Machine>;
-  /** The pod sets and deployments of Strimzi that a take-over must remove. */
+  /** The StrimziPodSets and Deployments that a takeover from Strimzi still has to delete. */
   readonly leftovers: readonly KubeObject[];
   readonly isInMaintenanceWindow: boolean;
-  /** Returns a random UUID in Kafka's form. */
+  /** Returns a random UUID in Kafka's Base64 format. */
   newId(): string;
 }
 
@@ -92,14 +92,14 @@ export const NOTHING_OBSERVED: Omit<Observed, 'objects' | 'newId'> = {
   isInMaintenanceWindow: false,
 };
 
-/** What is wanted, what is remembered, and what is. */
+/** The three inputs of every decision: the desired spec, the stored cluster state, and the observed state. */
 export interface View {
   readonly spec: ClusterSpec;
   readonly ledger: Ledger;
   readonly observed: Observed;
 }
 
-/** What suffices to keep the pods of a cluster alive. It needs no valid resources. */
+/** The part of a `ClusterView` that is needed to recreate pods. It is available even if the resources are invalid. */
 export interface Site extends Omit<View, 'spec'> {
   readonly spec: Pick<ClusterSpec, 'names' | 'resource'>;
 }

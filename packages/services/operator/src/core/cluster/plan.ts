@@ -1,4 +1,4 @@
-/** Says what the operator would do to bring a cluster to a spec. */
+/** Describes, for `skarab operator plan`, what the operator would do to bring a cluster to a new spec. */
 import { CLAIM } from '../kinds.ts';
 import { bytesOf } from '../quantity.ts';
 import { firstLedger } from './decide/identity.ts';
@@ -12,7 +12,7 @@ import { blueprintIn, renderConfigMap } from './render/node.ts';
 import type { ClusterSpec } from './spec/cluster-spec.ts';
 import { metadataVersionOf } from './spec/versions.ts';
 
-/** Returns a sentence for each change. `before` is the spec that is applied now. Errors: Refusal. */
+/** Returns one sentence for each change. `before` is the spec that is currently applied. Errors: InvalidResourceError. */
 export function planOf(
   spec: ClusterSpec,
   before: ClusterSpec | undefined,

@@ -6,11 +6,11 @@ import type { NodeName } from './names.ts';
 import { find, type Site } from './observed.ts';
 import type { Role } from './resources.ts';
 
-/** Digests of what the pod was started with, by the part of the resources that they stand for. */
+/** A pod annotation with the digests of the image, configuration and pod spec that the pod was created with. */
 export const STARTED_WITH = 'skarab.io/started-with';
-/** The properties that depend on the pod's machine. The node waits for them before it starts. */
+/** A pod annotation with the properties that depend on the Kubernetes node: the rack and the node port addresses. Kafka does not start until it is set. */
 export const PLACEMENT = 'skarab.io/placement';
-/** Set once the broker has got its leaderships back. */
+/** A pod annotation that is set once the restarted broker leads its preferred partitions again. */
 export const LEADS = 'skarab.io/leads';
 
 export const podOf = ({ spec, observed }: Site, node: NodeName): Pod | undefined =>
@@ -25,7 +25,7 @@ export const isReady = (pod: Pod | undefined): boolean =>
   pod?.metadata.deletionTimestamp === undefined &&
   pod?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
 
-/** Whether the operator has created the pod, and its node still waits for the placement. */
+/** Whether the operator has created the pod but not yet set its placement annotation, so that Kafka has not started in it. */
 export const isHeld = (pod: Pod): boolean =>
   annotationOf(pod, STARTED_WITH) !== undefined && annotationOf(pod, PLACEMENT) === undefined;
 
@@ -41,7 +41,7 @@ export const roleLabels = (roles: readonly Role[]): Texts => ({
 export const rolesOf = (pod: Pod | undefined): Role[] =>
   (['broker', 'controller'] as const).filter((role) => labelOf(pod, `strimzi.io/${role}-role`) === 'true');
 
-/** Says why a pod is not ready, as the end of a sentence. */
+/** Describes why a pod is not ready, as a phrase that follows "The pod NAME". */
 export function troubleOf(pod: Pod | undefined, container?: string): string {
   if (pod === undefined) return 'does not exist yet';
   if (pod.metadata.deletionTimestamp !== undefined) return 'is stopping';

@@ -1,4 +1,4 @@
-/** The resources Kafka and KafkaNodePool, with the fields that the operator reads. `fates.ts` covers all fields. */
+/** The types of the Kafka and KafkaNodePool resources, with only the fields that the operator reads. `field-support.ts` lists all fields. */
 import type { ConfigValues } from '../config-values.ts';
 import { STRIMZI_API } from '../kinds.ts';
 import { kindOf, type Resource, type Texts } from '../objects.ts';
@@ -6,7 +6,7 @@ import type { ContainerTemplate, MetadataTemplate, PodTemplate, Probe } from '..
 
 export type Role = 'broker' | 'controller';
 
-/** How clients reach the cluster, or one broker. */
+/** The settings with which a listener exposes the bootstrap service or one broker. */
 export interface Exposure {
   readonly host?: string | undefined;
   readonly nodePort?: number;

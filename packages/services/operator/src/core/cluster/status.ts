@@ -1,4 +1,4 @@
-/** The statuses of a Kafka and its pools. */
+/** Builds the status of a Kafka and of its KafkaNodePools. */
 import { notReady, READY, warning } from '../conditions.ts';
 import type { Condition } from '../objects.ts';
 import { trustBundleOf } from './authority.ts';
@@ -9,7 +9,7 @@ import type { KafkaStatus, Listener, ListenerStatus } from './resources.ts';
 import type { Pool } from './spec/pools.ts';
 import { KAFKA_VERSION, metadataVersionOf } from './spec/versions.ts';
 
-/** So many waits are named in the condition. */
+/** The NotReady condition lists at most this many of the reasons to wait. */
 const MAX_WAITS = 3;
 
 export function conditionsOf({ waits, warnings }: Decision, { spec }: Pick<View, 'spec'>): Condition[] {
@@ -33,7 +33,7 @@ export function kafkaStatus(view: View, isReady: boolean): KafkaStatus {
     kafkaVersion: isReady ? KAFKA_VERSION : previous?.kafkaVersion,
     kafkaMetadataVersion:
       (observed.kafka && metadataVersionOf(observed.kafka.metadataLevel)) ?? previous?.kafkaMetadataVersion,
-    // Strimzi reads this field as its own version if it gets the cluster back, so an inherited value stays.
+    // If the cluster is handed back, Strimzi reads this field as its own version. So a cluster that was taken over keeps Strimzi's value.
     operatorLastSuccessfulVersion:
       isReady && ledger.voters === undefined ? spec.installation.version : previous?.operatorLastSuccessfulVersion,
   };

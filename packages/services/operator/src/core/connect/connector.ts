@@ -7,7 +7,7 @@ import type { AutoRestart, ConnectorSpec } from './resources.ts';
 export interface Connector {
   readonly name: string;
   readonly spec: ConnectorSpec;
-  /** As the REST API takes it. */
+  /** The connector configuration in the form that the Kafka Connect REST API expects. */
   readonly config: Texts;
   readonly state: 'RUNNING' | 'PAUSED' | 'STOPPED';
 }
@@ -27,7 +27,7 @@ export interface ConnectorStatus {
 /** What a worker shows in place of a secret. */
 const MASK = '[hidden]';
 
-/** Errors: Refusal. */
+/** Builds the desired connector from its spec. Errors: InvalidResourceError. */
 export function connectorOf(name: string, spec: ConnectorSpec = {}): Connector {
   if (!spec.class) throw new Refusal('The connector needs spec.class.');
   const config = {
@@ -39,7 +39,7 @@ export function connectorOf(name: string, spec: ConnectorSpec = {}): Connector {
   return { name, spec, config, state: (spec.state ?? 'running').toUpperCase() as Connector['state'] };
 }
 
-/** `written` is the configuration that this operator has last sent. It stands in for the secrets that the worker does not show. */
+/** Whether the configuration that the worker has `shown` is the desired one. The worker masks secrets, so those are taken from `written`, the configuration that this operator has last sent. */
 export function hasConfig({ config }: Connector, shown: Texts, written: Texts | undefined): boolean {
   const unmasked = Object.entries(shown).map(([name, value]) => [name, value === MASK ? written?.[name] : value]);
   return Object.keys(shown).length === Object.keys(config).length && isSame(Object.fromEntries(unmasked), config);
@@ -62,7 +62,7 @@ export function troubleWith({ name, state }: Connector, status: ConnectorStatus 
   return { reason: 'ConnectorState', message: `Waiting for the connector ${name} and its tasks to be ${state}.` };
 }
 
-/** Strimzi's back-off: after n restarts, the next waits n² + n minutes, and at most an hour. The count ends after so long without a failure. */
+/** Decides whether a failed connector is restarted now. It uses Strimzi's backoff: after n restarts, the next one waits n² + n minutes, at most an hour. The count is reset if the connector is healthy when that time has passed. */
 export function autoRestartOf(
   { name, spec }: Connector,
   status: ConnectorStatus,

@@ -1,4 +1,4 @@
-/** The workers and connectors of a KafkaMirrorMaker2. Their names are Strimzi's, so that they continue from its offsets. */
+/** Builds the workers and connectors of a KafkaMirrorMaker2. The connectors have the same names as with Strimzi, so that they continue from the existing offsets. */
 import { type Notice, Refusal } from '../conditions.ts';
 import { configTexts } from '../config-values.ts';
 import { digestOf, type Texts } from '../objects.ts';
@@ -11,7 +11,7 @@ import { allowedConfig, CONNECT_WORKERS, MOUNTS, rackOf, workerProperties } from
 
 const CLASSES = { sourceConnector: 'MirrorSourceConnector', checkpointConnector: 'MirrorCheckpointConnector' } as const;
 
-/** The default converters of a worker would wrap each copy in JSON. */
+/** Mirror records as raw bytes. The workers' default converters would wrap each record in JSON. */
 const AS_BYTES = Object.fromEntries(
   ['key', 'value', 'header'].map((part) => [
     `${part}.converter`,
@@ -28,7 +28,7 @@ export const clustersOf = ({ spec }: MirrorResource): (ClientSpec & { alias: str
 
 const fileOf = (alias: string): string => `cluster-${digestOf(alias)}.properties`;
 
-/** Errors: those of `securityOf`. */
+/** Errors: InvalidResourceError if two clusters have the same alias; those of `buildSecurityConfig`. */
 export function mirroringOf(
   resource: MirrorResource,
   secrets: Secrets,
@@ -40,7 +40,7 @@ export function mirroringOf(
   if (twice !== undefined) throw new Refusal(`Two clusters have the alias ${twice.alias}. Give each its own.`);
   const warnings: Notice[] = [];
   const files = Object.fromEntries(clusters.map((cluster) => [fileOf(cluster.alias), securityOf(cluster, secrets)]));
-  // Connectors are stored in a topic, so they get placeholders for keys and passwords.
+  // Connector configurations are stored in a Kafka topic, so they get config provider placeholders instead of keys and passwords.
   const clientOf = (cluster: (typeof clusters)[number], found: Notice[]): Texts => {
     const file = fileOf(cluster.alias);
     const security = Object.entries(files[file]!).map(([name, value]) => [

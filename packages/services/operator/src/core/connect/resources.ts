@@ -6,7 +6,7 @@ import { kindOf, type Resource } from '../objects.ts';
 import { CONTAINER_FATES } from '../templates.ts';
 import { CLIENT_FATES, type ClientSpec, WORKLOAD_FATES, type WorkloadSpec } from '../workload/spec.ts';
 
-/** The cluster in which workers keep their state. */
+/** The Kafka cluster, group and topics in which Kafka Connect workers keep their state. */
 export interface GroupSpec extends ClientSpec {
   readonly groupId: string;
   readonly configStorageTopic: string;

@@ -13,7 +13,7 @@ export const USES_RESOURCES = 'strimzi.io/use-connector-resources';
 const RESERVED =
   /^(group\.id$|(config|offset|status)\.storage\.topic$|ssl\.|sasl\.|security\.|listeners|rest\.|host\.name$|bootstrap\.servers$|config\.providers\.strimzi\w*\.class$)/;
 const TUNABLE = /^ssl\.(endpoint\.identification\.algorithm|cipher\.suites|protocol|enabled\.protocols)$/;
-/** Where a template mounts its volumes. */
+/** The directory below which a pod template may mount volumes. */
 export const MOUNTS = '/mnt';
 const PROVIDERS = { strimzienv: 'EnvVar', strimzifile: 'File', strimzidir: 'Directory' };
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter';
@@ -21,11 +21,11 @@ const FILE_CONNECTORS = /^connect-file\b/;
 const BUILT_IN =
   /^(confluentinc-)?(debezium-connector-(postgres|jdbc)|kafka-connect-(jdbc|s3|(avro|protobuf|json-schema)-converter)|postgresql|connect-(file|mirror|transforms|json))($|-\d|\.)/;
 
-/** Returns the configurations that the operator does not set itself, and adds a warning for the others. */
+/** Returns the user's configurations without those that the operator manages itself, and adds a warning that names the dropped ones. */
 export function allowedConfig({ config }: Pick<GroupSpec, 'config'>, warnings: Notice[]): Texts {
   const entries = Object.entries(configTexts(config));
   const reserved = entries.map(([name]) => name).filter((name) => RESERVED.test(name) && !TUNABLE.test(name));
-  // Strimzi drops these too, but their author believes that the API has a login.
+  // Strimzi silently drops these too. They are rejected here, because the user would believe that the REST API requires authentication.
   const login = reserved.find((name) => /^rest\.extension\.classes$|^listeners\..*client\.auth$/.test(name));
   if (login !== undefined)
     throw new Refusal(`The API of the workers cannot have a login. Its network policy protects it. Remove ${login}.`);
@@ -40,7 +40,7 @@ export function allowedConfig({ config }: Pick<GroupSpec, 'config'>, warnings: N
 export const rackOf = ({ rack }: WorkersSpec): Texts =>
   rack?.envVarName ? { 'consumer.client.rack': `\${strimzienv:${rack.envVarName}}` } : {};
 
-/** Errors: those of `securityOf`. */
+/** Builds the worker configuration. Errors: those of `buildSecurityConfig`. */
 export function workerProperties(
   spec: WorkersSpec,
   group: GroupSpec,
@@ -59,7 +59,7 @@ export function workerProperties(
     `org.apache.kafka.common.config.provider.${type}ConfigProvider`,
   ]);
   return Object.assign(
-    // The providers are confined to these paths too, so that no connector reads the workers' own login.
+    // `connector.allowed.paths` also limits the config providers, so that no connector can read the worker's own credentials.
     {
       'connector.allowed.paths': paths,
       // As in Strimzi. The workers get their own credentials from files, not from environment variables.
@@ -83,7 +83,7 @@ export function workerProperties(
   );
 }
 
-/** Errors: Refusal if a plugin is not built in. */
+/** Checks the plugins in `spec.build`, and returns the worker properties that they need. Errors: InvalidResourceError if a plugin is not built in. */
 function buildProperties(build: Build | undefined): Texts {
   const artifacts = (build?.plugins ?? []).flatMap(({ name, artifacts: parts }) =>
     parts.map(({ artifact, url = '' }) => {
@@ -100,7 +100,7 @@ function buildProperties(build: Build | undefined): Texts {
 
 export const usesConnectorResources = (connect: KubeObject): boolean => isAnnotated(connect, USES_RESOURCES);
 
-/** Errors: those of `securityOf`. */
+/** Errors: those of `buildSecurityConfig`. */
 export function connectWorkload(resource: ConnectResource, secrets: Secrets): Workload {
   const [spec, warnings] = [resource.spec!, []];
   const files = {

@@ -1,30 +1,30 @@
-/** The life of a KafkaRebalance. Its state is the type of its condition, and is written before the work that it announces. */
+/** The state machine of a KafkaRebalance. The state is stored as the type of its first condition, and is always written before the work of that state begins. */
 import { annotationOf, isAnnotated } from '../objects.ts';
 import type { RebalanceResource } from './resource.ts';
 
 export const COMMAND = 'strimzi.io/rebalance';
-/** The reason of NotReady after an execution that has not made all its moves. */
+/** The NotReady reason after an execution that failed to complete all its moves. */
 const FAILED = 'RebalanceFailed';
 
 export type State = 'PendingProposal' | 'ProposalReady' | 'Rebalancing' | 'Stopped' | 'Ready' | 'NotReady';
 
 export type RebalanceStep =
   | { readonly type: 'enter'; readonly state: State; readonly reason?: string }
-  /** `consume` removes the annotation with the user's command, and `follow` reports the progress. */
+  /** `consume` removes the annotation with the user's command, `follow` reports the progress, and `rest` does nothing. */
   | { readonly type: 'propose' | 'start' | 'follow' | 'stop' | 'consume' | 'rest' };
 
 type Execution = { readonly state: string; readonly isOpen: boolean };
 
 const enter = (state: State): RebalanceStep => ({ type: 'enter', state });
 
-/** Returns undefined for a new resource, and after a pause. A refused proposal is tried again. */
+/** Reads the state from the status. It is undefined for a new or paused resource. A rejected proposal counts as PendingProposal, so that it is retried. */
 export function stateOf({ status }: RebalanceResource): State | undefined {
   const { type, reason } = status?.conditions?.[0] ?? {};
   if (type === 'NotReady') return reason === FAILED ? type : 'PendingProposal';
   return type === 'ReconciliationPaused' ? undefined : (type as State | undefined);
 }
 
-/** `execution` is the one with the resource's `sessionId`, unless another has followed it. */
+/** Returns the next step. `execution` is the execution with the resource's `sessionId`, or undefined if it has not started or a newer one has replaced it. */
 export function decideRebalance(resource: RebalanceResource, execution: Execution | undefined): RebalanceStep {
   const [state, command] = [stateOf(resource), annotationOf(resource, COMMAND)];
   const { generation } = resource.metadata;
@@ -38,7 +38,7 @@ export function decideRebalance(resource: RebalanceResource, execution: Executio
   if (state === undefined || state === 'PendingProposal') {
     if (command === 'stop') return enter('Stopped');
     if (state === undefined) return execution === undefined || isStale ? enter('PendingProposal') : endOf(execution);
-    // An early approval waits for its proposal.
+    // An `approve` annotation that is set before the proposal exists is kept, and applies once the proposal is ready.
     return { type: command === undefined || command === 'approve' ? 'propose' : 'consume' };
   }
   if (isStale) return enter('PendingProposal');

@@ -1,4 +1,4 @@
-/** The entries of a KafkaRebalance's ConfigMap, in Strimzi's form. */
+/** Builds the entries of a KafkaRebalance's ConfigMap, in Strimzi's format. */
 import type { ExecutionStatus, Proposal } from '@skarab/rebalancer/engine';
 import type { Texts } from '../objects.ts';
 

@@ -4,7 +4,7 @@ import { logDirOf } from '../cluster/names.ts';
 import { Refusal } from '../conditions.ts';
 import type { RebalanceSpec } from './resource.ts';
 
-/** Errors: Refusal. */
+/** Errors: InvalidResourceError for an unknown strategy, or if a field that the mode needs is missing. */
 export function requestOf(spec: RebalanceSpec = {}, strategies: typeof STRATEGIES): RebalanceRequest {
   const priorities = (spec.replicaMovementStrategies ?? []).flatMap((name) => {
     const simple = name.slice(name.lastIndexOf('.') + 1);
@@ -39,7 +39,7 @@ function operationOf({
   return { kind: mode, disks };
 }
 
-/** Returns the settings of the execution. As in Strimzi, 0 stands for the default. */
+/** Returns the concurrency and throttle limits of the execution. As in Strimzi, 0 means the default. */
 export const limitsOf = (spec: RebalanceSpec = {}) => ({
   movesPerBroker: spec.concurrentPartitionMovementsPerBroker || undefined,
   diskMovesPerBroker: spec.concurrentIntraBrokerPartitionMovements || undefined,

@@ -19,7 +19,7 @@ export interface RebalanceSpec {
 }
 
 export interface RebalanceStatus {
-  /** The generation of the resource for which the proposal was made, a dot, and a UUID. It is also the ID of the execution. */
+  /** `GENERATION.UUID`, where GENERATION is the resource generation for which the proposal was computed. It is also the execution ID. */
   readonly sessionId?: string;
   readonly optimizationResult?: object;
   readonly progress?: { readonly rebalanceProgressConfigMap: string };

@@ -4,10 +4,10 @@ import { labelOf, type Texts } from '../objects.ts';
 import { CLUSTER_LABEL } from '../ownership.ts';
 import { isManaged, type TopicResource, topicNameOf } from './resource.ts';
 
-/** Whoever moves replicas sets and removes these. */
+/** Whether a topic configuration is a replication throttle. The operator leaves those to the tool that reassigns the replicas. */
 export const isThrottle = (name: string): boolean => /^(leader|follower)\.replication\.throttled\.replicas$/.test(name);
 
-/** Returns the other resources that ask for the same topic. */
+/** Returns the other KafkaTopics that manage, or want to manage, the same topic in the same cluster. */
 export function rivalsOf(resource: TopicResource, all: readonly TopicResource[]): TopicResource[] {
   const name = resource.status?.topicName ?? topicNameOf(resource);
   return all.filter(
@@ -20,11 +20,11 @@ export function rivalsOf(resource: TopicResource, all: readonly TopicResource[])
   );
 }
 
-/** The resource that has the topic keeps it. Otherwise, the oldest gets it. */
+/** A sort key that decides which of several KafkaTopics manages a topic: the one that already does, or else the oldest. */
 const rankOf = ({ status, metadata }: TopicResource): string =>
   `${status?.topicId === undefined ? 1 : 0} ${metadata.creationTimestamp} ${metadata.name}`;
 
-/** Errors: Refusal if the resource may not manage the topic that it names. */
+/** Errors: InvalidResourceError if the resource tries to rename its topic, or another KafkaTopic manages that topic. */
 export function checkClaim(resource: TopicResource, all: readonly TopicResource[]): void {
   const [name, former] = [topicNameOf(resource), resource.status?.topicName];
   if (former !== undefined && former !== name)
@@ -37,7 +37,7 @@ export function checkClaim(resource: TopicResource, all: readonly TopicResource[
     );
 }
 
-/** `existing` has the configurations that are set on the topic itself. */
+/** Returns the configurations to set and to delete, or undefined if nothing differs. `existing` holds only the topic's own overrides. */
 export function configChange(wanted: Texts, existing: Texts): { set: Texts; delete: string[] } | undefined {
   const set = Object.entries(wanted).filter(([name, value]) => !isThrottle(name) && existing[name] !== value);
   const stale = Object.keys(existing).filter((name) => !isThrottle(name) && !Object.hasOwn(wanted, name));
@@ -49,7 +49,7 @@ interface Replicas {
   readonly replicas: readonly number[];
 }
 
-/** Returns the number of replicas that each partition has after its move. During a move, it has the old and the new ones. */
+/** Returns the replication factor that each partition will have after its reassignment. During one, the replica list has both the old and the new replicas. */
 export function finalFactors(
   partitions: readonly Replicas[],
   moves: readonly (Replicas & { readonly removingReplicas: readonly number[] })[],

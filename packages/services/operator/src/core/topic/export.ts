@@ -1,4 +1,4 @@
-/** Turns a topic into the KafkaTopic that would leave it as it is. */
+/** Converts an existing topic into a KafkaTopic that can be applied without changing the topic. */
 import { digestOf, type Texts } from '../objects.ts';
 import { CLUSTER_LABEL } from '../ownership.ts';
 import { isThrottle } from './decide.ts';
@@ -13,7 +13,7 @@ export interface ExistingTopic {
 
 const OBJECT_NAME = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 
-/** Kubernetes allows fewer names than Kafka. The digest keeps `Orders` and `orders_` apart. */
+/** Returns a valid Kubernetes name for a topic. If the topic name has to be changed, a digest is appended, so that `Orders` and `orders_` do not collide. */
 function objectName(topic: string): string {
   if (OBJECT_NAME.test(topic)) return topic;
   const words =

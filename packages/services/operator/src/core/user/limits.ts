@@ -1,18 +1,18 @@
-/** What the author of a KafkaUser may not get through it. */
+/** Checks that prevent privilege escalation through a KafkaUser. */
 import type { AclBinding } from '@skarab/client';
 import type { KafkaResource } from '../cluster/resources.ts';
 import { Refusal } from '../conditions.ts';
 import { type DataObject, isAnnotated, labelOf } from '../objects.ts';
 import { CLUSTER_LABEL, ownerOf } from '../ownership.ts';
 
-/** The annotation of a Kafka whose KafkaUsers are written by tenants, and not by its administrators. */
+/** A Kafka with this annotation treats its KafkaUsers as written by tenants, who must not become cluster administrators. */
 const RESTRICT_USERS = 'skarab.io/restrict-users';
 const HARMLESS_ON_CLUSTER = ['DESCRIBE', 'IDEMPOTENT_WRITE'];
 
 /**
- * The user's Secret gets a copy of the value, so the source must be meant as a password.
+ * Checks that a Secret is meant to hold a password. Its value is copied into the user's Secret, so a KafkaUser could otherwise read any Secret in the namespace.
  *
- * @throws Refusal
+ * @throws InvalidResourceError
  */
 export function checkPasswordSource(source: DataObject, user: string, kafka: KafkaResource): void {
   const { name } = source.metadata;
@@ -28,7 +28,7 @@ export function checkPasswordSource(source: DataObject, user: string, kafka: Kaf
     );
 }
 
-/** @throws Refusal if a restricted user would become an administrator of the cluster. */
+/** @throws InvalidResourceError if the Kafka restricts its users, and this one would become a cluster administrator. */
 export function checkPrivileges(username: string, acls: readonly AclBinding[], kafka: KafkaResource): void {
   if (!isAnnotated(kafka, RESTRICT_USERS)) return;
   if (kafka.spec?.kafka.authorization?.superUsers?.includes(username))

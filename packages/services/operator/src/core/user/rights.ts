@@ -8,7 +8,7 @@ const QUOTAS = ['producerByteRate', 'consumerByteRate', 'requestPercentage', 'co
 
 const snakeCase = (name: string): string => name.replace(/(?<=[a-z])[A-Z]/g, '_$&').toLowerCase();
 
-/** Errors: Refusal. */
+/** Converts a KafkaUser's ACL rules into one ACL binding per operation. Errors: InvalidResourceError. */
 export function aclsOf(username: string, rules: readonly AclRule[] = []): AclBinding[] {
   return rules.flatMap(({ type = 'allow', resource, host = '*', operations }) => {
     const isCluster = resource.type === 'cluster';
@@ -36,7 +36,7 @@ export interface AclStep {
   readonly acls: readonly AclBinding[];
 }
 
-/** Returns the changes in an order in which the user never has a right that it has neither before nor after them. */
+/** Returns the ACL changes in a safe order: at no point in between is the user allowed something that both the old and the new ACLs forbid. */
 export function aclSteps(wanted: readonly AclBinding[], existing: readonly AclBinding[]): AclStep[] {
   const [added, removed] = [without(wanted, existing), without(existing, wanted)];
   const only = (acls: readonly AclBinding[], type: string) =>

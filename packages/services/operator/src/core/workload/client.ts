@@ -1,11 +1,11 @@
-/** The properties with which a pod reaches Kafka. */
+/** Builds the TLS and SASL client properties with which a service's pods connect to Kafka. */
 import { Refusal } from '../conditions.ts';
 import { configTexts } from '../config-values.ts';
 import type { DataObject, Texts } from '../objects.ts';
 import { secretText } from '../secrets.ts';
 import type { ClientSpec } from './spec.ts';
 
-/** The Secrets of `secretNamesOf` that exist, by name. */
+/** The Secrets that `secretNamesOf` lists, by name. The value is undefined if a Secret does not exist. */
 export type Secrets = ReadonlyMap<string, DataObject | undefined>;
 
 const STRIMZI_LOGIN = 'io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler';
@@ -32,7 +32,7 @@ function read(secrets: Secrets, name: string, key: string): string {
   return text;
 }
 
-/** Only `*` and `?` are special in the pattern. */
+/** Matches a Secret key against a glob pattern, in which only `*` and `?` are special. */
 function matches(pattern: string, key: string): boolean {
   let ends = [0];
   for (const sign of pattern) {
@@ -43,7 +43,7 @@ function matches(pattern: string, key: string): boolean {
   return ends.includes(key.length);
 }
 
-/** Returns `security.protocol`, `ssl.*` and `sasl.*`, with the secret values in them. Errors: Refusal; Error if a Secret is missing. */
+/** Returns `security.protocol`, `ssl.*` and `sasl.*`, with passwords and keys in plain text. Errors: InvalidResourceError; Error if a Secret is missing. */
 export function securityOf(spec: ClientSpec, secrets: Secrets): Texts {
   const trusted = (spec.tls?.trustedCertificates ?? []).flatMap(({ secretName, certificate, pattern }) => {
     const wanted = certificate ?? pattern;

@@ -1,4 +1,4 @@
-/** The objects that run a service. It is a StatefulSet, because a worker of Connect gets its tasks back only at the same address. */
+/** Renders the Kubernetes objects that run a service. The pods are in a StatefulSet, because a restarted Kafka Connect worker only gets its tasks back if its address stays the same. */
 import { formatProperties } from '@skarab/config';
 import { type Rendered, rendered } from '../cluster/render/rendered.ts';
 import { JWKS_URL } from '../cluster/spec/authentication.ts';
@@ -14,15 +14,15 @@ import { STATEFUL_SET, type WorkloadSpec } from './spec.ts';
 
 export const CONFIG_PATH = '/opt/kafka/custom-config';
 export const MAIN_FILE = 'service.properties';
-/** It changes with the files, and so restarts the pods. It is random, because a digest would help to guess passwords. */
+/** An annotation that changes with the configuration files, and so restarts the pods. Its value is random, because a digest would help an attacker to guess the passwords in the files. */
 export const FILES_REVISION = 'skarab.io/files';
 
 export interface Component {
-  /** The end of the names of its objects, such as `connect`. */
+  /** The suffix of the component's object names, such as `connect`. */
   readonly suffix: string;
-  /** Its label `strimzi.io/component-type`. */
+  /** The value of the label `strimzi.io/component-type`. */
   readonly type: string;
-  /** The command of `skarab`. */
+  /** The `skarab` subcommand that the container runs. */
   readonly command: string;
   readonly port: number;
 }
@@ -30,9 +30,9 @@ export interface Component {
 export interface Workload extends Component {
   readonly resource: KubeObject;
   readonly spec: WorkloadSpec;
-  /** Files of properties by their names. The service starts with `MAIN_FILE`. */
+  /** The properties files to mount, by file name. The service is started with `MAIN_FILE`. */
   readonly files: Readonly<Record<string, Texts>>;
-  /** Who may reach the API besides the pods and the operator. Undefined means all. */
+  /** The NetworkPolicy peers that may reach the REST API besides the service's own pods and the operator. If undefined, no policy is created. */
   readonly peers: readonly object[] | undefined;
   readonly https?: boolean | undefined;
   readonly warnings: readonly Notice[];
@@ -43,7 +43,7 @@ export const nameOf = ({ metadata }: KubeObject, { suffix }: Component): string 
 export const urlOf = (resource: KubeObject, component: Component, https = false): string =>
   `${https ? 'https' : 'http'}://${nameOf(resource, component)}-api.${resource.metadata.namespace}.svc:${component.port}`;
 
-/** Returns the names of the Services that lack `.svc`, which a service without a login would refuse in the Host header. */
+/** Returns the `allowed.hosts` setting with the Service names that lack `.svc`. A service without authentication would otherwise reject them in the Host header. */
 export function hostsOf(resource: KubeObject, component: Component): Texts {
   const [name, { namespace }] = [nameOf(resource, component), resource.metadata];
   return { 'allowed.hosts': `${name}-api.${namespace},${name}.${namespace},*.${name},*.${name}.${namespace}` };
@@ -71,10 +71,10 @@ export const filesOf = ({ files }: Workload): Texts =>
 export const isStrimziImage = (image = ''): boolean =>
   /(^|\/)(strimzi\/kafka|amq-streams\/kafka[^:@]*)([:@]|$)/.test(image);
 
-/** Errors: Refusal. */
+/** Errors: InvalidResourceError if the name or a volume mount is invalid. */
 export function checkWorkload(workload: Workload): void {
   const name = nameOf(workload.resource, workload);
-  // Kubernetes appends 11 characters to the name of a StatefulSet, and makes a label of it.
+  // Kubernetes appends 11 characters to a StatefulSet's name to form a label value, which may have at most 63.
   if (!/^[a-z][-a-z0-9]{0,51}$/.test(name))
     throw new Refusal(
       `${name} must have at most 52 characters, have no dots, and begin with a letter. Choose another name.`,
@@ -85,7 +85,7 @@ export function checkWorkload(workload: Workload): void {
 const containerTemplate = ({ spec: { template } }: Workload) => template?.connectContainer ?? template?.container;
 const propertiesOf = ({ files }: Workload) => Object.values(files).flatMap((file) => Object.entries(file));
 
-/** Returns all objects but the Secret. The StatefulSet is the last, so that no pod runs without its network policy. */
+/** Renders all objects except the configuration Secret. The StatefulSet comes last, so that no pod runs before its NetworkPolicy exists. */
 export function renderWorkload(workload: Workload, filesRevision: string, installation: Installation): Rendered[] {
   const { port, peers, spec } = workload;
   const { apiService, headlessService, serviceAccount, podDisruptionBudget, podSet, pod } = spec.template ?? {};
@@ -119,7 +119,7 @@ export function renderWorkload(workload: Workload, filesRevision: string, instal
     rendered(SERVICE_ACCOUNT, metadataOf(name, labels, serviceAccount), {}),
     service(`${name}-api`, apiService, {}),
     service(name, headlessService, { clusterIP: 'None', publishNotReadyAddresses: true }),
-    // A policy that admits all would defeat those of the user.
+    // NetworkPolicies are additive, so one that admits everyone would override the user's own policies.
     ...(peers === undefined
       ? []
       : [
@@ -130,7 +130,7 @@ export function renderWorkload(workload: Workload, filesRevision: string, instal
     rendered(DISRUPTION_BUDGET, metadataOf(name, labels, podDisruptionBudget), {
       spec: { selector: podSelector, maxUnavailable: podDisruptionBudget?.maxUnavailable ?? 1 },
     }),
-    // In the order that is the default, a pod that is not ready would block its own fix.
+    // With the default policy OrderedReady, a pod that is not ready would block the update that fixes it.
     rendered(STATEFUL_SET, metadataOf(name, labels, podSet), {
       spec: {
         replicas: spec.replicas,
@@ -148,7 +148,7 @@ function podSpec(workload: Workload, installation: Installation): object {
   const template = workload.spec.template?.pod;
   return {
     serviceAccountName: name,
-    // Only the providers that read Secrets and ConfigMaps call Kubernetes. A user grants them their rights.
+    // Only the config providers that read Secrets and ConfigMaps call the Kubernetes API. The user must grant them the RBAC permissions.
     automountServiceAccountToken: propertiesOf(workload).some(([, value]) =>
       value.startsWith('io.strimzi.kafka.Kubernetes'),
     ),
@@ -177,7 +177,7 @@ const LOG_LEVELS: Texts = {
 function containerOf(workload: Workload, installation: Installation): object {
   const { resource, spec, command, port, https } = workload;
   const [name, template] = [nameOf(resource, workload), containerTemplate(workload)];
-  // The kubelet has no client certificate.
+  // With mTLS, the probes can only check the TCP port, because the kubelet has no client certificate.
   const needsCertificate = propertiesOf(workload).some(
     ([key, value]) => key.startsWith('ssl.client.auth') && /^(required|true)$/i.test(value),
   );
@@ -208,7 +208,7 @@ function containerOf(workload: Workload, installation: Installation): object {
     ],
     env: [
       { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },
-      // Kubernetes evicts a pod whose /tmp outgrows its limit.
+      // The compile cache would be written to /tmp, and Kubernetes evicts a pod whose /tmp exceeds its size limit.
       { name: 'NODE_DISABLE_COMPILE_CACHE', value: '1' },
       ...(tokenUrls.size > 0
         ? [{ name: 'KAFKA_OPTS', value: `-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${[...tokenUrls].join()}` }]

@@ -1,4 +1,4 @@
-/** Our own kinds, KafkaSchemaRegistry and KafkaGateway, and the refusal of a KafkaBridge. */
+/** Skarab's own kinds KafkaSchemaRegistry and KafkaGateway, and Strimzi's KafkaBridge, which is unsupported. */
 import { Refusal } from '../conditions.ts';
 import { configTexts } from '../config-values.ts';
 import { below, type Fates, refused, works } from '../fates.ts';
@@ -16,7 +16,7 @@ export type ServiceResource = Resource<
 export interface ServiceKind extends Component {
   readonly kind: Kind<ServiceResource>;
   readonly bootstrapProperty: string;
-  /** The beginning of the properties of its Kafka clients. */
+  /** The prefix of the service's Kafka client properties, such as `kafkastore.`. */
   readonly clientPrefix: string;
 }
 
@@ -59,7 +59,7 @@ export const BRIDGE_FATES: Fates = {
   ),
 };
 
-/** Errors: those of `securityOf`. */
+/** Errors: InvalidResourceError if `spec.config` has a property that the operator sets; those of `buildSecurityConfig`. */
 export function serviceWorkload(service: ServiceKind, resource: ServiceResource, secrets: Secrets): Workload {
   const spec = resource.spec!;
   const own = {

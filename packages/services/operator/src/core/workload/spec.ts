@@ -1,4 +1,4 @@
-/** What the resources share whose pods are clients of Kafka: Connect, MirrorMaker, the schema registry and the gateway. */
+/** The spec fields that are common to the resources whose pods are Kafka clients: Connect, MirrorMaker, the schema registry and the gateway. */
 import type { IpFamilies } from '../cluster/resources.ts';
 import type { ConfigValues } from '../config-values.ts';
 import { below, type Fates, ignored, refused, works } from '../fates.ts';
@@ -11,7 +11,7 @@ import {
   type Probe,
 } from '../templates.ts';
 
-/** How to reach a cluster. */
+/** The address of a Kafka cluster, and the TLS settings and credentials for it. */
 export interface ClientSpec {
   readonly bootstrapServers: string;
   readonly tls?: {

@@ -1,4 +1,4 @@
-/** Sends the requests for an action on Kafka. */
+/** Sends the Admin API requests that carry out a `KafkaAction`. */
 import type { Admin } from '@skarab/client';
 import type { KafkaAction } from '../../core/cluster/decide/step.ts';
 import { CONTROLLER_LISTENER, CONTROLLER_PORT } from '../../core/cluster/names.ts';
@@ -41,7 +41,7 @@ export async function performAction(
       const proposal = await rebalancer.propose({ operation: { kind: action.mode, brokers: action.brokers } });
       if (proposal.moves.length === 0) return;
       const { ended } = await rebalancer.execute(proposal, { origin: { client: 'skarab-operator', reason: SCALING } });
-      // The next passes see how it goes, and resume it after a failure.
+      // Later reconciliations follow the execution, and resume it if it fails.
       ended.catch(() => {});
     }
   }

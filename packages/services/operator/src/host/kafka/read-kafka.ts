@@ -9,9 +9,9 @@ import type { ClusterConnection } from '../cluster-connection.ts';
 
 export const READ_TIMEOUT_MS = 3000;
 const LIMITS = { timeoutMs: READ_TIMEOUT_MS };
-/** The topics of a large cluster take longer. */
+/** Listing and describing all topics of a large cluster needs a longer timeout. */
 const TOPIC_LIMITS = { timeoutMs: 15_000 };
-/** The default of `controller.quorum.fetch.timeout.ms`, after which a voter gives up its leader. */
+/** A quorum member counts as caught up if it was so within this time. It is the default of `controller.quorum.fetch.timeout.ms`. */
 const CAUGHT_UP_MS = 2000;
 const FETCHING_MS = 10_000;
 const REBALANCER_TOPIC = '__skarab_rebalancer';
@@ -19,7 +19,7 @@ const GONE = ['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'];
 
 export async function readQuorum(controllers: Admin): Promise<QuorumState> {
   const { leaderId, voters, observers } = await controllers.describeMetadataQuorum(LIMITS);
-  // The leader has caught up by definition, so its time is the present on the clock of all these times.
+  // These timestamps come from the leader's clock. The leader is always caught up, so the latest one is the current time on that clock.
   const nowMs = Math.max(...voters.map(({ lastCaughtUpTimestamp = 0 }) => lastCaughtUpTimestamp));
   const memberOf =
     (isVoter: boolean) =>
@@ -33,7 +33,7 @@ export async function readQuorum(controllers: Admin): Promise<QuorumState> {
   return { leaderId, members: [...voters.map(memberOf(true)), ...observers.map(memberOf(false))] };
 }
 
-/** `running` has the IDs of the nodes that may respond. */
+/** Reads the brokers, partitions and dynamic configurations. Only the brokers whose IDs are in `running` are asked directly. */
 export async function readKafka(
   connection: ClusterConnection,
   spec: ClusterSpec,
@@ -79,17 +79,17 @@ export async function readKafka(
   };
 }
 
-/** Also continues a move for scaling that an earlier operator has left open, so that its throttles are restored. */
+/** Whether a rebalance is in progress. It also resumes an automatic rebalance that an earlier operator process left unfinished, so that its throttles are removed in the end. */
 async function isExecuting(connection: ClusterConnection): Promise<boolean> {
   const { executions } = await connection.rebalancer();
   const status = (await executions.latest().catch(() => undefined))?.status;
   if (status?.state !== 'running' && status?.state !== 'stopping') return false;
-  // It fails with BUSY while the execution is alive.
+  // `resume` fails with BUSY if the execution is still running, which is fine.
   if (status.origin.reason === SCALING) (await executions.resume().catch(() => undefined))?.ended.catch(() => {});
   return true;
 }
 
-/** The reason of the executions that scaling starts. */
+/** The `origin.reason` that marks the automatic rebalances after a scale-up or before a scale-down. */
 export const SCALING = 'scaling';
 
 function valuesOf({ configs }: DescribedResource, wanted: string): Texts {
@@ -98,7 +98,7 @@ function valuesOf({ configs }: DescribedResource, wanted: string): Texts {
   );
 }
 
-/** Leaves out the topics that have just been deleted. */
+/** Returns the results of an Admin call for many topics, ignoring the topics that have been deleted since they were listed. */
 function ofExisting<Result>(results: Promise<Result[]>): Promise<Result[]> {
   return results.catch((error: unknown) => {
     if (error instanceof AdminError && error.failures.values().every(({ code }) => GONE.includes(code)))

@@ -1,4 +1,4 @@
-/** Connects to clusters with mutual TLS, at the ports that their nodes use among themselves. */
+/** Connects to clusters with mTLS, on their internal replication and control plane listeners. */
 import { connect, createSecureContext, type SecureContext } from 'node:tls';
 import { assert, type Clock, getOrInsert, type Logger, type Random, withDeadline } from '@skarab/base';
 import { type Admin, Kafka } from '@skarab/client';
@@ -93,7 +93,7 @@ class TlsConnection implements ClusterConnection, Nodes {
       (host, port) => this.#addressOf(host, port),
     );
     const host = names.serviceHost(names.brokers);
-    // A node that has gone must not delay a pass for long.
+    // Use short connection timeouts, so that an unreachable node does not delay a reconciliation for long.
     const timeouts = { connectionSetupTimeoutMs: 2000, connectionSetupTimeoutMaxMs: 4000 };
     this.kafka = new Kafka({
       bootstrapServers: `${host}:${REPLICATION_PORT}`,
@@ -113,7 +113,7 @@ class TlsConnection implements ClusterConnection, Nodes {
     return authority;
   }
 
-  /** After a change of its settings, an open execution is left for the new rebalancer to resume. */
+  /** Returns the cluster's rebalancer, and replaces it if its settings have changed. An unfinished execution stays open, so that the new instance can resume it. */
   async rebalancer(): Promise<Rebalancer> {
     const { objects, clock, random, logger } = this.#context;
     const settings = rebalancerSettingsOf(objects.get(KAFKA, this.#names.namespace, this.#names.cluster));
@@ -125,7 +125,7 @@ class TlsConnection implements ClusterConnection, Nodes {
     return rebalancer;
   }
 
-  /** Gives the operator a certificate of the cluster's current authority. It is never stored. Resolves with false if there is no authority yet. */
+  /** Issues the operator a client certificate from the current cluster CA, and renews it daily. It is only kept in memory. Resolves with false if the CA does not exist yet. */
   async logIn(): Promise<boolean> {
     const { objects, pki, clock } = this.#context;
     const authority = storedAuthority(objects, this.#names, 'cluster');
@@ -173,12 +173,12 @@ class TlsConnection implements ClusterConnection, Nodes {
     return performAction(action, this, this.#controllers);
   }
 
-  /** It never rejects. */
+  /** Closes the Admin clients and the rebalancer. It never rejects. */
   async close(): Promise<void> {
     await Promise.allSettled([this.admin.close(), this.#controllers.close(), this.#rebalancer?.close()]);
   }
 
-  /** Returns the pods whose nodes may be listening. */
+  /** Returns the cluster's pods in which Kafka has been started and that have an IP address. */
   #pods(): Pod[] {
     const all = this.#context.objects.list(POD, this.#names.namespace);
     return all.filter(
@@ -190,7 +190,7 @@ class TlsConnection implements ClusterConnection, Nodes {
     );
   }
 
-  /** The addresses come from the pods, because DNS would return old ones for half a minute. */
+  /** Resolves a node's host name to its pod IP from the cache. DNS would return the old address for half a minute after a restart. */
   #addressOf(host: string, port: number): string {
     const [label] = host.split('.');
     const pods = this.#pods().filter((pod) =>
@@ -202,7 +202,7 @@ class TlsConnection implements ClusterConnection, Nodes {
     return choices[this.#bootstraps++ % choices.length]?.status?.podIP ?? NOWHERE;
   }
 
-  /** Returns the serial number of the certificate that a node presents, or ''. An expired certificate counts too, so that it can be replaced. */
+  /** Returns the serial number of the certificate that a node presents, or '' if it does not respond. The certificate is not verified, so that an expired one can still be seen and replaced. */
   async #serialOf(pod: Pod): Promise<string> {
     const port = rolesOf(pod).includes('controller') ? CONTROLLER_PORT : REPLICATION_PORT;
     const socket = connect({ host: pod.status!.podIP, port, secureContext: this.#tls, rejectUnauthorized: false });
@@ -217,7 +217,7 @@ class TlsConnection implements ClusterConnection, Nodes {
   }
 }
 
-/** The operator does not listen at the ports of nodes, so a connection fails at once. A lookup would make DNS cache that the name is missing. */
+/** The address used for a node without a running pod. Nothing in the operator's pod listens on the Kafka ports, so the connection fails at once. A DNS lookup would instead be cached as a missing name. */
 const NOWHERE = '127.0.0.1';
 
 const idOf = ({ metadata }: Pod): number => Number(metadata.name.split('-').at(-1));

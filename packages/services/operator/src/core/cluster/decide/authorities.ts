@@ -1,4 +1,17 @@
-/** Creates, renews and replaces the two authorities of a cluster. */
+/**
+ * Creates, renews and replaces the cluster CA and the clients CA.
+ *
+ * Nodes load a changed Secret at different times. If one node presented a certificate from a new CA key before the others trusted that key, replication and the quorum would break. So a replacement has three steps, and the second and the third wait until every node presents the certificate from its newest Secret.
+ *
+ * For example, key 0 of the cluster CA is replaced by key 1:
+ *
+ *     step   nodes trust   node certificates are signed by
+ *     1      0 and 1       0
+ *     2      1 and 0       1
+ *     3      1             1
+ *
+ * The operator cannot see what clients have loaded. So the old key of the clients CA stays trusted for `renewalDays` (30 by default), or until it expires.
+ */
 import { SECRET } from '../../kinds.ts';
 import { annotationOf, isAnnotated, type ObjectMeta, type Texts } from '../../objects.ts';
 import { isUpToDate, owned } from '../../ownership.ts';
@@ -45,7 +58,7 @@ function changing(
   });
 }
 
-/** Gives each authority its state and Strimzi's two Secrets, and begins a renewal when it is due. */
+/** Creates or adopts each CA, publishes it in Strimzi's key Secret and certificate Secret, and starts a renewal when one is due. */
 export function* maintainAuthorities(view: View): Phase {
   for (const which of AUTHORITIES) {
     const { state, given } = view.observed.authorities[which];
@@ -93,7 +106,7 @@ function* publish(view: View, which: AuthorityName, state: Authority): Phase {
     which === 'cluster' ? kafka.template?.clusterCaCert : undefined,
   );
   const existing = find(view.observed, SECRET, certificate);
-  // The store has random parts, so only the PEM is compared.
+  // The PKCS #12 truststore differs on every write because of its random salt, so only the PEM is compared.
   const wanted = owned(rendered(SECRET, metadata, { data: existing?.data }).object, resource);
   if (existing === undefined || secretText(existing, 'ca.crt') !== bundle || !isUpToDate(existing, wanted))
     yield step(`Write the Secret ${certificate}`, { type: 'publish', metadata, bundle });
@@ -133,13 +146,13 @@ function* renew(view: View, which: AuthorityName, state: Authority): Phase {
   if (state.next === undefined && isDue(view, state.current.notAfterMs, renewalMs)) yield begin(replacesKey, state);
 }
 
-/** Takes the second and the third step of a replacement, each after all nodes have confirmed the one before. */
+/** Takes the second and third step of a CA key replacement, each only after all nodes have loaded the result of the step before. */
 export function* advanceAuthorities(view: View): Phase {
   const { spec, ledger, observed } = view;
   const late = ledger.nodes.filter((node) => node.roles.length > 0 && !usesNewestCertificate(view, node));
-  // A pod that is not ready has a wait of its own.
+  // Pods that are not ready are left out here, because `roll` already reports them.
   const ready = late.filter((node) => isReady(podOf(view, node)));
-  // Kubernetes needs most of a minute to notice that a machine is gone.
+  // A pod can be Ready and still not respond: Kubernetes needs most of a minute to notice that its host is gone.
   const silent = ready.filter(({ id }) => observed.serials.get(id) === '');
   for (const node of silent) yield wait('Pods', `The pod ${spec.names.pod(node)} does not respond.`);
   const named = ready.filter((node) => !silent.includes(node)).map((node) => spec.names.pod(node));
@@ -161,7 +174,7 @@ export function* advanceAuthorities(view: View): Phase {
       });
       continue;
     }
-    // Nothing shows when all clients have loaded their new certificates, so they get as long as a renewal may take.
+    // The operator cannot see when all clients have loaded their new certificates, so the old clients CA stays trusted for the whole renewal period.
     const hasGrace = which === 'clients' && !isAnnotated(spec.resource, DROP_OLD);
     const kept = old.filter(
       (one) =>

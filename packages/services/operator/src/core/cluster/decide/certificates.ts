@@ -1,4 +1,4 @@
-/** Issues the certificates of the nodes. Any change of a node's Secret has a new one, by whose serial number the operator sees what the node has read. */
+/** Issues the nodes' TLS certificates. Every change to a node's Secret includes a new certificate, so the serial number that a node presents shows which version of the Secret it has loaded. */
 import { POD, SECRET } from '../../kinds.ts';
 import { annotationOf, type DataObject, digestOf, type ObjectMeta, type Texts } from '../../objects.ts';
 import { secretText } from '../../secrets.ts';
@@ -13,7 +13,7 @@ import { DAY_MS } from '../spec/cluster-spec.ts';
 import { isSettled } from './restart-reasons.ts';
 import { applying, type Phase, step } from './step.ts';
 
-/** The annotations of a node's Secret. The pod gets the serial number too, because that makes its kubelet update the files at once. */
+/** The annotations on a node's Secret. The serial number is also put on the pod, because a change to the pod makes the kubelet refresh the mounted files at once. */
 export const SERIAL = 'skarab.io/serial';
 export const NOT_AFTER = 'skarab.io/not-after';
 const INPUTS = 'skarab.io/inputs';
@@ -24,7 +24,7 @@ export function isDue({ observed }: View, notAfterMs: number, renewalMs: number)
   return leftMs < renewalMs && (observed.isInMaintenanceWindow || leftMs < DAY_MS);
 }
 
-/** Updates the labels and the owner of a Secret whose values stay. */
+/** Updates the labels, annotations and owner of a Secret without changing its data. */
 export function relabel(view: View, metadata: ObjectMeta): Phase {
   const data = find(view.observed, SECRET, metadata.name)?.data;
   return applying(view, data === undefined ? [] : [rendered(SECRET, metadata, { data })]);
@@ -33,7 +33,7 @@ export function relabel(view: View, metadata: ObjectMeta): Phase {
 const secretOf = ({ spec, observed }: View, node: LedgerNode) => find(observed, SECRET, spec.names.pod(node));
 const hostsIn = (secret: DataObject | undefined): string[] => annotationOf(secret, HOSTS)?.split(',') ?? [];
 
-/** Returns what the Secret of a node is made from, besides its names; undefined while an authority is missing. */
+/** Returns the signer, trust bundles and listener keys that go into a node's Secret, with a digest of them. Returns undefined until both CAs exist. */
 function inputsOf({ observed }: View, node: LedgerNode) {
   const [cluster, clients] = [observed.authorities.cluster.state, observed.authorities.clients.state];
   if (cluster === undefined || clients === undefined) return undefined;
@@ -48,7 +48,7 @@ function inputsOf({ observed }: View, node: LedgerNode) {
   return { signer, files: { ...trust, ...keys }, digest };
 }
 
-/** Whether the Secret of a node has all that the node needs now. */
+/** Whether the node's Secret has the current trust bundles and listener keys, and a certificate that covers all of the node's host names. */
 export function isCertified(view: View, node: LedgerNode): boolean {
   const secret = secretOf(view, node);
   const digest = inputsOf(view, node)?.digest;
@@ -72,7 +72,7 @@ export function* certifyNode(view: View, node: LedgerNode): Phase {
   const metadata = (annotations: Texts) => ({ name, labels: names.labels(node), annotations });
   const isExpiring = isDue(view, Date.parse(annotationOf(secret, NOT_AFTER) ?? ''), authorities.cluster.renewalMs);
   if (isExpiring || !isCertified(view, node)) {
-    // Until it restarts, a node still advertises its old names, and reads the keys of its old listeners. They go with a later renewal.
+    // Until it restarts, a node still advertises its old host names and reads the keys of its old listeners. So these are dropped only by a later renewal, when no restart is pending.
     const isPruned = (isExpiring || annotationOf(secret, INPUTS) !== inputs.digest) && isSettled(view);
     const hosts = [...new Set([...hostsOf(view, node), ...(isPruned ? [] : hostsIn(secret))])];
     const earlier = Object.keys(secret?.data ?? {}).filter((file) => file.startsWith('listener-') && !isPruned);

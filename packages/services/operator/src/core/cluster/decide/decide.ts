@@ -17,17 +17,17 @@ import { configure, upgradeMetadata } from './settings.ts';
 import { type Phase, type Step, saving, step, wait } from './step.ts';
 import { changeVoters } from './voters.ts';
 
-/** Without a step and without waits, the cluster is ready. */
+/** The next step, if there is one. A decision with neither a step nor a wait means that the cluster is ready. */
 export interface Decision {
   readonly step?: Step;
   readonly waits: readonly Notice[];
   readonly warnings: readonly Notice[];
 }
 
-/** The steps that this pass must not take again, by their texts: each with the error that it has caused, or with '' if its effect is not visible yet. */
+/** The steps that the current reconciliation must not repeat, keyed by step text. The value is the step's error message, or '' if it succeeded but its effect is not visible yet. */
 export type Attempts = ReadonlyMap<string, string>;
 
-/** Errors: Refusal, before any step, if the resources ask for something dangerous. */
+/** Returns the next step, or the reasons to wait. Errors: InvalidResourceError, before any step is taken, if the resources ask for a dangerous change. */
 export function decide(
   spec: ClusterSpec,
   ledger: Ledger | undefined,
@@ -51,7 +51,7 @@ function* phases(view: View): Phase {
   const settings = [...configure(view)];
   yield* settings;
   yield* retire(view);
-  // The files of a restarted node lack the dynamic configurations, so a node of Strimzi must not restart before Kafka has them.
+  // Our configuration files leave out the dynamic configurations. So a pod that Strimzi started must not restart until they are set in Kafka.
   yield* roll(view, settings.length === 0);
   if (view.observed.problem !== undefined) yield wait('Kafka', `Kafka does not respond: ${view.observed.problem}.`);
   yield* upgradeMetadata(view);
@@ -60,7 +60,7 @@ function* phases(view: View): Phase {
   yield* deleteUnused(view);
 }
 
-/** A step that has failed does not keep the later ones from being taken. */
+/** Returns the first step that has not been attempted yet, with the waits and warnings before it. A failed step does not block the later ones. */
 export function firstStepOf(findings: Phase, attempts: Attempts): Decision {
   const waits: Notice[] = [];
   const warnings: Notice[] = [];

@@ -1,4 +1,4 @@
-/** Finds the identity of a cluster that has no ledger: that of its claims, that which Strimzi has given it, or a new one. */
+/** Determines the cluster ID and the nodes of a cluster that has no stored state: from the copy on its PVCs, from what Strimzi has left, or by generating a new ID. */
 import { isUuid } from '@skarab/base';
 import { Refusal } from '../../conditions.ts';
 import { CLAIM, POD } from '../../kinds.ts';
@@ -25,7 +25,7 @@ export function newNode(id: number, { name, roles, volumes, metadataVolume }: Po
   };
 }
 
-/** Errors: Refusal if there are volumes or pods of which the cluster is not known. */
+/** Returns the initial state for a cluster that has no state ConfigMap. Errors: InvalidResourceError if PVCs or pods exist but their cluster ID is unknown. */
 export function firstLedger(spec: ClusterSpec, observed: Observed): Ledger {
   const claims = findAll(observed, CLAIM).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   const objects = [
@@ -59,7 +59,7 @@ export function firstLedger(spec: ClusterSpec, observed: Observed): Ledger {
   return { ...ledger, voters: nodes.filter(isController).map(address).join(), isTakingOver: true };
 }
 
-/** Whether the cluster has no records left, because all its volumes were ephemeral and all its pods are gone. */
+/** Whether the cluster has lost all its data, because all its volumes were ephemeral and all its pods are gone. */
 export function hasVanished({ spec, ledger, observed }: View): boolean {
   const names = new Set(ledger.nodes.map((node) => spec.names.pod(node)));
   return (

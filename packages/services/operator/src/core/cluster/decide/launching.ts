@@ -1,4 +1,4 @@
-/** Creates the pods that are missing, and lets their nodes start. It follows the blueprints, so it also works while the resources are paused or refused. */
+/** Creates missing pods and lets their nodes start. It uses the pod templates stored in the nodes' ConfigMaps, so it also works while the resources are paused or invalid. */
 import { CLAIM, CONFIG_MAP, type Machine, POD, type Pod, SECRET, SERVICE_ACCOUNT } from '../../kinds.ts';
 import { canonicalJson, labelOf } from '../../objects.ts';
 import { isOwnedBy, owned } from '../../ownership.ts';
@@ -8,7 +8,7 @@ import { isHeld, LEADS, PLACEMENT, podOf, STARTED_WITH } from '../pods.ts';
 import { type Blueprint, blueprintIn } from '../render/node.ts';
 import { deleting, notable, type Phase, step, wait } from './step.ts';
 
-/** How long the first pods wait for each other's addresses. */
+/** How long the pods of a new cluster wait for each other to get IP addresses. */
 const FOUNDING_MS = 20_000;
 const ADDRESS_TYPES = ['ExternalDNS', 'ExternalIP', 'InternalDNS', 'InternalIP', 'Hostname'];
 
@@ -37,7 +37,7 @@ function* create(site: Site, node: LedgerNode, blueprint: Blueprint): Phase {
     .filter(({ isPersistent }) => isPersistent)
     .map((volume) => find(site.observed, CLAIM, names.claim(node, volume.name)));
   const needed = [find(site.observed, SECRET, name), find(site.observed, SERVICE_ACCOUNT, names.component), ...claims];
-  // The pod must not get a stranger's Secret, account or volume of the same name.
+  // Create the pod only if its Secret, service account and PVCs exist and belong to this cluster. An object of the same name may belong to someone else.
   if (
     needed.some(
       (object) =>
@@ -58,7 +58,7 @@ function* create(site: Site, node: LedgerNode, blueprint: Blueprint): Phase {
   });
 }
 
-/** DNS also caches that a name does not exist, for half a minute. So the first nodes only start when all have addresses. */
+/** Whether a pod of a new cluster must still wait for the other pods to get IP addresses. A lookup that comes too early is cached by DNS as a missing name for half a minute. */
 function awaitsFounders(site: Site, pod: Pod, nodes: readonly LedgerNode[]): boolean {
   if (site.ledger.founders === undefined) return false;
   const pods = nodes.map((node) => podOf(site, node));

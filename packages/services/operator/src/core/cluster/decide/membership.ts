@@ -1,4 +1,12 @@
-/** Decides which nodes a cluster has, and refuses changes that would lose records. It only adds; `retiring.ts` takes away. */
+/**
+ * Decides which nodes a cluster has, and rejects storage and quorum changes that would lose data.
+ *
+ * This file only adds nodes, roles and volumes to the cluster state. `scale-down.ts` removes them, after they have been emptied.
+ *
+ * For example, a pool has the nodes 0 to 4, and its `replicas` goes from 5 to 3. All five nodes stay in the state, and 3 and 4 are marked `isLeaving`. If `replicas` goes back to 5 before they are drained, the marks are removed and nothing is lost.
+ *
+ * Other changes cannot be made safe: shrinking a PVC from 100Gi to 50Gi, changing its storage class, moving the metadata log to another volume, or using a PVC that was formatted for another cluster ID. They are rejected before the first step, so the running cluster is left as it is.
+ */
 import { Refusal } from '../../conditions.ts';
 import { CLAIM } from '../../kinds.ts';
 import { isSame } from '../../objects.ts';
@@ -9,11 +17,11 @@ import type { Role } from '../resources.ts';
 import type { Pool } from '../spec/pools.ts';
 import { foundersOf, hasVanished, ledgerOn, newNode } from './identity.ts';
 
-/** Returns the roles that the resources want a node to have. */
+/** Returns the roles that the node's pool asks for, or none if the node is being scaled away. */
 export const wantedRoles = ({ spec }: View, node: LedgerNode): readonly Role[] =>
   node.isLeaving ? [] : (spec.pools.get(node.pool)?.roles ?? []);
 
-/** Returns the ledger with the nodes, roles and volumes that the pools ask for. Errors: Refusal. */
+/** Returns the cluster state with the nodes, roles and volumes that the pools ask for added. Errors: InvalidResourceError. */
 export function wantedLedger(view: View): Ledger {
   const { spec, ledger } = view;
   const nodes = new Map(ledger.nodes.map((node): [number, LedgerNode] => [node.id, { ...node, isLeaving: true }]));
@@ -35,7 +43,7 @@ export function wantedLedger(view: View): Ledger {
   return isFounded ? next : { ...next, isNew: true, founders: foundersOf(view, next.nodes) };
 }
 
-/** Nodes that have begun to leave go first, then those that the user names, then those with the highest IDs. */
+/** Returns the nodes that stay in a pool. The first to be removed are those named in `strimzi.io/remove-node-ids`, then those that are already leaving, then those with the highest IDs. */
 function keptNodes(ledger: Ledger, { name, replicas, removeIds }: Pool): LedgerNode[] {
   const rank = ({ id, isLeaving }: LedgerNode): number => {
     const index = removeIds.indexOf(id);

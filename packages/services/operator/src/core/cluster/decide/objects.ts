@@ -1,4 +1,4 @@
-/** Writes the objects of a cluster, and deletes those that it no longer needs. */
+/** Writes the Kubernetes objects of a cluster, and deletes those that it no longer needs. */
 import { CLAIM, CONFIG_MAP, INGRESS, POD, ROUTE, SECRET, SERVICE, SERVICE_ACCOUNT, TLS_ROUTE } from '../../kinds.ts';
 import { type KubeObject, labelOf } from '../../objects.ts';
 import { isOwnedBy } from '../../ownership.ts';
@@ -30,18 +30,18 @@ export function* writeObjects(view: View): Phase {
     if (configMap === undefined)
       yield wait('Addresses', `Waiting for Kubernetes to give the listeners of ${names.pod(node)} their addresses.`);
     const claims = renderClaims(view, node, pool);
-    // A pod keeps its claim from being deleted, and a terminating claim cannot grow.
+    // Skip PVCs that are being deleted. They linger while a pod uses them, but can no longer be resized.
     const living = claims.filter(
       ({ object }) => find(view.observed, CLAIM, object.metadata.name)?.metadata.deletionTimestamp === undefined,
     );
     yield* applying(view, [...living, ...(configMap ? [configMap] : [])]);
     yield* relabel(view, node);
   }
-  // This comes last, because it must know which nodes need a restart.
+  // Certificates come last, because issuing them depends on which nodes need a restart, and so on the ConfigMaps above.
   for (const node of view.ledger.nodes) if (node.roles.length > 0) yield* certifyNode(view, node);
 }
 
-/** Labels, annotations and the owner of a pod change without a restart. This is also how a pod of Strimzi is adopted. */
+/** Updates a pod's labels, annotations and owner, which needs no restart. This is also how a pod that Strimzi created is adopted. */
 function* relabel(view: View, node: LedgerNode): Phase {
   const [pod, wanted] = [podOf(view, node), blueprintOf(view, node)?.pod];
   if (pod === undefined || wanted === undefined || pod.metadata.deletionTimestamp !== undefined) return;
@@ -49,7 +49,7 @@ function* relabel(view: View, node: LedgerNode): Phase {
   yield* applying(view, [{ kind: POD, object: { ...wanted, metadata: { ...wanted.metadata, labels } } }]);
 }
 
-/** Stops Strimzi's own pods and pod sets, once the nodes no longer belong to them. */
+/** Deletes Strimzi's Deployments and StrimziPodSets, once all Kafka pods have been adopted. */
 export function* takeOver(view: View): Phase {
   const { spec, ledger, observed } = view;
   if (!ledger.isTakingOver) return;
@@ -68,7 +68,7 @@ export function* takeOver(view: View): Phase {
     yield step('End the take-over', saving(view, { ...ledger, isTakingOver: undefined }));
 }
 
-/** Deletes what exposed a listener or a broker that is gone, and the claims of removed volumes, once no node uses them. */
+/** Deletes the Services, Ingresses and routes of removed listeners and brokers, and the PVCs of removed volumes. It waits until no restart is pending, because a node uses them until then. */
 export function* deleteUnused(view: View): Phase {
   if (!isSettled(view)) return;
   for (const node of view.ledger.nodes) {
@@ -90,7 +90,7 @@ export function* deleteUnused(view: View): Phase {
   }
 }
 
-/** Returns the claims of a node that have `deleteClaim`, which gives them an owner. */
+/** Returns the node's PVCs that may be deleted. Only volumes with `deleteClaim: true` have an owner reference. */
 function deletableClaims({ spec, observed }: View, node: LedgerNode): KubeObject[] {
   const pattern = new RegExp(`^data(-\\d+)?-${spec.names.pod(node)}$`);
   return findAll(observed, CLAIM).filter((claim) => {
@@ -104,7 +104,7 @@ function deletableClaims({ spec, observed }: View, node: LedgerNode): KubeObject
   });
 }
 
-/** Deletes the objects that go with a removed node. */
+/** Returns the actions that delete a removed node's Secret, ConfigMap and deletable PVCs. */
 export function deletingBelongings(view: View, node: LedgerNode): Action[] {
   const own = [SECRET, CONFIG_MAP].flatMap((kind) => {
     const object = find(view.observed, kind, view.spec.names.pod(node));

@@ -1,4 +1,4 @@
-/** Why the pod of a node must be replaced. */
+/** Determines why a node's pod must be restarted. */
 import { CLAIM, type Claim } from '../../kinds.ts';
 import { annotationOf, isAnnotated, type Texts } from '../../objects.ts';
 import type { LedgerNode } from '../ledger.ts';
@@ -8,14 +8,14 @@ import { blueprintOf } from './launching.ts';
 
 export const MANUAL_ROLL = 'strimzi.io/manual-rolling-update';
 export const DELETE_CLAIMS = 'strimzi.io/delete-pod-and-pvc';
-/** A kubelet resizes most file systems while they are in use, so a restart is the last resort. */
+/** How long a file system resize may be pending before the pod is restarted for it. The kubelet resizes most file systems online. */
 const RESIZE_MS = 300_000;
 
 export function claimsOf({ spec, observed }: Site, node: LedgerNode): Claim[] {
   return node.volumes.flatMap(({ name }) => find(observed, CLAIM, spec.names.claim(node, name)) ?? []);
 }
 
-/** Returns the ends of sentences that begin with "because". */
+/** Returns why the pod needs a restart, as clauses that follow "because" in an event. The list is empty if the pod is up to date. */
 export function reasonsToRestart(site: Site, node: LedgerNode, digests = blueprintOf(site, node)?.digests): string[] {
   const pod = podOf(site, node);
   if (
@@ -44,6 +44,6 @@ export function reasonsToRestart(site: Site, node: LedgerNode, digests = bluepri
   return reasons;
 }
 
-/** Whether every node is ready, and runs as its blueprint says. */
+/** Whether every pod is ready and none needs a restart. */
 export const isSettled = (site: Site): boolean =>
   site.ledger.nodes.every((node) => isReady(podOf(site, node)) && reasonsToRestart(site, node).length === 0);

@@ -1,4 +1,16 @@
-/** Takes roles, volumes and whole nodes away, but only empty ones: cordon, move, check, stop, unregister. */
+/**
+ * Removes roles, volumes and whole nodes from a cluster, but only once they hold no replicas and no vote.
+ *
+ * Deleting a broker that still has replicas reduces their redundancy, and loses the partitions of which it has the only copy. Checking once is not enough, because a new topic may get a replica on the broker after the check.
+ *
+ * For example, a pool shrinks from 4 brokers to 3, and broker 3 has 120 replicas:
+ *
+ * 1. Broker 3 is cordoned (`cordoned.log.dirs=*`, from metadata version 4.3 on), so that it gets no new replicas.
+ * 2. With `autoRebalance`, the rebalancer moves the 120 replicas. Otherwise the Kafka reports BrokerNotEmpty until a user has moved them.
+ * 3. When no partition lists broker 3, the node loses its roles in the cluster state, and its pod is deleted.
+ * 4. If it has received a replica after all, it gets its roles back. Otherwise it is unregistered once it is fenced.
+ * 5. Only then are its Secret and ConfigMap deleted, and its PVCs if they have `deleteClaim`.
+ */
 import { POD } from '../../kinds.ts';
 import { isAnnotated } from '../../objects.ts';
 import { isBroker, isController, type LedgerNode, type LedgerVolume, withNode } from '../ledger.ts';
@@ -12,7 +24,7 @@ import { deletingBelongings } from './objects.ts';
 import { deleting, notable, type Phase, saving, step, wait } from './step.ts';
 
 const CORDON = 'cordoned.log.dirs';
-/** The level of `metadata.version` 4.3-IV0. */
+/** The feature level of `metadata.version` 4.3-IV0, the first that supports `cordoned.log.dirs`. */
 const CORDON_LEVEL = 30;
 const SKIP_CHECK = 'strimzi.io/skip-broker-scaledown-check';
 
@@ -24,7 +36,7 @@ export function unwantedVolumes({ pools }: ClusterSpec, node: LedgerNode): Ledge
 const losesBroker = (view: View, node: LedgerNode): boolean =>
   isBroker(node) && !wantedRoles(view, node).includes('broker');
 
-/** Returns a partition that keeps a broker from leaving. */
+/** Returns a partition that still has a replica on the broker, unless the user has turned the scale-down check off. */
 function heldPartition({ spec }: View, kafka: KafkaState, id: number) {
   return isAnnotated(spec.resource, SKIP_CHECK)
     ? undefined
@@ -56,13 +68,13 @@ export function* retire(view: View): Phase {
   });
 }
 
-/** A cordoned directory gets no new replicas. */
+/** Keeps `cordoned.log.dirs` equal to the log directories that are being removed, so that Kafka places no new replicas on them. */
 function* cordon(view: View, kafka: KafkaState, node: LedgerNode): Phase {
   const config = kafka.brokers.find(({ id }) => id === node.id)?.config;
   if (config === undefined || !isBroker(node) || kafka.metadataLevel < CORDON_LEVEL) return;
   const pathOf = ({ name }: LedgerVolume): string => logDirOf(name, node.id);
   const current = config[CORDON]?.split(',');
-  // A removed volume stays in use until the node restarts, and a broker only reports the directories that it has.
+  // Keep removed volumes cordoned: the broker uses them until it restarts. After that, it no longer reports them in this setting.
   const removed = current?.filter((path) => path.startsWith('/') && !node.volumes.map(pathOf).includes(path)) ?? [];
   const paths = [...removed, ...unwantedVolumes(view.spec, node).map(pathOf)];
   const wanted = losesBroker(view, node) ? '*' : paths.sort().join();
@@ -114,7 +126,7 @@ function* dropVolumes(view: View, kafka: KafkaState, node: LedgerNode): Phase {
   yield notable('Scale', `Remove the volume ${volume.name} from ${name}`, saving(view, ledger));
 }
 
-/** Stops and forgets a node without roles, and unregisters one that is no longer a broker. */
+/** Completes a scale-down: deletes the pod of a node without roles, unregisters a former broker, and drops the node from the cluster state. */
 function* finish(view: View, kafka: KafkaState, node: LedgerNode): Phase {
   const { ledger } = view;
   const name = view.spec.names.pod(node);
@@ -143,7 +155,7 @@ function* finish(view: View, kafka: KafkaState, node: LedgerNode): Phase {
     );
 }
 
-/** Gives new brokers their share of the replicas. */
+/** Starts the automatic `add-brokers` rebalance that moves replicas to new brokers. */
 export function* fillBrokers(view: View): Phase {
   const { ledger, observed } = view;
   const brokers = ledger.nodes.filter((node) => node.needsReplicas && !node.isLeaving).map(({ id }) => id);

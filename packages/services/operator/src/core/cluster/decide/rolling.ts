@@ -1,4 +1,10 @@
-/** Restarts the nodes whose pods are stale, and permits evictions, both only as far as Kafka can spare a node. */
+/**
+ * Performs rolling updates, and maintains the PodDisruptionBudget that limits evictions.
+ *
+ * A StatefulSet restarts the next pod as soon as the previous one is ready, which can take a partition below min.insync.replicas. Here a node restarts only if `availability.ts` allows it, and brokers that share no partition restart together.
+ *
+ * For example, 6 brokers and 3 controllers get a new image. A batch has at most 6 / 3 = 2 brokers and one controller. If broker 0 shares partitions with brokers 1 and 2 only, the first batch is a standby controller and the brokers 0 and 3. The next batch starts when these pods are ready, and the two brokers are back in the ISRs of the partitions that they are preferred to lead, and lead them again. The active controller restarts last, so that the quorum elects a new leader only once.
+ */
 import { CLAIM, DISRUPTION_BUDGET, POD } from '../../kinds.ts';
 import { annotationOf, isAnnotated } from '../../objects.ts';
 import { metadataOf } from '../../templates.ts';
@@ -12,12 +18,12 @@ import { isCertified } from './certificates.ts';
 import { claimsOf, DELETE_CLAIMS, MANUAL_ROLL, reasonsToRestart } from './restart-reasons.ts';
 import { type Action, applying, deleting, notable, type Phase, type Step, step, wait } from './step.ts';
 
-/** A replica that is still out of sync after this time may be broken, and must not block the other nodes for ever. */
+/** How long to wait for a restarted broker to rejoin the ISRs of its preferred partitions. A replica that needs longer may be broken, and must not block the rolling update forever. */
 const CATCH_UP_MS = 600_000;
 
 const activeNodes = ({ ledger }: View): LedgerNode[] => ledger.nodes.filter(({ roles }) => roles.length > 0);
 
-/** The budget is open for one pod while Kafka can spare any. It closes before the operator restarts a node, and stays closed until Kafka agrees again. */
+/** Writes the PodDisruptionBudget. It allows one eviction while every node could be stopped safely, and none while a pod is not ready, needs a restart, or is needed by a partition or the quorum. */
 export function writeBudget(view: View): Phase {
   const { names, kafka } = view.spec;
   const template = kafka.template?.podDisruptionBudget;
@@ -33,7 +39,7 @@ export function writeBudget(view: View): Phase {
   return applying(view, [rendered(DISRUPTION_BUDGET, metadataOf(names.component, names.labels(), template), { spec })]);
 }
 
-/** Passes the annotation for a manual roll from a Kafka or a pool on to its pods. */
+/** Moves the annotation `strimzi.io/manual-rolling-update` from a Kafka or a KafkaNodePool to its pods. */
 export function* passOnManualRolls(view: View): Phase {
   const { resource, pools } = view.spec;
   for (const object of [resource, ...pools.values().map((pool) => pool.resource)]) {
@@ -53,7 +59,7 @@ export function* passOnManualRolls(view: View): Phase {
   }
 }
 
-/** Until `isConfigured`, no pod of Strimzi restarts. */
+/** Takes the next step of a rolling update. Ready pods that Strimzi started are not restarted until `isConfigured` says that Kafka has the dynamic configurations. */
 export function* roll(view: View, isConfigured: boolean): Phase {
   const nodes = activeNodes(view);
   const stale = nodes.filter((node) => reasonsToRestart(view, node).length > 0 && isCertified(view, node));
@@ -75,7 +81,7 @@ export function* roll(view: View, isConfigured: boolean): Phase {
   yield wait('Availability', `${view.spec.names.pod(next)} needs a restart, but ${reasonToKeep(view, next)}.`);
 }
 
-/** A broker that follows the metadata log and is still fenced is loading its logs. A restart would make it begin again. */
+/** Whether a broker is in log recovery: it fetches the metadata log, but is still fenced. A restart would start the recovery again. */
 function recovers(view: View, node: LedgerNode): boolean {
   const { quorum, kafka } = view.observed;
   const isFetching = quorum?.members.some(({ id, isFetching }) => id === node.id && isFetching) === true;
@@ -84,7 +90,7 @@ function recovers(view: View, node: LedgerNode): boolean {
   return isBroker(node) && isRunning(pod) && pod?.metadata.deletionTimestamp === undefined && isFetching && !isServing;
 }
 
-/** A broken pod goes first, because a change may be its fix. One that runs may well be serving, though. */
+/** Whether an outdated pod that is not ready may be restarted at once, since the pending change may be what fixes it. A pod that runs and fetches metadata may still serve clients, so it gets the usual availability checks. */
 function mayReplaceUnready(view: View, node: LedgerNode): boolean {
   const pod = podOf(view, node)!;
   if (!isRunning(pod) || isHeld(pod)) return true;
@@ -97,7 +103,7 @@ function mayReplaceUnready(view: View, node: LedgerNode): boolean {
   return others.every(isReady) && reasonToKeep(view, node) === undefined;
 }
 
-/** Makes each restarted broker the leader of its partitions again. By then, clients can find it. */
+/** Runs a preferred leader election for each restarted broker, once its pod is ready and clients can therefore reach it. */
 function* returnLeaders(view: View, nodes: readonly LedgerNode[]): Phase {
   const { kafka } = view.observed;
   for (const node of nodes.filter(isBroker)) {
@@ -123,7 +129,7 @@ function* returnLeaders(view: View, nodes: readonly LedgerNode[]): Phase {
   }
 }
 
-/** Returns nodes that share no partition, with at most one controller and a third of the brokers. The active controller is the last controller. */
+/** Chooses the next nodes to restart together. They share no partition, and include at most one controller and a third of the brokers. The active controller goes last. */
 function nextRound(view: View, stale: readonly LedgerNode[]): LedgerNode[] {
   const { quorum, kafka } = view.observed;
   const isActive = ({ id }: LedgerNode): boolean => id === quorum?.leaderId;

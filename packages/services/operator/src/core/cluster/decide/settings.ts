@@ -1,14 +1,14 @@
-/** Changes what Kafka can change while it runs: dynamic configurations, default quotas, and the version of the metadata. */
+/** Applies the changes that need no restart: dynamic broker configurations, default quotas, and `metadata.version`. */
 import { isSame } from '../../objects.ts';
 import type { KafkaState, View } from '../observed.ts';
 import { metadataVersionOf } from '../spec/versions.ts';
 import { isSettled } from './restart-reasons.ts';
 import { notable, type Phase, saving, step, warn } from './step.ts';
 
-/** With eligible leader replicas, Kafka refuses to delete this default. So its removal restores Kafka's own value. */
+/** With eligible leader replicas (ELR) enabled, Kafka does not allow deleting this cluster-wide configuration. It is set to Kafka's default instead. */
 const UNDELETABLE: Readonly<Record<string, string>> = { 'min.insync.replicas': '1' };
 
-/** Kafka returns values in its own form, such as `0.5` for `.50`. */
+/** Compares two configuration values loosely, because Kafka normalizes them: it returns `0.5` for `.50`. */
 function isEqual(a: string | undefined, b: string): boolean {
   const plain = (text: string): string => text.toLowerCase().replaceAll(' ', '');
   return a !== undefined && (plain(a) === plain(b) || (/[.e]/i.test(a + b) && Number(a) === Number(b)));
@@ -22,7 +22,7 @@ export function* configure(view: View): Phase {
   const keys = [...new Set([...ledger.configKeys, ...Object.keys(dynamic)])].sort();
   if (keys.length > ledger.configKeys.length)
     return yield step('Note the new configurations', saving(view, { ...ledger, configKeys: keys }));
-  // A value that has become a variable is in the files now, and takes effect when the nodes have restarted.
+  // These keys were removed from the resource, or now contain a `${…}` variable. A value with a variable goes into the configuration files, and takes effect after a restart.
   const gone = keys.filter((name) => !(name in dynamic));
   const restored = gone.flatMap((name) => (name in UNDELETABLE ? [[name, UNDELETABLE[name]!] as const] : []));
   const set = [...Object.entries(dynamic), ...restored].filter(([name, value]) => !isEqual(kafka.config[name], value));
@@ -78,7 +78,7 @@ function* setQuotas(view: View, { defaultQuotas }: KafkaState): Phase {
   else if (quotas === undefined) yield step('Forget the quotas', saving(view, { ...ledger, hasQuotas: undefined }));
 }
 
-/** Older nodes cannot read newer metadata, so this waits until all run the wanted image. */
+/** Raises `metadata.version`. It waits until all nodes run the new image, because older nodes cannot read newer metadata. */
 export function* upgradeMetadata(view: View): Phase {
   const { metadataLevel: level } = view.spec;
   const current = view.observed.kafka?.metadataLevel ?? level;

@@ -1,4 +1,4 @@
-/** What the operator can do to a cluster, as values. */
+/** The actions that the operator can take on a cluster, as plain values that the pure core returns and the controller performs. */
 import type { Notice } from '../../conditions.ts';
 import { INSTALLATION_KEY } from '../../installation.ts';
 import { CONFIG_MAP } from '../../kinds.ts';
@@ -21,14 +21,14 @@ export type KubernetesAction =
       readonly annotations: Readonly<Record<string, string | null>>;
     };
 
-/** These need keys and randomness. Each writes one Secret. */
+/** Actions that generate keys or certificates, which the pure core cannot do. Each writes one Secret. */
 export type CertificateAction =
   | {
       readonly type: 'authority';
       readonly which: AuthorityName;
       readonly metadata: ObjectMeta;
       readonly authority: Authority | undefined;
-      /** What is made first: the first signer, a new certificate for its key, or the next signer. */
+      /** What to generate before the Secret is written: the first CA key, a renewed certificate for the current key, or the next key. */
       readonly make?: 'first' | 'renewed' | 'next';
     }
   | { readonly type: 'publish'; readonly metadata: ObjectMeta; readonly bundle: string }
@@ -41,7 +41,7 @@ export type CertificateAction =
     };
 
 export type KafkaAction =
-  /** Without `broker`, it changes the defaults of the cluster. */
+  /** Without `broker`, it changes the cluster-wide defaults. */
   | { readonly type: 'configure'; readonly broker?: number; readonly set: Texts; readonly remove: readonly string[] }
   | { readonly type: 'quotas'; readonly set: Readonly<Record<string, number>>; readonly remove: readonly string[] }
   | { readonly type: 'addVoter'; readonly id: number; readonly directoryId: string; readonly host: string }
@@ -53,16 +53,16 @@ export type KafkaAction =
 
 export type Action = KubernetesAction | CertificateAction | KafkaAction;
 
-/** The operator may be killed between any two actions. */
+/** Actions that are performed in order. They are not atomic: the operator may be killed between any two of them. */
 export interface Step {
-  /** A sentence in the imperative. It also identifies the step within a pass. */
+  /** What the step does, as an imperative sentence for logs and events. It also identifies the step within a reconciliation. */
   readonly text: string;
   readonly actions: readonly Action[];
-  /** Set if users should see the step as an event. */
+  /** The reason of the Kubernetes event to record. Without it, the step is only logged. */
   readonly reason?: string | undefined;
 }
 
-/** A phase says what to do next, what it waits for, and what users should know. It checks its own preconditions, because an earlier step may have failed. */
+/** What a phase of `decide` yields: a step to take, a reason to wait, or a warning. Each phase checks its own preconditions, because a step of an earlier phase may have failed. */
 export type Finding = Step | { readonly wait: Notice } | { readonly warning: Notice };
 export type Phase = Iterable<Finding>;
 
@@ -84,7 +84,7 @@ export function renderLedger({ spec: { names, installation } }: View, ledger: Le
   return rendered(CONFIG_MAP, { name: names.ledger, labels: names.labels() }, { data });
 }
 
-/** Writes the objects that are missing or stale. */
+/** Yields a step for each of the objects that is missing or out of date. */
 export function* applying({ spec, observed }: Site, objects: readonly Rendered[]): Phase {
   for (const { kind, object } of objects) {
     const existing = find(observed, kind, object.metadata.name);

@@ -1,4 +1,4 @@
-/** Where clients reach the cluster and its brokers. */
+/** Computes the addresses at which clients reach the bootstrap service and each broker. */
 import { ROUTE, SERVICE } from '../../kinds.ts';
 import { isBroker, type LedgerNode } from '../ledger.ts';
 import type { NodeName } from '../names.ts';
@@ -7,7 +7,7 @@ import { placementOf, podOf } from '../pods.ts';
 import type { Listener } from '../resources.ts';
 import { brokerExposure, isRouted } from '../spec/listeners.ts';
 
-/** A part is missing until Kubernetes has assigned it. */
+/** The host or the port is undefined until Kubernetes has assigned it, as for a load balancer or a node port. */
 export interface Address {
   readonly host: string | undefined;
   readonly port: number | undefined;
@@ -18,7 +18,7 @@ const HTTPS_PORT = 443;
 export const addressKey = ({ name }: Listener): string => `address.${name}`;
 export const addressText = ({ host, port }: Address): string => `${host?.includes(':') ? `[${host}]` : host}:${port}`;
 
-/** Returns the address that Kubernetes gives to a broker, or to the bootstrap. */
+/** Returns the address that Kubernetes has assigned to a broker, or to the bootstrap service if `node` is undefined. */
 function assignedAddress(view: View, listener: Listener, node: NodeName | undefined): Address {
   const { names, installation } = view.spec;
   const { type, port, configuration = {} } = listener;
@@ -43,7 +43,7 @@ function assignedAddress(view: View, listener: Listener, node: NodeName | undefi
   return { host: configuration.useServiceDnsDomain ? `${host}.${installation.dnsDomain}` : host, port };
 }
 
-/** With a node port and no `advertisedHost`, the host is that of the placement, which the node reads itself. */
+/** Returns the address for `advertised.listeners`. For a node port listener without `advertisedHost`, the host is a variable that the broker resolves from its placement file at startup. */
 export function advertisedAddress(view: View, listener: Listener, node: NodeName): Address {
   const { advertisedHost, advertisedPort } = brokerExposure(listener, view.spec.names, node);
   const { host, port } = assignedAddress(view, listener, node);
@@ -65,7 +65,7 @@ export function bootstrapAddresses(view: View, listener: Listener): Address[] {
   return [...new Map(addresses.map((address) => [addressText(address), address])).values()];
 }
 
-/** Returns all names and IP addresses by which a node can be reached, for its certificate. */
+/** Returns the subject alternative names for a node's certificate: all DNS names and IP addresses at which it can be reached. */
 export function hostsOf(view: View, node: LedgerNode): string[] {
   const { names, installation, kafka } = view.spec;
   const forms = (service: string): string[] => {
@@ -77,7 +77,7 @@ export function hostsOf(view: View, node: LedgerNode): string[] {
     ...(listener.type === 'cluster-ip'
       ? [undefined, node].flatMap((one) => forms(names.listenerService(listener, one)))
       : []),
-    // A node port leads from any machine to any broker.
+    // The bootstrap node port on any Kubernetes node can forward to any broker, so every certificate needs all these addresses.
     ...bootstrapAddresses(view, listener).map(({ host }) => host),
     assignedAddress(view, listener, node).host,
     brokerExposure(listener, names, node).advertisedHost,

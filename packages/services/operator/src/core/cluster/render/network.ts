@@ -1,4 +1,4 @@
-/** The Services of a cluster, what routes to them, and its network policy. */
+/** Renders a cluster's Services, Ingresses, routes and NetworkPolicy. */
 import { INGRESS, NETWORK_POLICY, ROUTE, SERVICE, TLS_ROUTE } from '../../kinds.ts';
 import { type MetadataTemplate, metadataOf } from '../../templates.ts';
 import { isBroker, type LedgerNode } from '../ledger.ts';
@@ -47,12 +47,12 @@ export function renderNetwork(view: View): Rendered[] {
   ];
 }
 
-/** A new cluster is hidden from clients until it has its dynamic configurations, such as `min.insync.replicas`. */
+/** Returns the pod selector of the bootstrap Services. It matches no pod until a new cluster has its dynamic configurations, such as `min.insync.replicas`. */
 function bootstrapSelector({ spec, ledger }: View) {
   return { ...spec.names.selector, 'strimzi.io/broker-role': ledger.isNew ? 'pending' : 'true' };
 }
 
-/** Returns the objects by which a listener reaches one broker, or any. */
+/** Renders the Service, and the Ingress or route if there is one, that exposes a listener for one broker, or for bootstrapping if `node` is undefined. */
 function expose(view: View, listener: Listener, node: LedgerNode | undefined): Rendered[] {
   const { names, kafka, pools } = view.spec;
   const { type, configuration: config = {} } = listener;
@@ -67,7 +67,7 @@ function expose(view: View, listener: Listener, node: LedgerNode | undefined): R
       ? { ...names.selector, 'statefulset.kubernetes.io/pod-name': names.pod(node) }
       : bootstrapSelector(view),
     ports: [{ ...portOf(portName(listener), listener.port), nodePort: exposure.nodePort }],
-    // A broker may lead partitions before it is ready.
+    // A broker can lead partitions before its pod is ready, so its own Service must already reach it.
     publishNotReadyAddresses: config.publishNotReadyAddresses ?? node !== undefined,
     externalIPs: exposure.externalIPs,
     loadBalancerIP: exposure.loadBalancerIP,

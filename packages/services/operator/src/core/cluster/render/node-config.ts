@@ -32,7 +32,7 @@ function tlsConfig(listener: string, keyFile: string, trustFile: string | undefi
   return { ...store('keystore', keyFile), ...store('truststore', trustFile), [`${prefix}.client.auth`]: 'required' };
 }
 
-/** Returns the configurations whose change needs a restart; undefined while an address is not assigned. */
+/** Returns the node's static configuration, any change of which needs a restart. Returns undefined until Kubernetes has assigned all listener addresses. */
 export function nodeConfig(view: View, node: LedgerNode): Texts | undefined {
   const { names, kafka, configuration } = view.spec;
   const listeners = isBroker(node) ? kafka.listeners : [];
@@ -97,7 +97,7 @@ function brokerConfig({ spec }: View): Texts {
   };
 }
 
-/** Returns how a node finds the quorum. A running node learns of changes from the metadata log, so they need no restart. */
+/** Returns the configuration by which a node finds the quorum. A change needs no restart, because a running node learns about new voters from the metadata log. */
 export function quorumConfig({ spec, ledger }: View): Texts {
   if (ledger.voters !== undefined) return { 'controller.quorum.voters': ledger.voters };
   const controllers = ledger.nodes

@@ -1,4 +1,4 @@
-/** The ConfigMap and the claims of a node. */
+/** Renders a node's ConfigMap and PVCs. */
 import { getOrInsert } from '@skarab/base';
 import { formatProperties } from '@skarab/config';
 import { CLAIM, CONFIG_MAP } from '../../kinds.ts';
@@ -13,19 +13,19 @@ import { nodeConfig, quorumConfig } from './node-config.ts';
 import { renderPod } from './pod.ts';
 import { type Rendered, rendered } from './rendered.ts';
 
-/** How to create the pod of a node. It is kept in the node's ConfigMap, so that a lost pod returns even while the resources are refused. */
+/** Everything that is needed to create a node's pod. It is stored in the node's ConfigMap, so that a deleted pod is recreated even while the resources are invalid. */
 export interface Blueprint {
   readonly pod: Manifest;
-  /** A pod needs a restart if one of these differs from what it was started with. */
+  /** Digests of the image, the configuration and the pod spec. The pod needs a restart if one differs from the digest that it was created with. */
   readonly digests: Texts;
-  /** The label of the machine that names the rack. */
+  /** The Kubernetes node label whose value becomes `broker.rack`. */
   readonly rackLabel?: string | undefined;
-  /** For each property of the placement, the type of the machine's address that it prefers; '' for any. */
+  /** The preferred Kubernetes node address type of each node port listener, keyed by its placement property; '' if there is no preference. */
   readonly addressTypes: Texts;
 }
 
 const BLUEPRINT_KEY = 'blueprint.json';
-/** A decision reads each blueprint many times, and objects never change. */
+/** Caches the parsed templates, because one decision reads each many times. Cached Kubernetes objects are immutable, so no entry gets stale. */
 const parsed = new WeakMap<DataObject, Blueprint>();
 
 export function blueprintIn(configMap: DataObject | undefined): Blueprint | undefined {
@@ -33,7 +33,7 @@ export function blueprintIn(configMap: DataObject | undefined): Blueprint | unde
   return text === undefined ? undefined : getOrInsert(parsed, configMap!, () => JSON.parse(text));
 }
 
-/** Returns undefined while an address is not assigned. */
+/** Renders a node's ConfigMap. Returns undefined until Kubernetes has assigned all listener addresses. */
 export function renderConfigMap(view: View, node: LedgerNode, pool: Pool): Rendered | undefined {
   const { spec, ledger } = view;
   const config = nodeConfig(view, node);

@@ -15,7 +15,7 @@ import { CERTIFICATES_PATH } from './node-config.ts';
 import { rendered } from './rendered.ts';
 
 const CONFIG_PATH = '/opt/kafka/custom-config';
-/** Strimzi needs it to take a cluster back. */
+/** Strimzi needs this pod annotation if the cluster is ever handed back to it. */
 const VERSION = { metadata: { annotations: { 'strimzi.io/kafka-version': KAFKA_VERSION } } };
 
 export function renderPod(view: View, node: LedgerNode, pool: Pool): Manifest {
@@ -40,7 +40,7 @@ export function renderPod(view: View, node: LedgerNode, pool: Pool): Manifest {
     hostname: name,
     subdomain: names.brokers,
     serviceAccountName: names.component,
-    // Only the providers that read Secrets and ConfigMaps call Kubernetes. A user grants them their rights.
+    // Only the config providers that read Secrets and ConfigMaps call the Kubernetes API. The user must grant them the RBAC permissions.
     automountServiceAccountToken: Object.values(configuration.fixed).some((value) =>
       value.startsWith('io.strimzi.kafka.Kubernetes'),
     ),
@@ -64,7 +64,7 @@ export function renderPod(view: View, node: LedgerNode, pool: Pool): Manifest {
   return rendered(POD, metadataOf(name, labels, template, VERSION), { spec }).object;
 }
 
-/** Brokers with racks prefer to be in different ones, unless the template has rules of its own for that. */
+/** Returns the pod's affinity. With rack awareness, brokers prefer different racks, unless the template has its own `podAntiAffinity`. */
 function affinityOf({ kafka, names }: ClusterSpec, node: LedgerNode, own: object | undefined): object | undefined {
   const topologyKey = kafka.rack?.topologyKey;
   if (topologyKey === undefined || !isBroker(node)) return own;
@@ -109,7 +109,7 @@ function containerOf(view: View, node: LedgerNode, pool: Pool): object {
     env: environmentOf(view, node, pool),
     ports: ports.map(([name, containerPort]) => ({ name, containerPort })),
     resources: pool.resource.spec?.resources,
-    // /healthz also responds while logs are recovered, so no probe ends a recovery.
+    // /healthz also responds during log recovery, so the probes never kill a broker that is recovering.
     startupProbe: probe('/healthz', 1, 600),
     livenessProbe: { ...probe('/healthz', 10, 6), ...kafka.livenessProbe },
     readinessProbe: { ...probe('/readyz', 2, 3), ...kafka.readinessProbe },
@@ -129,7 +129,7 @@ function environmentOf({ spec, ledger }: View, node: LedgerNode, pool: Pool): ob
     .filter(([name]) => name.endsWith(JWKS_URL))
     .map(([, url]) => url);
   const allowed = urls.length === 0 ? [] : [`-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${urls.join()}`];
-  // A KafkaUser can grant itself ALTER_CONFIGS, and could then read the node's keys through a provider of its own.
+  // Turn automatic config providers off. A KafkaUser can grant itself ALTER_CONFIGS, and could otherwise configure a provider that reads the node's private keys.
   const options = [
     '-Dorg.apache.kafka.automatic.config.providers=none',
     ...allowed,
@@ -138,12 +138,12 @@ function environmentOf({ spec, ledger }: View, node: LedgerNode, pool: Pool): ob
   const values = {
     CLUSTER_ID: ledger.clusterId,
     SKARAB_METRICS_ADDR: `:${METRICS_PORT}`,
-    // Kubernetes evicts a pod whose /tmp outgrows its limit.
+    // The compile cache would be written to /tmp, and Kubernetes evicts a pod whose /tmp exceeds its size limit.
     NODE_DISABLE_COMPILE_CACHE: '1',
     KAFKA_OPTS: options.join(' '),
     ...logLevels(spec.kafka.logging?.loggers),
   };
-  // They only matter for a new volume, so their change must not restart the node.
+  // These values only matter when a new volume is formatted. They come from the ConfigMap, so that changing them does not change the pod and restart it.
   const fromConfigMap = {
     SKARAB_INITIAL_CONTROLLERS: 'initial.controllers',
     SKARAB_RELEASE_VERSION: 'metadata.version',
@@ -158,7 +158,7 @@ function environmentOf({ spec, ledger }: View, node: LedgerNode, pool: Pool): ob
   ];
 }
 
-/** Reads the keys of Log4j 2: `rootLogger.level`, and pairs of `logger.X.name` and `logger.X.level`. */
+/** Converts the Log4j 2 keys `rootLogger.level`, `logger.X.name` and `logger.X.level` into the image's environment variables. */
 function logLevels(loggers: Texts = {}): Texts {
   const levels = Object.entries(loggers).flatMap(([key, level]) => {
     const id = /^logger\.(.+)\.level$/.exec(key)?.[1];

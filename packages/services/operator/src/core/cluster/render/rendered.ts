@@ -1,6 +1,6 @@
 import type { Kind, Manifest, ObjectMeta } from '../../objects.ts';
 
-/** An object as the operator wants it. */
+/** The desired state of one Kubernetes object. */
 export interface Rendered {
   readonly kind: Kind;
   readonly object: Manifest;

@@ -1,4 +1,4 @@
-/** Turns the authentication of a listener into its configurations, without the prefix `listener.name.NAME.`. */
+/** Converts a listener's `authentication` into broker configurations, without the prefix `listener.name.NAME.`. */
 import { type Notice, Refusal } from '../../conditions.ts';
 import { configTexts } from '../../config-values.ts';
 import type { Texts } from '../../objects.ts';
@@ -10,7 +10,7 @@ const HANDLER = 'oauthbearer.sasl.server.callback.handler.class';
 const JAAS = 'oauthbearer.sasl.jaas.config';
 export const JWKS_URL = 'sasl.oauthbearer.jwks.endpoint.url';
 
-/** The options of Strimzi's handler that have a counterpart in Kafka's. */
+/** Maps the JAAS options of Strimzi's OAuth callback handler to the configurations of Kafka's own validator. */
 const OAUTH_OPTIONS: Readonly<Record<string, (value: string) => Texts>> = {
   'oauth.jwks.endpoint.uri': (url) => ({ [JWKS_URL]: url }),
   'oauth.valid.issuer.uri': (issuer) => ({ 'sasl.oauthbearer.expected.issuer': issuer }),
@@ -19,14 +19,14 @@ const OAUTH_OPTIONS: Readonly<Record<string, (value: string) => Texts>> = {
     'sasl.oauthbearer.jwks.endpoint.refresh.ms': String(Number(seconds) * 1000),
   }),
 };
-/** These options are handled apart, or only relax and tune what the built-in handler does. */
+/** The options of Strimzi's OAuth handler that are accepted although `OAUTH_OPTIONS` lacks them: `oauthConfig` handles them separately, or they are safe to ignore. */
 const HARMLESS =
   /^(unsecuredLogin.*|oauth\.(ssl\.truststore\.(location|type|password)|client\.id|check\.(audience|issuer|access\.token\.type)|enable\.metrics|config\.id|fail\.fast|http\.retr.*|(connect|read)\.timeout\.seconds|jwks\.refresh\.min\.pause\.seconds))$/;
 
 export const usesSasl = ({ authentication }: Listener): boolean =>
   authentication?.type === 'scram-sha-512' || (authentication?.type === 'custom' && authentication.sasl === true);
 
-/** Errors: Refusal. */
+/** Returns the broker configurations for a listener's authentication. Errors: InvalidResourceError. */
 export function authenticationConfig({ name, authentication }: Listener, warnings: Notice[]): Texts {
   if (authentication === undefined) return {};
   if (authentication.type === 'tls') return { 'ssl.client.auth': 'required' };
@@ -45,7 +45,7 @@ export function authenticationConfig({ name, authentication }: Listener, warning
         `The listener ${name} needs the Java class ${value}, which cannot be loaded. Use tls, scram-sha-512 or OAUTHBEARER.`,
       );
   }
-  // A node would not start.
+  // A node does not start if it has a JWKS URL but no expected issuer or audience, so reject that here.
   const has = (suffix: string): boolean => Object.keys(config).some((key) => key.endsWith(suffix));
   const unchecked = ['issuer', 'audience'].find(
     (claim) => !has(`.expected.${claim}`) && !has(`.allow.unverified.${claim}`),

@@ -1,4 +1,4 @@
-/** Turns a Kafka and its pools into one checked value. */
+/** Validates a Kafka and its KafkaNodePools, and combines them into one `ClusterSpec`. */
 import { type Notice, Refusal } from '../../conditions.ts';
 import { FateTable } from '../../fates.ts';
 import type { Installation } from '../../installation.ts';
@@ -14,7 +14,7 @@ import { metadataLevelOf } from './versions.ts';
 
 export interface AuthorityPolicy {
   readonly isGenerated: boolean;
-  /** Whether Kubernetes deletes its Secrets with the Kafka. */
+  /** Whether the CA's Secrets have an owner reference, so that Kubernetes deletes them together with the Kafka resource. */
   readonly isOwned: boolean;
   readonly replacesKey: boolean;
   readonly validityMs: number;
@@ -29,10 +29,10 @@ export interface ClusterSpec {
   readonly image: string;
   readonly metadataLevel: number;
   readonly configuration: Configuration;
-  /** By ascending name. */
+  /** The pools by name, in ascending order. */
   readonly pools: ReadonlyMap<string, Pool>;
   readonly authorities: Readonly<Record<AuthorityName, AuthorityPolicy>>;
-  /** The modes of `autoRebalance`. */
+  /** The modes that `spec.cruiseControl.autoRebalance` enables: `add-brokers`, `remove-brokers`, or both. */
   readonly rebalances: readonly string[];
   readonly warnings: readonly Notice[];
 }
@@ -40,7 +40,7 @@ export interface ClusterSpec {
 export const DAY_MS = 86_400_000;
 const poolFates = new FateTable(POOL_FATES);
 
-/** Errors: Refusal. */
+/** Errors: InvalidResourceError if the Kafka or one of its pools is invalid. */
 export function clusterSpecOf(
   resource: KafkaResource,
   poolResources: readonly PoolResource[],
@@ -108,7 +108,7 @@ function checkPools(pools: readonly Pool[], names: Names): void {
     );
 }
 
-/** Errors: Refusal. */
+/** Applies the defaults to `clusterCa` or `clientsCa`. Errors: InvalidResourceError unless `renewalDays` is less than `validityDays`. */
 export function policyOf(section: AuthoritySection = {}): AuthorityPolicy {
   const { validityDays = 365, renewalDays = 30 } = section;
   if (renewalDays >= validityDays)

@@ -1,4 +1,4 @@
-/** Turns the settings of a Kafka into the configurations that all its nodes share. */
+/** Builds the broker configuration that all nodes of a cluster share from the Kafka resource. */
 import { ConfigError } from '@skarab/base';
 import { BrokerConfig, brokerConfigDef, inertReason } from '@skarab/config';
 import { type Notice, Refusal } from '../../conditions.ts';
@@ -9,30 +9,30 @@ import type { KafkaSection } from '../resources.ts';
 import { authenticationConfig } from './authentication.ts';
 
 export interface Configuration {
-  /** It is in the file of each node, so a change restarts them. */
+  /** The static configurations. They are written to each node's file, so changing one restarts the nodes. */
   readonly fixed: Texts;
-  /** It is only in Kafka, as the default of the cluster. So a removed value has no older one behind it. */
+  /** The configurations that are set as cluster-wide dynamic defaults. They are left out of the files, so that removing one does not uncover an older value. */
   readonly dynamic: Texts;
-  /** The configurations of listeners, which only brokers have. */
+  /** The listener and tiered storage configurations, which only brokers get. */
   readonly ofBrokers: Texts;
 }
 
-/** What the operator sets itself. As in Strimzi, a resource that sets it gets a warning. */
+/** The configurations that the operator manages itself. As in Strimzi, setting one in `spec.kafka.config` has no effect and causes a warning. */
 const RESERVED =
   /^(listeners$|advertised\.|broker\.|listener\.|inter\.broker\.listener|sasl\.|ssl\.|security\.|log\.dir|authorizer\.|super\.user|node\.id|process\.roles|controller\.|metadata\.log\.dir|cordoned\.|config\.providers\.strimzi)/;
 const ALLOWED =
   /^(sasl\.server\.max\.receive\.size|ssl\.(cipher\.suites|protocol|enabled\.protocols)|broker\.(session\.timeout|heartbeat\.interval)\.ms|controller\.(socket\.timeout|quorum\.(election\.backoff\.max|election\.timeout|fetch\.timeout))\.ms|listener\.name\.(?!controlplane|replication)[^.]+\.(connections\.max\.reauth\.ms|max\.connections.*|max\.connection\.creation\.rate))$/;
-/** Those of the reserved ones whose author believes that they protect the cluster. */
+/** The reserved configurations that restrict access. Ignoring one would leave the cluster more open than the user believes, so the resource is rejected. */
 const RESTRICTING =
   /(^|\.)(ssl\.client\.auth|sasl\.oauthbearer\.expected\.\w+)$|^config\.providers\.strimzi.*\.param\./;
-/** While it runs, Kafka lets these only double or halve. */
+/** Thread counts are treated as static, because Kafka only lets a dynamic update double or halve them. */
 const THREAD_COUNT = /threads|fetchers|thread\.pool/;
-/** It only passes tokens on to Strimzi's authorizer. */
+/** This principal builder is dropped, because all it does is pass OAuth tokens on to Strimzi's authorizer. */
 const OAUTH_PRINCIPALS = 'io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuilder';
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 const PROVIDERS = 'org.apache.kafka.common.config.provider';
 
-/** Errors: Refusal. */
+/** Errors: InvalidResourceError if Kafka would reject the configuration, or if ignoring a part of it would weaken security. */
 export function configurationOf(kafka: KafkaSection, names: Names, warnings: Notice[]): Configuration {
   const given = Object.entries(configTexts(kafka.config)).filter(([name, value]) => {
     const reason = RESERVED.test(name) && !ALLOWED.test(name) ? 'the operator sets it' : inertReason(name);
@@ -65,7 +65,7 @@ function isDynamic(name: string, value: string): boolean {
   return key?.updateMode === 'cluster-wide' && !key.sensitive && !hasVariable(value) && !THREAD_COUNT.test(name);
 }
 
-/** Lets the broker's own parser judge, so that a wrong value reaches no node. */
+/** Validates the configuration with the broker's own parser, so that an invalid value never reaches a node. */
 function check(config: Texts): void {
   const node = {
     'process.roles': 'broker',
@@ -79,7 +79,7 @@ function check(config: Texts): void {
     );
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    // Only a node can resolve a variable, so a value that is missing here may well be there.
+    // Values with variables were left out above, because only a node can resolve them. So ignore an error that is about one of them.
     if (Object.entries(config).some(([name, value]) => hasVariable(value) && error.message.includes(name))) return;
     throw new Refusal(`Kafka would refuse the configuration: ${error.message}`, 'InvalidConfigurationException');
   }
@@ -101,7 +101,7 @@ function authorization({ authorization }: KafkaSection, names: Names): Texts {
   const { type, authorizerClass, superUsers = [] } = authorization;
   if (type === 'custom' && !authorizerClass)
     throw new Refusal('The authorization of the type custom needs authorizerClass.');
-  // No KafkaUser can have these names, because its own has no organization.
+  // The nodes and the operator are super users. No KafkaUser can have these principals, because its certificate has no organization.
   const own = [names.component, OPERATOR_NAME].map((name) => `CN=${name},O=${ORGANIZATION}`);
   return {
     'authorizer.class.name': type === 'custom' ? authorizerClass! : STANDARD_AUTHORIZER,

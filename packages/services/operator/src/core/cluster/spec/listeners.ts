@@ -9,7 +9,7 @@ type Type = Listener['type'];
 const ROUTED: readonly Type[] = ['ingress', 'route', 'tlsroute'];
 const WITH_SERVICES: readonly Type[] = ['cluster-ip', 'nodeport', 'loadbalancer', ...ROUTED];
 
-/** The fields that only some types have. A limit that is dropped in silence could leave a listener open. */
+/** The fields that apply only to some listener types. On other types they are rejected, because silently ignoring a restriction could leave a listener open. */
 const TYPES_OF: { readonly [Field in keyof ListenerConfiguration]?: readonly Type[] } = {
   class: ['ingress', 'loadbalancer'],
   externalTrafficPolicy: ['nodeport', 'loadbalancer'],
@@ -30,7 +30,7 @@ const TYPES_OF: { readonly [Field in keyof ListenerConfiguration]?: readonly Typ
 
 export const isRouted = ({ type }: Listener): boolean => ROUTED.includes(type);
 
-/** Errors: Refusal. */
+/** Errors: InvalidResourceError for the first invalid listener. */
 export function checkListeners(listeners: readonly Listener[]): void {
   for (const listener of listeners) {
     const problem = problemOf(listener, listeners);
@@ -57,7 +57,7 @@ function problemOf(listener: Listener, all: readonly Listener[]): string | undef
 export const fillTemplate = (template: string, names: Names, node: NodeName): string =>
   template.replaceAll('{nodeId}', String(node.id)).replaceAll('{nodePodName}', names.pod(node));
 
-/** Returns the settings of a listener for one broker, with its templates filled. Errors: Refusal. */
+/** Returns a listener's settings for one broker, with `{nodeId}` and `{nodePodName}` filled in. Errors: InvalidResourceError. */
 export function brokerExposure(listener: Listener, names: Names, node: NodeName) {
   const { configuration: config = {} } = listener;
   const own = config.brokers?.find(({ broker }) => broker === node.id);
@@ -80,7 +80,7 @@ export function brokerExposure(listener: Listener, names: Names, node: NodeName)
   };
 }
 
-/** Computes sums, differences and products, such as `9000 + 2 * 10`. */
+/** Evaluates an `advertisedPortTemplate` with sums, differences and products, such as `9000 + 2 * 10`. */
 function portOf(formula: string): number {
   const text = formula.replaceAll(' ', '');
   const terms = text

@@ -17,16 +17,16 @@ export interface Pool {
   readonly roles: readonly Role[];
   readonly volumes: readonly Volume[];
   readonly metadataVolume: string;
-  /** As in Strimzi, a part of the pool's template replaces that part of the Kafka's. */
+  /** As in Strimzi, each top-level field of the pool's template replaces the same field of the Kafka's template. */
   readonly template: NodeTemplate;
-  /** The IDs that the user prefers for new nodes, and for those that leave. */
+  /** The node IDs from the annotations `strimzi.io/next-node-ids` and `strimzi.io/remove-node-ids`. */
   readonly nextIds: readonly number[];
   readonly removeIds: readonly number[];
 }
 
 const MAX_NODES = 1000;
 
-/** Errors: Refusal. */
+/** Errors: InvalidResourceError if the pool is invalid. */
 export function poolOf(resource: PoolResource, kafka: KafkaSection): Pool {
   const { name } = resource.metadata;
   const refuse = (problem: string) => new Refusal(`The pool ${name} ${problem}.`);
@@ -67,7 +67,7 @@ export function poolOf(resource: PoolResource, kafka: KafkaSection): Pool {
   };
 }
 
-/** Reads a list such as `[3, 10-12]`. */
+/** Parses an annotation with a list of node IDs and ranges, such as `[3, 10-12]`. */
 function idsIn(resource: PoolResource, annotation: string): number[] {
   const text = annotationOf(resource, annotation)?.replaceAll(' ', '') ?? '[]';
   if (!/^\[(\d{1,9}(-\d{1,9})?(,|(?=\])))*\]$/.test(text))

@@ -1,4 +1,4 @@
-/** Turns `spec.cruiseControl.config` into the settings of the built-in rebalancer, which has Cruise Control's names. */
+/** Converts `spec.cruiseControl.config` into settings for the built-in rebalancer, which uses Cruise Control's setting names. */
 import { ConfigError } from '@skarab/base';
 import { readSettings } from '@skarab/config/settings';
 import { checkIgnoredSettings, engineSettings } from '@skarab/rebalancer/engine';
@@ -6,12 +6,12 @@ import { type Notice, Refusal } from '../../conditions.ts';
 import { configTexts } from '../../config-values.ts';
 import type { KafkaResource } from '../resources.ts';
 
-/** The operator looks for the default topic to see whether a move is open. */
+/** The settings that users may set. `state.topic` is excluded, because the operator looks for the default topic to find unfinished rebalances. */
 const NAMES = new Set(Object.values(engineSettings).map(({ kafkaName }) => kafkaName)).difference(
   new Set(['state.topic']),
 );
 
-/** Errors: Refusal. */
+/** Errors: InvalidResourceError if a setting is invalid. */
 export function rebalancerSettingsOf(resource: KafkaResource | undefined, warnings: Notice[] = []) {
   const given = Object.entries(configTexts(resource?.spec?.cruiseControl?.config));
   const unknown = given.map(([name]) => name).filter((name) => !NAMES.has(name));

@@ -1,10 +1,10 @@
-/** Versions of Kafka and of its metadata. */
+/** The supported Kafka versions and metadata versions. */
 import { type Notice, Refusal } from '../../conditions.ts';
 import type { KafkaSection } from '../resources.ts';
 
 export const KAFKA_VERSION = '4.3.1';
 
-/** The number of versions of the metadata in each release, from level 21 on. Source: org.apache.kafka.server.common.MetadataVersion. */
+/** How many metadata versions each Kafka release added, starting at feature level 21. Source: org.apache.kafka.server.common.MetadataVersion. */
 const RELEASES = { '3.9': 1, '4.0': 4, '4.1': 2, '4.2': 2, '4.3': 1 };
 const FIRST_LEVEL = 21;
 const NAMES = Object.entries(RELEASES).flatMap(([release, length]) =>
