@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { systemClock, systemRandom } from '@skarab/base';
-import { Pki, signerOf } from '@skarab/operator/testing';
+import { Pki, parseSigner } from '@skarab/operator/testing';
 import { Helm } from './helm.ts';
 import { Kubernetes } from './kubernetes.ts';
 
@@ -121,7 +121,7 @@ export class OperatedCluster {
 
   /** Gives the client a certificate, and the cluster CA as it is now. The client never learns of a later one by itself. */
   async logIn(): Promise<void> {
-    const signer = signerOf(
+    const signer = parseSigner(
       await this.secret('shop-clients-ca', 'ca.key'),
       await this.secret('shop-clients-ca-cert', 'ca.crt'),
     )!;

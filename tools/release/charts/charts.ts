@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { operatorRules } from '@skarab/operator/chart';
+import { operatorRbacRules } from '@skarab/operator/chart';
 import type { ServiceCode, ServiceDefinition } from '@skarab/service';
 import { PROGRAM } from '../../pack/published.ts';
 import { manifestOf, root } from '../../pack/workspaces.ts';
@@ -42,7 +42,7 @@ function operatorChart(): Chart {
     annotations: { kind: 'operator' },
     values: operatorValues(),
     files: {
-      'rules.json': JSON.stringify(operatorRules()),
+      'rules.json': JSON.stringify(operatorRbacRules()),
       ...Object.fromEntries(
         crds.map((path) => [`definitions/${basename(path)}`, readFileSync(join(root, path), 'utf8')]),
       ),

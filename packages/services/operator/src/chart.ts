@@ -1,18 +1,19 @@
 /** Derives two things from the controllers at build time: the RBAC rules of the Helm chart, and the field reference of the manual. */
 import { CONTROLLERS } from './controllers/controllers.ts';
-import { POOL_FATES } from './core/cluster/fates.ts';
+import { POOL_FIELDS } from './core/cluster/field-support.ts';
 import { POOL } from './core/cluster/resources.ts';
-import { type Fates, fateLines } from './core/fates.ts';
-import { EVENT, LEASE, MACHINE, NAMESPACE, ROUTE } from './core/kinds.ts';
+import { type FieldSupportMap, formatFieldTable } from './core/field-support.ts';
+import { EVENT, KUBERNETES_NODE, LEASE, NAMESPACE, ROUTE } from './core/kinds.ts';
 import type { Kind } from './core/objects.ts';
-import { LEASE_NAME } from './host/lease.ts';
+import { LEASE_NAME } from './host/leader-election.ts';
 
 /** Every kind of custom resource that the operator reconciles, with the support level of each of its fields. */
-export const SERVED_KINDS: readonly { readonly kind: Kind; readonly fates: Fates }[] = CONTROLLERS.flatMap(
-  (controller) => (controller.kind.kind === 'Kafka' ? [controller, { kind: POOL, fates: POOL_FATES }] : controller),
-);
+export const SERVED_KINDS: readonly { readonly kind: Kind; readonly fieldSupport: FieldSupportMap }[] =
+  CONTROLLERS.flatMap((controller) =>
+    controller.kind.kind === 'Kafka' ? [controller, { kind: POOL, fieldSupport: POOL_FIELDS }] : controller,
+  );
 
-export interface Rule {
+export interface RbacRule {
   readonly apiGroups: readonly string[];
   readonly resources: readonly string[];
   readonly verbs: readonly string[];
@@ -21,29 +22,33 @@ export interface Rule {
 
 const READ = ['get', 'list', 'watch'];
 
-function ruleOf({ apiVersion, plural }: Kind, verbs: readonly string[], part?: string): Rule {
-  return { apiGroups: [apiVersion.replace(/\/?v[^/]*$/, '')], resources: [part ? `${plural}/${part}` : plural], verbs };
+function rbacRule({ apiVersion, plural }: Kind, verbs: readonly string[], subresource?: string): RbacRule {
+  return {
+    apiGroups: [apiVersion.replace(/\/?v[^/]*$/, '')],
+    resources: [subresource ? `${plural}/${subresource}` : plural],
+    verbs,
+  };
 }
 
 /** Returns the RBAC rules for the watched namespaces, for the leader election Lease, and for reading Kubernetes nodes. No rule allows creating roles or role bindings. */
-export function operatorRules(): Record<'namespaced' | 'lease' | 'nodes', Rule[]> {
-  const rules = CONTROLLERS.flatMap(({ kind, owns = [], watches = [], rights = [] }) => [
-    ruleOf(kind, [...READ, 'patch']),
-    ruleOf(kind, ['update'], 'status'),
-    ...owns.map((owned) => ruleOf(owned, [...READ, 'create', 'update', 'patch', 'delete'])),
-    ...watches.map((watched) => ruleOf(watched.kind, READ)),
-    ...rights.map((right) => ruleOf(right.kind, right.verbs, right.part)),
+export function operatorRbacRules(): Record<'namespaced' | 'lease' | 'nodes', RbacRule[]> {
+  const rules = CONTROLLERS.flatMap(({ kind, owns = [], watches = [], permissions = [] }) => [
+    rbacRule(kind, [...READ, 'patch']),
+    rbacRule(kind, ['update'], 'status'),
+    ...owns.map((owned) => rbacRule(owned, [...READ, 'create', 'update', 'patch', 'delete'])),
+    ...watches.map((watched) => rbacRule(watched.kind, READ)),
+    ...permissions.map((permission) => rbacRule(permission.kind, permission.verbs, permission.subresource)),
   ]);
   const all = [
     ...rules,
-    ruleOf(EVENT, ['create']),
-    ruleOf(NAMESPACE, ['get']),
-    ruleOf(ROUTE, ['create', 'update'], 'custom-host'),
+    rbacRule(EVENT, ['create']),
+    rbacRule(NAMESPACE, ['get']),
+    rbacRule(ROUTE, ['create', 'update'], 'custom-host'),
   ];
   return {
     namespaced: [...new Map(all.map((rule) => [JSON.stringify(rule), rule])).values()],
-    lease: [ruleOf(LEASE, ['create']), { ...ruleOf(LEASE, ['get', 'update']), resourceNames: [LEASE_NAME] }],
-    nodes: [ruleOf(MACHINE, ['get'])],
+    lease: [rbacRule(LEASE, ['create']), { ...rbacRule(LEASE, ['get', 'update']), resourceNames: [LEASE_NAME] }],
+    nodes: [rbacRule(KUBERNETES_NODE, ['get'])],
   };
 }
 
@@ -56,7 +61,7 @@ export function operatorPages(): Record<string, string> {
     '',
     'Every field of a resource has one of three fates. It **works**; it has **no effect** here, and causes a condition Warning; or it is **refused**: the resource is NotReady, and',
     'nothing changes. A field that this page lacks is refused. A row also applies to the fields below it that have no row of their own.',
-    ...SERVED_KINDS.flatMap(({ kind, fates }) => ['', `## ${kind.kind}`, '', ...fateLines(fates)]),
+    ...SERVED_KINDS.flatMap(({ kind, fieldSupport }) => ['', `## ${kind.kind}`, '', ...formatFieldTable(fieldSupport)]),
   ];
   return { 'docs/operator/fields.md': `${lines.join('\n')}\n` };
 }

@@ -5,13 +5,13 @@ import { HttpClient } from '@skarab/http-client';
 import { MetricsRegistry } from '@skarab/telemetry';
 import { CONTROLLERS } from './controllers/controllers.ts';
 import type { Installation } from './core/installation.ts';
+import { CachedClient } from './host/cached-client.ts';
 import type { ClusterConnections } from './host/cluster-connection.ts';
 import type { Controller } from './host/controller.ts';
-import { Dispatcher } from './host/dispatcher.ts';
+import { ControllerManager } from './host/controller-manager.ts';
 import { type ConnectionContext, TlsConnections } from './host/kafka/tls-connections.ts';
 import type { KubernetesApi } from './host/kubernetes-api.ts';
-import { LEASE_NAME, LeaseHolder } from './host/lease.ts';
-import { Objects } from './host/objects.ts';
+import { LEASE_NAME, LeaderElector } from './host/leader-election.ts';
 import { Pki } from './host/pki.ts';
 
 export interface OperatorOptions {
@@ -40,9 +40,9 @@ export class Operator implements AsyncDisposable {
   /** Rejects when the Lease is lost. The process must then exit, because another replica takes over. */
   readonly failed: Promise<never>;
   readonly #stop = new AbortController();
-  readonly #dispatcher: Dispatcher;
+  readonly #manager: ControllerManager;
   readonly #connections: ClusterConnections;
-  readonly #lease: LeaseHolder | undefined;
+  readonly #lease: LeaderElector | undefined;
   readonly #http: HttpServer | undefined;
   readonly #running: Promise<void>;
   #state: 'waiting' | 'listing' | 'working' = 'waiting';
@@ -65,7 +65,7 @@ export class Operator implements AsyncDisposable {
       ...base,
       random,
       installation,
-      objects: new Objects(base, options.namespaces),
+      objects: new CachedClient(base, options.namespaces),
       request: options.request ?? new HttpClient({ timeoutMs: 30_000, maxResponseBytes: 4 << 20 }).request,
       pki: new Pki(clock, random, options.keyType),
     };
@@ -73,7 +73,7 @@ export class Operator implements AsyncDisposable {
     metrics.gauge('skarab_operator_leader', 'Whether this process holds the lease.', () =>
       Number(this.#state !== 'waiting'),
     );
-    const onPass = (kind: string, hasFailed: boolean): void =>
+    const onReconciled = (kind: string, hasFailed: boolean): void =>
       metrics
         .counter('skarab_operator_passes_total', 'Passes over resources.', {
           kind,
@@ -81,7 +81,7 @@ export class Operator implements AsyncDisposable {
         })
         .add(1);
     this.#connections = connect(context);
-    this.#dispatcher = new Dispatcher(controllers, { ...context, connections: this.#connections, onPass });
+    this.#manager = new ControllerManager(controllers, { ...context, connections: this.#connections, onReconciled });
     const routes = healthRoutes(
       metrics,
       () => (this.#state === 'listing' ? 'the operator is listing its objects' : undefined),
@@ -91,7 +91,7 @@ export class Operator implements AsyncDisposable {
     const work = (): void => {
       logger.info({}, 'This operator serves the resources now');
       this.#state = 'listing';
-      void this.#dispatcher.start().then(() => {
+      void this.#manager.start().then(() => {
         this.#state = 'working';
       });
     };
@@ -103,7 +103,7 @@ export class Operator implements AsyncDisposable {
     this.#lease =
       name === undefined
         ? undefined
-        : new LeaseHolder({ namespace: installation.namespace, name: LEASE_NAME, identity }, base);
+        : new LeaderElector({ namespace: installation.namespace, name: LEASE_NAME, identity }, base);
     this.#running = this.#lease?.run(work, lose) ?? Promise.resolve(work());
   }
 
@@ -118,8 +118,8 @@ export class Operator implements AsyncDisposable {
   async close(): Promise<void> {
     const hasWorked = this.#lease !== undefined && this.#state === 'working' && !this.#stop.signal.aborted;
     this.#stop.abort();
-    await Promise.all([this.#connections.close(), this.#dispatcher.close(), this.#running, this.#http?.stop(0)]);
-    if (hasWorked) await this.#dispatcher.leave();
+    await Promise.all([this.#connections.close(), this.#manager.close(), this.#running, this.#http?.stop(0)]);
+    if (hasWorked) await this.#manager.leave();
     await this.#lease?.release();
   }
 

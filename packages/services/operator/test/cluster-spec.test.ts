@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { KAFKA, type KafkaResource, POOL, type PoolResource } from '../src/core/cluster/resources.ts';
-import { clusterSpecOf } from '../src/core/cluster/spec/cluster-spec.ts';
-import { rebalancerSettingsOf } from '../src/core/cluster/spec/rebalancing.ts';
-import { Refusal } from '../src/core/conditions.ts';
+import { buildClusterSpec } from '../src/core/cluster/spec/cluster-spec.ts';
+import { parseRebalancerSettings } from '../src/core/cluster/spec/rebalancing.ts';
+import { InvalidResourceError } from '../src/core/conditions.ts';
 import { DUAL, INSTALLATION, PLAIN } from './simulator/world.ts';
 
 function specOf(kafka: object, pool: object = {}, others: object = {}) {
@@ -17,7 +17,7 @@ function specOf(kafka: object, pool: object = {}, others: object = {}) {
     metadata: { name: 'a' },
     spec: { replicas: 1, roles: DUAL, storage: { type: 'ephemeral' }, ...pool },
   };
-  return clusterSpecOf(resource as KafkaResource, [nodes as PoolResource], INSTALLATION);
+  return buildClusterSpec(resource as KafkaResource, [nodes as PoolResource], INSTALLATION);
 }
 
 const withListener = (fields: object) => ({ listeners: [{ ...PLAIN, ...fields }] });
@@ -75,7 +75,7 @@ test('what is wrong, or would weaken security if it were dropped, is refused wit
   for (const [message, ...fields] of cases)
     assert.throws(
       () => specOf(...fields),
-      (error) => error instanceof Refusal && message.test(error.message),
+      (error) => error instanceof InvalidResourceError && message.test(error.message),
       String(message),
     );
 });
@@ -86,7 +86,7 @@ test("Strimzi's OAuth becomes Kafka's own", () => {
     ...withOauth(options),
     config: { 'principal.builder.class': 'io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuilder' },
   });
-  const of = (name: string) => configuration.ofBrokers[`listener.name.plain-9092.${name}`];
+  const of = (name: string) => configuration.brokerOnly[`listener.name.plain-9092.${name}`];
   assert.deepEqual(
     ['jwks.endpoint.url', 'expected.issuer', 'expected.audience', 'sub.claim.name'].map((name) =>
       of(`sasl.oauthbearer.${name}`),
@@ -120,8 +120,8 @@ test("OPA's authorizer, Aiven's tiered storage and the settings of Cruise Contro
     configuration.fixed['super.users'],
     'User:CN=c-kafka,O=io.strimzi;User:CN=cluster-operator,O=io.strimzi;User:root',
   );
-  assert.equal(configuration.ofBrokers['rsm.config.chunk.size'], '4096');
-  assert.equal(rebalancerSettingsOf(resource).diskCapacityThreshold, 0.9);
+  assert.equal(configuration.brokerOnly['rsm.config.chunk.size'], '4096');
+  assert.equal(parseRebalancerSettings(resource).diskCapacityThreshold, 0.9);
 });
 
 test('what has no effect causes a warning', () => {

@@ -12,9 +12,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { systemClock } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
 import { READY } from '../src/core/conditions.ts';
-import { works } from '../src/core/fates.ts';
+import { supported } from '../src/core/field-support.ts';
 import { LEASE, NAMESPACE, POD, POD_SET } from '../src/core/kinds.ts';
-import { kindOf, type Resource } from '../src/core/objects.ts';
+import { defineKind, type Resource } from '../src/core/objects.ts';
 import type { Controller } from '../src/host/controller.ts';
 import { HttpApi } from '../src/host/http-api.ts';
 import { ApiError } from '../src/host/kubernetes-api.ts';
@@ -22,7 +22,7 @@ import { Operator } from '../src/operator.ts';
 import { MemoryApi } from '../src/testing/index.ts';
 import { INSTALLATION } from './simulator/world.ts';
 
-const THING = kindOf<Resource<{ value: number }>>('test/v1', 'Thing');
+const THING = defineKind<Resource<{ value: number }>>('test/v1', 'Thing');
 
 function setUp(t: TestContext, watches: NonNullable<Controller['watches']> = []) {
   const clock = new ManualClock(0);
@@ -33,7 +33,7 @@ function setUp(t: TestContext, watches: NonNullable<Controller['watches']> = [])
       seen.push(`${name ?? metadata.name} ${spec?.value}`);
       return { conditions: [READY] };
     };
-    const controllers = [{ kind: THING, fates: { value: works() }, watches, reconcile }];
+    const controllers = [{ kind: THING, fieldSupport: { value: supported() }, watches, reconcile }];
     const operator = await Operator.start({
       api,
       clock,

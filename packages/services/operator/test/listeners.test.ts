@@ -93,7 +93,7 @@ test('each type of listener gets its objects, its addresses and its names in the
       ['c-a-gw-4', 'c-kafka-gw-bootstrap'],
     ],
   );
-  assert.deepEqual(world.machines.rounds, []);
+  assert.deepEqual(world.kubelets.rounds, []);
 
   world.applyKafka({ kafka: { listeners: [PLAIN] } });
   await world.untilReady();
@@ -123,7 +123,7 @@ test("a listener's own certificate is replaced without a restart", async (t) => 
     world.kafka.processes.get(0)!.config.get('listener.name.tls-9093.ssl.keystore.location')!,
     /listener-tls\.pem$/,
   );
-  assert.deepEqual(world.machines.rounds, []);
+  assert.deepEqual(world.kubelets.rounds, []);
 });
 
 test('a broker on a machine without the label of the rack does not start', async (t) => {

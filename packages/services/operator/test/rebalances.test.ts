@@ -23,79 +23,79 @@ const configsOf = async ({ admin }: Tenants, topic: string) =>
   Object.keys((await readTopic(admin, await admin.describeTopics(topic), undefined)).configs);
 
 test('nothing moves before the approval; then the broker is emptied', async (t) => {
-  const site = await start(t);
-  await site.admin.createTopics({ name: 'small', assignment: [[3]] });
+  const view = await start(t);
+  await view.admin.createTopics({ name: 'small', assignment: [[3]] });
   await cluster.produce('small', ['a']);
-  site.put(REBALANCE, 'r', { mode: 'remove-brokers', brokers: [3] });
-  const { status } = await site.reaches(REBALANCE, 'r', /^ProposalReady/);
+  view.put(REBALANCE, 'r', { mode: 'remove-brokers', brokers: [3] });
+  const { status } = await view.reaches(REBALANCE, 'r', /^ProposalReady/);
   assert.partialDeepStrictEqual(status?.optimizationResult, { numReplicaMovements: 1, afterBeforeLoadConfigMap: 'r' });
-  assert.equal(JSON.parse(site.find(CONFIG_MAP, 'r')!.data!['brokerLoad.json']!)[3].replicas.after, 0);
-  await site.pass(REBALANCE, 'r');
-  assert.deepEqual(await replicasOf(site, 'small'), [3]);
-  site.annotate(REBALANCE, 'r', { [COMMAND]: 'approve' });
-  const { metadata } = await site.reaches(REBALANCE, 'r');
-  await until(async () => !(await replicasOf(site, 'small')).includes(3), 'the replica has moved');
+  assert.equal(JSON.parse(view.find(CONFIG_MAP, 'r')!.data!['brokerLoad.json']!)[3].replicas.after, 0);
+  await view.reconcile(REBALANCE, 'r');
+  assert.deepEqual(await replicasOf(view, 'small'), [3]);
+  view.annotate(REBALANCE, 'r', { [COMMAND]: 'approve' });
+  const { metadata } = await view.reaches(REBALANCE, 'r');
+  await until(async () => !(await replicasOf(view, 'small')).includes(3), 'the replica has moved');
   assert.deepEqual([metadata.annotations?.[COMMAND], metadata.finalizers], [undefined, []]);
-  site.annotate(REBALANCE, 'r', { [COMMAND]: 'refresh' });
-  assert.notEqual((await site.reaches(REBALANCE, 'r', /^ProposalReady/)).status?.sessionId, status?.sessionId);
+  view.annotate(REBALANCE, 'r', { [COMMAND]: 'refresh' });
+  assert.notEqual((await view.reaches(REBALANCE, 'r', /^ProposalReady/)).status?.sessionId, status?.sessionId);
 });
 
 test('a wrong request is NotReady with the reason, and a template does nothing', async (t) => {
-  const site = await start(t);
-  site.put(
+  const view = await start(t);
+  view.put(
     REBALANCE,
     'template',
     { goals: ['Nonsense'] },
     { annotations: { 'strimzi.io/rebalance-template': 'true' } },
   );
-  site.put(REBALANCE, 'r', { goals: ['Nonsense'] });
-  await site.reaches(REBALANCE, 'r', /^NotReady RebalanceRefused.*Nonsense/);
-  const writes = site.api.writes.filter((write) => !write.includes('Event')).length;
-  await site.pass(REBALANCE, 'r');
-  await site.pass(REBALANCE, 'r');
-  assert.equal(site.api.writes.filter((write) => !write.includes('Event')).length, writes);
-  site.put(REBALANCE, 'r', { goals: null, mode: 'add-brokers' });
-  await site.reaches(REBALANCE, 'r', /needs spec.brokers/);
-  assert.deepEqual(site.find(REBALANCE, 'template')?.status?.conditions, []);
+  view.put(REBALANCE, 'r', { goals: ['Nonsense'] });
+  await view.reaches(REBALANCE, 'r', /^NotReady RebalanceRefused.*Nonsense/);
+  const writes = view.api.writes.filter((write) => !write.includes('Event')).length;
+  await view.reconcile(REBALANCE, 'r');
+  await view.reconcile(REBALANCE, 'r');
+  assert.equal(view.api.writes.filter((write) => !write.includes('Event')).length, writes);
+  view.put(REBALANCE, 'r', { goals: null, mode: 'add-brokers' });
+  await view.reaches(REBALANCE, 'r', /needs spec.brokers/);
+  assert.deepEqual(view.find(REBALANCE, 'template')?.status?.conditions, []);
 });
 
 test('a throttled move keeps its throttles and a Ready topic, survives a restart, and ends by a stop or a deletion', async (t) => {
-  const site = await start(t);
-  await site.admin.createTopics({ name: 'large', assignment: [[3]] });
+  const view = await start(t);
+  await view.admin.createTopics({ name: 'large', assignment: [[3]] });
   for (let i = 0; i < 30; i++) await cluster.produce('large', [randomBytes(20_000)]);
-  site.put(TOPIC, 'large', { replicas: 1 });
-  await site.reaches(TOPIC, 'large');
+  view.put(TOPIC, 'large', { replicas: 1 });
+  await view.reaches(TOPIC, 'large');
   const spec = { mode: 'remove-brokers', brokers: [3], replicationThrottle: 100 };
   const isMoving = async () =>
-    (await replicasOf(site, 'large')).length === 2 && (await configsOf(site, 'large')).length === 2;
+    (await replicasOf(view, 'large')).length === 2 && (await configsOf(view, 'large')).length === 2;
   const isBack = async () =>
-    (await replicasOf(site, 'large')).join() === '3' && (await configsOf(site, 'large')).length === 0;
-  site.put(REBALANCE, 'r', spec, { annotations: { 'strimzi.io/rebalance-auto-approval': 'true' } });
+    (await replicasOf(view, 'large')).join() === '3' && (await configsOf(view, 'large')).length === 0;
+  view.put(REBALANCE, 'r', spec, { annotations: { 'strimzi.io/rebalance-auto-approval': 'true' } });
   await until(isMoving, 'the move');
-  await site.stop();
-  await site.start();
-  await site.pass(TOPIC, 'large');
-  assert.equal((await site.reaches(TOPIC, 'large')).status?.replicasChange, undefined);
-  assert.equal((await configsOf(site, 'large')).length, 2);
-  site.annotate(REBALANCE, 'r', { [COMMAND]: 'stop' });
-  await site.reaches(REBALANCE, 'r', /^Stopped/);
+  await view.stop();
+  await view.start();
+  await view.reconcile(TOPIC, 'large');
+  assert.equal((await view.reaches(TOPIC, 'large')).status?.replicasChange, undefined);
+  assert.equal((await configsOf(view, 'large')).length, 2);
+  view.annotate(REBALANCE, 'r', { [COMMAND]: 'stop' });
+  await view.reaches(REBALANCE, 'r', /^Stopped/);
   await until(isBack, 'the former state');
-  site.annotate(REBALANCE, 'r', { [COMMAND]: 'refresh' });
+  view.annotate(REBALANCE, 'r', { [COMMAND]: 'refresh' });
   await until(isMoving, 'the second move');
-  await site.remove(REBALANCE, 'r');
+  await view.remove(REBALANCE, 'r');
   await until(isBack, 'the former state');
 });
 
 test('a new number of replicas is reached by the rebalancer', async (t) => {
-  const site = await start(t);
-  site.put(TOPIC, 'a.b', { replicas: 1 });
-  await site.reaches(TOPIC, 'a.b');
+  const view = await start(t);
+  view.put(TOPIC, 'a.b', { replicas: 1 });
+  await view.reaches(TOPIC, 'a.b');
   await cluster.produce('a.b', ['a']);
-  site.put(TOPIC, 'a.b', { replicas: 3 });
-  assert.equal((await site.reaches(TOPIC, 'a.b')).status?.replicasChange?.targetReplicas, 3);
-  await until(async () => (await replicasOf(site, 'a.b')).length === 3, 'three replicas');
+  view.put(TOPIC, 'a.b', { replicas: 3 });
+  assert.equal((await view.reaches(TOPIC, 'a.b')).status?.replicasChange?.targetReplicas, 3);
+  await until(async () => (await replicasOf(view, 'a.b')).length === 3, 'three replicas');
   await until(async () => {
-    await site.pass(TOPIC, 'a.b');
-    return site.find(TOPIC, 'a.b')?.status?.replicasChange === undefined;
+    await view.reconcile(TOPIC, 'a.b');
+    return view.find(TOPIC, 'a.b')?.status?.replicasChange === undefined;
   }, 'the end of the change');
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { KAFKA, POOL } from '../src/core/cluster/resources.ts';
 import { DISRUPTION_BUDGET, EVENT, POD } from '../src/core/kinds.ts';
-import { BROKEN_IMAGE, specOf } from './simulator/machines.ts';
+import { BROKEN_IMAGE, specOf } from './simulator/kubelets.ts';
 import { World } from './simulator/world.ts';
 
 const NEW_IMAGE = { kafka: { image: 'skarab:2' } };
@@ -40,7 +40,7 @@ test('a roll waits for slow replicas and voters, ends with the active controller
   await world.untilState(/Leaders: Waiting for c-a-1 to catch up/);
   await world.untilState(/only 1 of the other controllers have caught up/);
   await world.untilReady();
-  assert.deepEqual(world.machines.rounds, [[1], [2], [0]]);
+  assert.deepEqual(world.kubelets.rounds, [[1], [2], [0]]);
   assert.equal(world.kafka.elections, elections + 1);
   assert.ok(world.kafka.partitions.every(({ leader, replicas }) => leader === replicas[0]));
 });
@@ -50,7 +50,7 @@ test('a partition with no more replicas than its minimum does not block a roll, 
   world.kafka.createTopic('lonely', 1, 1, 2);
   world.annotate(POOL, 'a', 'strimzi.io/manual-rolling-update');
   await world.untilReady();
-  assert.equal(world.machines.rounds.length, 3);
+  assert.equal(world.kubelets.rounds.length, 3);
   const warnings = world.api.all(EVENT).filter((event) => event['type'] === 'Warning');
   assert.match(warnings.map((event) => event['message']).join(), /such as lonely-0, have no replica to spare/);
 });
@@ -58,7 +58,7 @@ test('a partition with no more replicas than its minimum does not block a roll, 
 test('a node that recovers its logs is not restarted, however long that takes', async (t) => {
   const world = await World.withCluster(t);
   world.kafka.recoveryMs.set(1, 3_600_000);
-  world.machines.end(world.pods[1]!, true);
+  world.kubelets.end(world.pods[1]!, true);
   await world.untilState(/c-a-1 loads its logs/);
   const { uids } = world;
   world.applyKafka(NEW_IMAGE);
@@ -78,7 +78,7 @@ test('a wrong image breaks one pod, and the fix reaches it while no healthy pod 
   await world.run(5);
   world.applyKafka({ kafka: { image: null } });
   await world.untilReady();
-  assert.deepEqual(world.machines.rounds, [[1], [1]]);
+  assert.deepEqual(world.kubelets.rounds, [[1], [1]]);
 });
 
 test('nodes that share no partition restart together, whatever their racks are', async (t) => {
@@ -96,8 +96,8 @@ test('nodes that share no partition restart together, whatever their racks are',
   world.kafka.createTopic('older-than-the-racks', 1, 3, 2, [[0, 3, 1]]);
   world.applyKafka(NEW_IMAGE);
   await world.untilReady();
-  assert.equal(world.machines.rounds.flat().length, 12);
-  assert.ok(world.machines.rounds.length <= 5, JSON.stringify(world.machines.rounds));
+  assert.equal(world.kubelets.rounds.flat().length, 12);
+  assert.ok(world.kubelets.rounds.length <= 5, JSON.stringify(world.kubelets.rounds));
 });
 
 test('after an eviction, the budget stays closed until the replicas are in sync, although the pod is ready', async (t) => {
@@ -143,7 +143,7 @@ test('while a cluster is paused or refused, a lost pod returns as it was, and no
   world.applyKafka(NEW_IMAGE, { annotations: { 'strimzi.io/pause-reconciliation': 'true' } });
   for (const state of [/^ReconciliationPaused/, /^NotReady InvalidConfigurationException/]) {
     await world.untilState(state);
-    world.machines.end(world.pods[0]!, true);
+    world.kubelets.end(world.pods[0]!, true);
     await world.until(() => world.kafka.isServing(0));
     assert.deepEqual(imagesOf(world), ['skarab:1', 'skarab:1', 'skarab:1']);
     world.applyKafka({ kafka: { config: { 'num.partitions': 'many' } } }, { annotations: null });
@@ -182,7 +182,7 @@ test('dynamic configurations and quotas are set, changed and removed without a r
     assert.deepEqual(kafka.config, { ...wanted, 'leader.replication.throttled.rate': '5' });
     assert.deepEqual([kafka.brokers.get(1), kafka.quotas], [{}, value === null ? {} : { producer_byte_rate: value }]);
   }
-  assert.deepEqual(world.machines.rounds, []);
+  assert.deepEqual(world.kubelets.rounds, []);
 });
 
 test('a configuration that Kafka refuses is reported, and restarts nothing', async (t) => {
@@ -192,5 +192,5 @@ test('a configuration that Kafka refuses is reported, and restarts nothing', asy
   await world.run(20);
   world.applyKafka({ kafka: { config: null } });
   await world.untilReady();
-  assert.deepEqual(world.machines.rounds, []);
+  assert.deepEqual(world.kubelets.rounds, []);
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { KAFKA, POOL } from '../src/core/cluster/resources.ts';
-import { CLAIM, POD, SECRET } from '../src/core/kinds.ts';
-import { idOf } from './simulator/machines.ts';
+import { POD, PVC, SECRET } from '../src/core/kinds.ts';
+import { idOf } from './simulator/kubelets.ts';
 import { World } from './simulator/world.ts';
 
 const AUTOMATIC = { cruiseControl: { autoRebalance: [{ mode: 'add-brokers' }, { mode: 'remove-brokers' }] } };
@@ -32,11 +32,11 @@ test('new brokers get replicas, and leave empty and unregistered although topics
       [0, 1, 2, 8],
     ],
   );
-  assert.deepEqual([world.find(SECRET, 'c-b-7'), world.find(CLAIM, 'data-c-b-7')?.kind], [undefined, CLAIM.kind]);
+  assert.deepEqual([world.find(SECRET, 'c-b-7'), world.find(PVC, 'data-c-b-7')?.kind], [undefined, PVC.kind]);
   world.api.remove(world.find(POOL, 'b')!);
   await world.untilReady();
   assert.deepEqual(
-    [holdersOf(world), world.machines.rounds],
+    [holdersOf(world), world.kubelets.rounds],
     [
       [0, 1, 2],
       [[7], [8]],
@@ -51,7 +51,7 @@ test('a broker that still has replicas stays, and is uncordoned when its pool is
   assert.equal(world.kafka.brokers.get(3)!['cordoned.log.dirs'], '*');
   world.applyPool('a', { replicas: 4 });
   await world.untilReady();
-  assert.deepEqual([world.kafka.brokers.get(3), votersOf(world), world.machines.rounds], [{}, [0, 1, 2, 3], []]);
+  assert.deepEqual([world.kafka.brokers.get(3), votersOf(world), world.kubelets.rounds], [{}, [0, 1, 2, 3], []]);
 });
 
 test('a broker that gets a replica just before it stops is kept', async (t) => {
@@ -84,7 +84,7 @@ test('controllers go from three to five and back, and one that loses its volume 
   const before = world.kafka.voters[1]!;
   world.annotate(POD, 'c-a-1', 'strimzi.io/delete-pod-and-pvc');
   await world.until(() => world.kafka.voters.length === 3 && !world.kafka.voters.includes(before));
-  assert.deepEqual(world.machines.rounds.flat().sort(), [1, 3, 4]);
+  assert.deepEqual(world.kubelets.rounds.flat().sort(), [1, 3, 4]);
 });
 
 test('the controllers move to a pool of their own, and the old nodes remain brokers', async (t) => {
@@ -103,8 +103,8 @@ test('ephemeral controllers survive a roll, and begin again when all pods are lo
   const world = await World.withCluster(t, {}, { storage: { type: 'ephemeral' } });
   world.applyKafka({ kafka: { image: 'skarab:2' } });
   await world.untilReady();
-  assert.deepEqual([world.machines.rounds.length, votersOf(world)], [3, [0, 1, 2]]);
-  for (const pod of world.pods) world.machines.end(pod, true);
+  assert.deepEqual([world.kubelets.rounds.length, votersOf(world)], [3, [0, 1, 2]]);
+  for (const pod of world.pods) world.kubelets.end(pod, true);
   await world.untilReady();
 });
 
@@ -121,14 +121,14 @@ test('a volume of JBOD is added, grows, and is removed only when it is empty', a
     world.kafka.processes.get(2)!.config.get('log.dirs'),
     '/var/lib/kafka/data-0/kafka-log2,/var/lib/kafka/data-2/kafka-log2',
   );
-  assert.deepEqual([world.find(CLAIM, 'data-1-c-a-2'), world.kafka.brokers.get(2)], [undefined, {}]);
+  assert.deepEqual([world.find(PVC, 'data-1-c-a-2'), world.kafka.brokers.get(2)], [undefined, {}]);
   const { uids } = world;
   world.applyPool('a', {
     storage: { volumes: jbod(0, 2).storage.volumes.map((volume) => ({ ...volume, size: '2Gi' })) },
   });
   await world.untilReady();
   assert.deepEqual(
-    [world.find(CLAIM, 'data-2-c-a-0')!.spec?.resources, world.uids],
+    [world.find(PVC, 'data-2-c-a-0')!.spec?.resources, world.uids],
     [{ requests: { storage: '2Gi' } }, uids],
   );
 });
@@ -176,16 +176,16 @@ test('the identity survives the resources, and the volume of another cluster is 
   const { clusterId } = world.find(KAFKA, 'c')!.status!;
   await world.switchOperator(false);
   for (const resource of [world.find(KAFKA, 'c')!, world.find(POOL, 'a')!]) world.api.remove(resource);
-  for (const pod of world.pods) world.machines.end(pod, true);
+  for (const pod of world.pods) world.kubelets.end(pod, true);
   world.killsOperator = true;
   await world.switchOperator(true);
   world.applyKafka();
   world.applyPool('a');
   await world.untilReady();
   assert.equal(world.find(KAFKA, 'c')!.status?.clusterId, clusterId);
-  const { metadata } = world.find(CLAIM, 'data-c-a-0')!;
+  const { metadata } = world.find(PVC, 'data-c-a-0')!;
   const annotations = { ...metadata.annotations, 'skarab.io/ledger': JSON.stringify({ clusterId: 'other' }) };
-  world.put(CLAIM, 'data-c-a-3', {}, { labels: metadata.labels, annotations });
+  world.put(PVC, 'data-c-a-3', {}, { labels: metadata.labels, annotations });
   world.applyPool('a', { replicas: 4 });
   await world.untilState(/data-c-a-3 belongs to the cluster other/);
   assert.equal(world.pods.length, 3);

@@ -12,7 +12,7 @@ import { DEPLOYMENT } from '../src/controllers/kafka/observe.ts';
 import { Names } from '../src/core/cluster/names.ts';
 import { roleLabels } from '../src/core/cluster/pods.ts';
 import { KAFKA, POOL } from '../src/core/cluster/resources.ts';
-import { CLAIM, CONFIG_MAP, POD, POD_SET, SECRET } from '../src/core/kinds.ts';
+import { CONFIG_MAP, POD, POD_SET, PVC, SECRET } from '../src/core/kinds.ts';
 import { referenceTo } from '../src/core/ownership.ts';
 import { secretData, secretText } from '../src/core/secrets.ts';
 import { Pki } from '../src/host/pki.ts';
@@ -96,13 +96,13 @@ async function runUnderStrimzi(world: World): Promise<string> {
   world.put(POD_SET, 'c-a', {}, { labels });
   world.put(DEPLOYMENT, 'c-entity-operator', {}, { labels });
   for (const which of ['cluster', 'clients'] as const) {
-    world.put(SECRET, names.authority(which).key, { data: secretData({ 'ca.key': signer.key }) }, { labels });
-    world.put(SECRET, names.authority(which).certificate, { data: secretData({ 'ca.crt': signer.pem }) }, { labels });
+    world.put(SECRET, names.ca(which).key, { data: secretData({ 'ca.key': signer.key }) }, { labels });
+    world.put(SECRET, names.ca(which).certificate, { data: secretData({ 'ca.crt': signer.pem }) }, { labels });
   }
   for (const id of [3, 4, 5]) {
     const name = `c-a-${id}`;
     const own = { ...labels, 'strimzi.io/pool-name': 'a' };
-    world.put(CLAIM, `data-${name}`, { spec: { resources: { requests: { storage: '1Gi' } } } }, { labels: own });
+    world.put(PVC, `data-${name}`, { spec: { resources: { requests: { storage: '1Gi' } } } }, { labels: own });
     world.put(CONFIG_MAP, name, { data: { 'server.config': 'process.roles=broker,controller' } }, { labels: own });
     const spec = {
       containers: [{ image: 'strimzi' }],
@@ -126,23 +126,23 @@ async function runUnderStrimzi(world: World): Promise<string> {
 
 test('a cluster of Strimzi is left alone until it has the label, and then keeps its ID, volumes, quorum and authorities', async (t) => {
   const world = new World(t);
-  const authority = await runUnderStrimzi(world);
-  const claims = () => world.api.all(CLAIM).map(({ metadata }) => metadata.uid);
-  const before = claims();
+  const ca = await runUnderStrimzi(world);
+  const pvcs = () => world.api.all(PVC).map(({ metadata }) => metadata.uid);
+  const before = pvcs();
   assert.equal(world.api.writes.length, 0);
   assert.match(
     (await planned(world, world.find(KAFKA, 'c')!))[1],
     /^Take the cluster MkU3\S+ over.*\nRestart c-a-3, because Strimzi has started it/,
   );
   world.onChange = () =>
-    assert.ok(world.machines.rounds.length === 0 || world.kafka.config['log.retention.ms'] === '-1');
+    assert.ok(world.kubelets.rounds.length === 0 || world.kafka.config['log.retention.ms'] === '-1');
   world.applyKafka({}, { labels: { 'skarab.io/operator': 'true' } });
   await world.untilReady();
-  assert.deepEqual([world.machines.rounds, claims()], [[[4], [5], [3]], before]);
+  assert.deepEqual([world.kubelets.rounds, pvcs()], [[[4], [5], [3]], before]);
   assert.deepEqual([world.api.all(POD_SET), world.api.all(DEPLOYMENT)], [[], []]);
   assert.deepEqual(
     [world.find(KAFKA, 'c')!.status?.clusterId, secretText(world.find(SECRET, 'c-a-3'), 'cluster-ca.crt')],
-    [CLUSTER_ID, authority],
+    [CLUSTER_ID, ca],
   );
   assert.match(
     world.kafka.processes.get(3)!.config.get('controller.quorum.voters')!,

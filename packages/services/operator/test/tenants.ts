@@ -8,7 +8,7 @@ import type { HttpClient } from '@skarab/http-client';
 import type { Rebalancer } from '@skarab/rebalancer/engine';
 import { until } from '../../../../tests/harness/eventually.ts';
 import { CONTROLLERS } from '../src/controllers/controllers.ts';
-import type { Signer } from '../src/core/cluster/authority.ts';
+import type { Signer } from '../src/core/cluster/certificate-authority.ts';
 import { KAFKA } from '../src/core/cluster/resources.ts';
 import type { Kind, KubeObject, Resource } from '../src/core/objects.ts';
 import type { ClusterConnections } from '../src/host/cluster-connection.ts';
@@ -113,7 +113,7 @@ export class Tenants {
   }
 
   /** Causes a pass, and waits for its end. */
-  async pass(kind: Kind, name: string): Promise<void> {
+  async reconcile(kind: Kind, name: string): Promise<void> {
     const poke = String(this.#passes.size);
     this.annotate(kind, name, { poke });
     await until(() => this.#passes.has(`${kind.kind}/${name}/${poke}`), `a pass over ${name}`);
@@ -133,7 +133,7 @@ export class Tenants {
     const connection = {
       kafka,
       admin,
-      authority: () => ({ current: this.signer!, old: [], certificateGeneration: 0, keyGeneration: 0 }),
+      ca: () => ({ current: this.signer!, old: [], certificateGeneration: 0, keyGeneration: 0 }),
       rebalancer: () =>
         (loading ??= import('@skarab/rebalancer/engine').then(({ Rebalancer }) => new Rebalancer({ kafka, settings }))),
     };

@@ -7,9 +7,9 @@ import { until } from '../../../../tests/harness/eventually.ts';
 import { Names, OPERATOR_NAME } from '../src/core/cluster/names.ts';
 import { SECRET } from '../src/core/kinds.ts';
 import { secretData, secretText } from '../src/core/secrets.ts';
-import { checkPasswordSource, checkPrivileges } from '../src/core/user/limits.ts';
+import { aclSteps, buildAclBindings } from '../src/core/user/acls.ts';
+import { checkPasswordSource, checkPrivileges } from '../src/core/user/privilege-checks.ts';
 import { USER } from '../src/core/user/resource.ts';
-import { aclSteps, aclsOf } from '../src/core/user/rights.ts';
 import { becomes, NAMESPACE, newSigner, Tenants } from './tenants.ts';
 
 const broker = await startBroker({
@@ -21,9 +21,9 @@ const broker = await startBroker({
 after(() => broker.close());
 
 async function start(t: TestContext, kafka: object = { authorization: { type: 'simple' } }): Promise<Tenants> {
-  const site = new Tenants(t, broker.bootstrapServers, { kafka });
-  site.signer = await newSigner();
-  return site.start();
+  const view = new Tenants(t, broker.bootstrapServers, { kafka });
+  view.signer = await newSigner();
+  return view.start();
 }
 
 const putSecret = (
@@ -51,25 +51,25 @@ const READ = { resource: { type: 'topic', name: 'a', patternType: 'prefix' }, op
 const SCRAM = { type: 'scram-sha-512' };
 
 test('a user gets a password, ACLs and quotas, loses what is no longer listed, and loses all with its resource', async (t) => {
-  const site = await start(t);
+  const view = await start(t);
   const acls = [
     READ,
     { type: 'deny', resource: { type: 'transactionalId', name: 'x' }, operations: ['Write'] },
     { resource: { type: 'cluster' }, operations: ['DescribeConfigs'] },
   ];
-  site.put(USER, 'ann', {
+  view.put(USER, 'ann', {
     authentication: SCRAM,
     authorization: { type: 'simple', acls },
     quotas: { producerByteRate: 1000, requestPercentage: 50 },
   });
-  const { status } = await site.reaches(USER, 'ann');
+  const { status } = await view.reaches(USER, 'ann');
   assert.deepEqual([status?.username, status?.secret], ['ann', 'ann']);
-  const password = secretText(site.find(SECRET, 'ann'), 'password')!;
+  const password = secretText(view.find(SECRET, 'ann'), 'password')!;
   assert.match(
-    secretText(site.find(SECRET, 'ann'), 'sasl.jaas.config')!,
+    secretText(view.find(SECRET, 'ann'), 'sasl.jaas.config')!,
     new RegExp(`username="ann" password="${password}";$`),
   );
-  await becomes(() => rightsOf(site, 'ann'), {
+  await becomes(() => rightsOf(view, 'ann'), {
     acls: [
       'ALLOW DESCRIBE_CONFIGS CLUSTER LITERAL kafka-cluster',
       'ALLOW READ TOPIC PREFIXED a',
@@ -78,57 +78,57 @@ test('a user gets a password, ACLs and quotas, loses what is no longer listed, a
     quotas: { producer_byte_rate: 1000, request_percentage: 50 },
     hasPassword: true,
   });
-  site.put(USER, 'ann', { authorization: { acls: [READ] }, quotas: { requestPercentage: null } });
-  await site.reaches(USER, 'ann');
-  await becomes(() => rightsOf(site, 'ann'), {
+  view.put(USER, 'ann', { authorization: { acls: [READ] }, quotas: { requestPercentage: null } });
+  await view.reaches(USER, 'ann');
+  await becomes(() => rightsOf(view, 'ann'), {
     acls: ['ALLOW READ TOPIC PREFIXED a'],
     quotas: { producer_byte_rate: 1000 },
     hasPassword: true,
   });
-  assert.equal(secretText(site.find(SECRET, 'ann'), 'password'), password);
-  await site.stop();
-  site.api.remove(site.find(USER, 'ann')!);
-  await site.start();
-  await until(() => site.find(SECRET, 'ann') === undefined, 'the Secret has gone');
-  await becomes(() => rightsOf(site, 'ann'), NOTHING);
+  assert.equal(secretText(view.find(SECRET, 'ann'), 'password'), password);
+  await view.stop();
+  view.api.remove(view.find(USER, 'ann')!);
+  await view.start();
+  await until(() => view.find(SECRET, 'ann') === undefined, 'the Secret has gone');
+  await becomes(() => rightsOf(view, 'ann'), NOTHING);
 });
 
 test('each pass sets the same credential, so that no login in flight fails', async (t) => {
-  const site = await start(t);
-  const { mock } = t.mock.method(site.admin, 'alterScramCredentials');
-  site.put(USER, 'amy', { authentication: SCRAM });
-  await site.reaches(USER, 'amy');
-  await site.pass(USER, 'amy');
+  const view = await start(t);
+  const { mock } = t.mock.method(view.admin, 'alterScramCredentials');
+  view.put(USER, 'amy', { authentication: SCRAM });
+  await view.reaches(USER, 'amy');
+  await view.reconcile(USER, 'amy');
   const [first, second] = mock.calls.flatMap((call) => call.arguments[0] ?? []);
   assert.ok(first?.salt);
   assert.deepEqual(second, first);
 });
 
 test('a change of the authentication takes all rights from the former principal', async (t) => {
-  const site = await start(t);
-  site.put(USER, 'bob', {
+  const view = await start(t);
+  view.put(USER, 'bob', {
     authentication: SCRAM,
     authorization: { type: 'simple', acls: [READ] },
     quotas: { consumerByteRate: 5 },
   });
-  await site.reaches(USER, 'bob');
-  site.put(USER, 'bob', { authentication: { type: 'tls-external' } });
-  const { status } = await site.reaches(USER, 'bob');
-  assert.deepEqual([status?.username, status?.secret, site.find(SECRET, 'bob')], ['CN=bob', undefined, undefined]);
-  await becomes(() => rightsOf(site, 'bob'), NOTHING);
-  await becomes(async () => (await rightsOf(site, 'CN=bob')).acls.length, 1);
+  await view.reaches(USER, 'bob');
+  view.put(USER, 'bob', { authentication: { type: 'tls-external' } });
+  const { status } = await view.reaches(USER, 'bob');
+  assert.deepEqual([status?.username, status?.secret, view.find(SECRET, 'bob')], ['CN=bob', undefined, undefined]);
+  await becomes(() => rightsOf(view, 'bob'), NOTHING);
+  await becomes(async () => (await rightsOf(view, 'CN=bob')).acls.length, 1);
 });
 
 test('a certificate stays until the authority changes, a renewal is forced, or it is about to expire', async (t) => {
-  const site = await start(t);
-  site.put(
+  const view = await start(t);
+  view.put(
     USER,
     'cat',
     { authentication: { type: 'tls', validityDays: 40 } },
     { labels: { 'strimzi.io/cluster': 'c', team: 'a', 'argocd.argoproj.io/instance': 'x' } },
   );
-  await site.reaches(USER, 'cat');
-  const secret = () => site.find(SECRET, 'cat')!;
+  await view.reaches(USER, 'cat');
+  const secret = () => view.find(SECRET, 'cat')!;
   const certificate = () => new X509Certificate(secretText(secret(), 'user.crt')!);
   assert.deepEqual(Object.keys(secret().data!).sort(), ['ca.crt', 'user.crt', 'user.key', 'user.p12', 'user.password']);
   assert.deepEqual(
@@ -139,23 +139,23 @@ test('a certificate stays until the authority changes, a renewal is forced, or i
     pfx: Buffer.from(secret().data!['user.p12']!, 'base64'),
     passphrase: secretText(secret(), 'user.password')!,
   });
-  const writes = site.api.writes.length;
-  await site.pass(USER, 'cat');
-  assert.deepEqual(site.api.writes.slice(writes), []);
+  const writes = view.api.writes.length;
+  await view.reconcile(USER, 'cat');
+  assert.deepEqual(view.api.writes.slice(writes), []);
   const signer = await newSigner();
   const causes = [
     () => {
-      site.signer = signer;
-      putSecret(site, 'c-clients-ca-state', {}, { labels: { 'strimzi.io/cluster': 'c' } });
+      view.signer = signer;
+      putSecret(view, 'c-clients-ca-state', {}, { labels: { 'strimzi.io/cluster': 'c' } });
     },
-    () => site.annotate(SECRET, 'cat', { 'strimzi.io/force-renew': 'true' }),
-    () => site.put(USER, 'cat', { authentication: { validityDays: 100, renewalDays: 50 } }),
+    () => view.annotate(SECRET, 'cat', { 'strimzi.io/force-renew': 'true' }),
+    () => view.put(USER, 'cat', { authentication: { validityDays: 100, renewalDays: 50 } }),
   ];
   for (const cause of causes) {
     const { serialNumber } = certificate();
     cause();
     await until(() => certificate().serialNumber !== serialNumber, 'a renewal');
-    await site.pass(USER, 'cat');
+    await view.reconcile(USER, 'cat');
     assert.equal(certificate().subject, 'CN=cat');
     assert.ok(certificate().verify(new X509Certificate(signer.pem).publicKey));
   }
@@ -163,34 +163,34 @@ test('a certificate stays until the authority changes, a renewal is forced, or i
 });
 
 test("a user named like the authority's Secret or a stranger's is NotReady, and the Secret stays as it is", async (t) => {
-  const site = await start(t);
+  const view = await start(t);
   const ofKafka = { labels: { 'strimzi.io/cluster': 'c' }, annotations: { 'skarab.io/owner': 'Kafka/c' } };
   for (const secret of [
-    putSecret(site, 'c-cluster-ca', { 'ca.key': 'key' }, ofKafka),
-    putSecret(site, 'stranger', { password: 'theirs' }),
+    putSecret(view, 'c-cluster-ca', { 'ca.key': 'key' }, ofKafka),
+    putSecret(view, 'stranger', { password: 'theirs' }),
   ]) {
     const { name } = secret.metadata;
-    site.put(USER, name, { authentication: SCRAM });
-    await site.reaches(USER, name, /ForeignObject/);
-    await becomes(() => rightsOf(site, name), NOTHING);
-    site.put(USER, name, { authentication: null });
-    await site.reaches(USER, name);
-    await site.remove(USER, name);
-    assert.deepEqual(site.find(SECRET, name), secret);
+    view.put(USER, name, { authentication: SCRAM });
+    await view.reaches(USER, name, /ForeignObject/);
+    await becomes(() => rightsOf(view, name), NOTHING);
+    view.put(USER, name, { authentication: null });
+    await view.reaches(USER, name);
+    await view.remove(USER, name);
+    assert.deepEqual(view.find(SECRET, name), secret);
   }
 });
 
 test('a password comes only from a Secret of the same namespace that belongs to no Kafka', async (t) => {
-  const site = await start(t);
+  const view = await start(t);
   const from = (name: string) =>
-    site.put(USER, 'dan', {
+    view.put(USER, 'dan', {
       authentication: { ...SCRAM, password: { valueFrom: { secretKeyRef: { name, key: 'k' } } } },
     });
-  putSecret(site, 'far', { k: 'far' }, {}, 'other');
-  putSecret(site, 'authority', { k: 'key' }, { annotations: { 'skarab.io/owner': 'Kafka/c' } });
-  putSecret(site, 'c-cluster-ca', { k: 'a key that a user has brought' });
-  putSecret(site, 'eve', { k: 'key' }, { annotations: { 'skarab.io/owner': 'KafkaUser/eve' } });
-  putSecret(site, 'own', { k: 'a"b' });
+  putSecret(view, 'far', { k: 'far' }, {}, 'other');
+  putSecret(view, 'authority', { k: 'key' }, { annotations: { 'skarab.io/owner': 'Kafka/c' } });
+  putSecret(view, 'c-cluster-ca', { k: 'a key that a user has brought' });
+  putSecret(view, 'eve', { k: 'key' }, { annotations: { 'skarab.io/owner': 'KafkaUser/eve' } });
+  putSecret(view, 'own', { k: 'a"b' });
   for (const [name, condition] of [
     ['far', /MissingSecret/],
     ['authority', /belongs to a Kafka/],
@@ -199,21 +199,21 @@ test('a password comes only from a Secret of the same namespace that belongs to 
     ['own', /^Ready/],
   ] as const) {
     from(name);
-    await site.reaches(USER, 'dan', condition);
+    await view.reaches(USER, 'dan', condition);
   }
-  assert.match(secretText(site.find(SECRET, 'dan'), 'sasl.jaas.config')!, /password="a\\"b";$/);
+  assert.match(secretText(view.find(SECRET, 'dan'), 'sasl.jaas.config')!, /password="a\\"b";$/);
 });
 
 test('ACLs are refused in a cluster that would not check them', async (t) => {
-  const site = await start(t, {});
-  site.put(USER, 'eve', { authentication: SCRAM, authorization: { type: 'simple', acls: [READ] } });
-  await site.reaches(USER, 'eve', /checks no ACLs/);
-  assert.equal(site.find(SECRET, 'eve'), undefined);
+  const view = await start(t, {});
+  view.put(USER, 'eve', { authentication: SCRAM, authorization: { type: 'simple', acls: [READ] } });
+  await view.reaches(USER, 'eve', /checks no ACLs/);
+  assert.equal(view.find(SECRET, 'eve'), undefined);
 });
 
 test('a new denial comes before any new permission, and an old one goes last', () => {
   const rules = (name: string) =>
-    aclsOf('u', [
+    buildAclBindings('u', [
       { ...READ, host: name },
       { ...READ, type: 'deny', host: name },
     ]);
@@ -222,12 +222,12 @@ test('a new denial comes before any new permission, and an old one goes last', (
 });
 
 test("no user becomes one of the operator's own super users, whatever its name", async (t) => {
-  const site = await start(t);
+  const view = await start(t);
   // Their names have an organization, and Kubernetes allows neither a comma nor an equals sign in the name of a resource.
   for (const name of [new Names(NAMESPACE, 'c').component, OPERATOR_NAME]) {
-    site.put(USER, name, { authentication: { type: 'tls' } });
-    const { status } = await site.reaches(USER, name);
-    const { subject } = new X509Certificate(secretText(site.find(SECRET, name), 'user.crt')!);
+    view.put(USER, name, { authentication: { type: 'tls' } });
+    const { status } = await view.reaches(USER, name);
+    const { subject } = new X509Certificate(secretText(view.find(SECRET, name), 'user.crt')!);
     assert.deepEqual([subject, status?.username], [`CN=${name}`, `CN=${name}`]);
   }
 });

@@ -10,12 +10,12 @@ import { HttpClient } from '@skarab/http-client';
 import { startService } from '@skarab/service/start';
 import { startBroker } from '@skarab/testing';
 import { until } from '../../../../tests/harness/eventually.ts';
-import { autoRestartOf, connectorOf } from '../src/core/connect/connector.ts';
-import { mirroringOf } from '../src/core/connect/mirrors.ts';
+import { buildConnector, decideAutoRestart } from '../src/core/connect/connector.ts';
+import { buildMirrorMaker } from '../src/core/connect/mirrors.ts';
 import { CONNECT, CONNECTOR, MIRROR_MAKER, type MirrorResource } from '../src/core/connect/resources.ts';
 import { CONFIG_MAP, NETWORK_POLICY, SECRET } from '../src/core/kinds.ts';
 import { secretData, secretText } from '../src/core/secrets.ts';
-import { securityOf } from '../src/core/workload/client.ts';
+import { buildSecurityConfig } from '../src/core/workload/client.ts';
 import { BRIDGE, GATEWAY, SCHEMA_REGISTRY } from '../src/core/workload/services.ts';
 import { STATEFUL_SET } from '../src/core/workload/spec.ts';
 import { NAMESPACE, Tenants } from './tenants.ts';
@@ -23,8 +23,8 @@ import { NAMESPACE, Tenants } from './tenants.ts';
 const broker = await startBroker();
 after(() => broker.close());
 const start = (t: TestContext) => new Tenants(t, broker.bootstrapServers).start();
-const propertiesOf = (site: Tenants, name: string) =>
-  parseProperties(secretText(site.find(SECRET, `${name}-config`), 'service.properties')!);
+const propertiesOf = (view: Tenants, name: string) =>
+  parseProperties(secretText(view.find(SECRET, `${name}-config`), 'service.properties')!);
 
 const groupOf = (name: string) => ({
   bootstrapServers: broker.bootstrapServers,
@@ -37,18 +37,18 @@ const groupOf = (name: string) => ({
   },
 });
 
-async function makeReady(site: Tenants, name: string): Promise<void> {
-  const set = await until(() => site.find(STATEFUL_SET, name), name);
-  site.api.put({
+async function makeReady(view: Tenants, name: string): Promise<void> {
+  const set = await until(() => view.find(STATEFUL_SET, name), name);
+  view.api.put({
     ...set,
     status: { observedGeneration: set.metadata.generation!, replicas: 1, readyReplicas: 1, updatedReplicas: 1 },
   });
 }
 
 /** Plays the kubelet: starts a worker from the rendered properties. Resolves with the calls that change something. */
-async function runWorker(t: TestContext, site: Tenants, name: string): Promise<string[]> {
-  await until(() => site.find(STATEFUL_SET, name), name);
-  const file = propertiesOf(site, name);
+async function runWorker(t: TestContext, view: Tenants, name: string): Promise<string[]> {
+  await until(() => view.find(STATEFUL_SET, name), name);
+  const file = propertiesOf(view, name);
   // Only the image has this directory.
   assert.match(file.get('connector.allowed.paths')!, /^\/mnt(,.*\/cluster-[^,]*)*$/);
   if (file.get('file.connectors.directory') === '/mnt') file.set('file.connectors.directory', tmpdir());
@@ -56,62 +56,62 @@ async function runWorker(t: TestContext, site: Tenants, name: string): Promise<s
   const worker = await startService({ ...connectService, load: () => import('@skarab/connect') }, launch);
   t.after(() => worker.close());
   const [http, calls] = [new HttpClient({ timeoutMs: 60_000, maxResponseBytes: 1 << 20 }), [] as string[]];
-  site.request = (url, request) => {
+  view.request = (url, request) => {
     const path = String(url).replace(`http://${name}-api.ns.svc:8083`, '');
     if (request?.method !== 'GET') calls.push(`${request?.method} ${path}`);
     return http.request(worker.url + path, request);
   };
-  await makeReady(site, name);
+  await makeReady(view, name);
   return calls;
 }
 
 test('a connector is created, stopped, reset, restarted and deleted, and is not written again for its hidden secret', async (t) => {
-  const site = await start(t);
+  const view = await start(t);
   const directory = await mkdtemp(join(tmpdir(), 'operator-'));
   t.after(() => rm(directory, { recursive: true }));
   const file = join(directory, 'lines');
   await writeFile(file, 'tea\n');
   const build = { output: {}, plugins: [{ name: 'file', artifacts: [{ artifact: 'connect-file' }] }] };
-  site.put(CONNECT, 'c', { replicas: 1, build, ...groupOf('connect') });
-  site.put(CONNECTOR, 'lines', {
+  view.put(CONNECT, 'c', { replicas: 1, build, ...groupOf('connect') });
+  view.put(CONNECTOR, 'lines', {
     class: 'FileStreamSource',
     config: { file, topic: 'lines', 'db.password': 'secret' },
     listOffsets: { toConfigMap: { name: 'offsets' } },
   });
-  await site.reaches(CONNECTOR, 'lines', /use-connector-resources/);
-  await site.reaches(CONNECT, 'c', /The pod c-connect-0 does not exist yet/);
-  assert.equal(site.find(NETWORK_POLICY, 'c-connect'), undefined);
-  const calls = await runWorker(t, site, 'c-connect');
-  site.annotate(CONNECT, 'c', { 'strimzi.io/use-connector-resources': 'true' });
-  await site.reaches(CONNECTOR, 'lines');
-  await until(() => site.find(NETWORK_POLICY, 'c-connect'), 'the policy');
+  await view.reaches(CONNECTOR, 'lines', /use-connector-resources/);
+  await view.reaches(CONNECT, 'c', /The pod c-connect-0 does not exist yet/);
+  assert.equal(view.find(NETWORK_POLICY, 'c-connect'), undefined);
+  const calls = await runWorker(t, view, 'c-connect');
+  view.annotate(CONNECT, 'c', { 'strimzi.io/use-connector-resources': 'true' });
+  await view.reaches(CONNECTOR, 'lines');
+  await until(() => view.find(NETWORK_POLICY, 'c-connect'), 'the policy');
   await broker.waitForMessages('lines', 1, { timeoutMs: 60_000 });
   calls.length = 0;
-  await site.pass(CONNECTOR, 'lines');
+  await view.reconcile(CONNECTOR, 'lines');
   assert.deepEqual(calls, []);
-  site.put(CONNECTOR, 'lines', { state: 'stopped', config: { 'db.password': 'another' } });
-  await site.reaches(CONNECTOR, 'lines');
+  view.put(CONNECTOR, 'lines', { state: 'stopped', config: { 'db.password': 'another' } });
+  await view.reaches(CONNECTOR, 'lines');
   assert.match(calls.join(), /PUT \/connectors\/lines\/config/);
   const command = async (name: string, value: string) => {
-    site.annotate(CONNECTOR, 'lines', { [name]: value });
-    await until(() => site.find(CONNECTOR, 'lines')?.metadata.annotations?.[name] === undefined, {
-      what: () => `${value}: ${JSON.stringify(site.find(CONNECTOR, 'lines'))}`,
+    view.annotate(CONNECTOR, 'lines', { [name]: value });
+    await until(() => view.find(CONNECTOR, 'lines')?.metadata.annotations?.[name] === undefined, {
+      what: () => `${value}: ${JSON.stringify(view.find(CONNECTOR, 'lines'))}`,
     });
   };
   await until(async () => {
     await command('strimzi.io/connector-offsets', 'list');
-    return /"position":4/.test(site.find(CONFIG_MAP, 'offsets')!.data!['offsets.json']!);
+    return /"position":4/.test(view.find(CONFIG_MAP, 'offsets')!.data!['offsets.json']!);
   }, 'the offset');
   await command('strimzi.io/connector-offsets', 'reset');
-  site.put(CONNECTOR, 'lines', { state: 'running' });
+  view.put(CONNECTOR, 'lines', { state: 'running' });
   await broker.waitForMessages('lines', 2, { timeoutMs: 60_000 });
   await command('strimzi.io/restart', 'true');
-  await site.remove(CONNECTOR, 'lines');
+  await view.remove(CONNECTOR, 'lines');
   assert.match(calls.join(), /POST \/connectors\/lines\/restart.*DELETE \/connectors\/lines$/);
 });
 
 test('a mirror copies records unchanged, and its connector goes when the resource no longer lists it', async (t) => {
-  const site = await start(t);
+  const view = await start(t);
   await broker.produce('orders', [{ key: 'k', value: 'one', headers: { h: 'v' } }]);
   const config = {
     'replication.factor': -1,
@@ -123,16 +123,16 @@ test('a mirror copies records unchanged, and its connector goes when the resourc
     sourceConnector: { config },
     topicsPattern: 'orders',
   };
-  site.put(MIRROR_MAKER, 'm', { replicas: 1, target: { alias: 'b', ...groupOf('mirror') }, mirrors: [mirror] });
-  const calls = await runWorker(t, site, 'm-mirrormaker2');
-  await site.reaches(MIRROR_MAKER, 'm');
+  view.put(MIRROR_MAKER, 'm', { replicas: 1, target: { alias: 'b', ...groupOf('mirror') }, mirrors: [mirror] });
+  const calls = await runWorker(t, view, 'm-mirrormaker2');
+  await view.reaches(MIRROR_MAKER, 'm');
   await broker.waitForMessages('a.orders', 1, { timeoutMs: 60_000 });
   const [original, copy] = await Promise.all(
     ['orders', 'a.orders'].map(async (topic) => (await broker.messages(topic))[0]!),
   );
   assert.deepEqual([copy!.key, copy!.value, copy!.headers], [original!.key, original!.value, original!.headers]);
-  site.put(MIRROR_MAKER, 'm', { mirrors: [{ source: mirror.source }] });
-  await site.reaches(MIRROR_MAKER, 'm');
+  view.put(MIRROR_MAKER, 'm', { mirrors: [{ source: mirror.source }] });
+  await view.reaches(MIRROR_MAKER, 'm');
   assert.equal(calls.at(-1), 'DELETE /connectors/a-%3Eb.MirrorSourceConnector');
 });
 
@@ -141,7 +141,7 @@ const LOGIN = {
   username: 'u',
   passwordSecret: { secretName: 'login', password: 'password' },
 } as const;
-const loginOf = (password: string) => ({
+const buildAuthenticationConfig = (password: string) => ({
   apiVersion: 'v1',
   kind: 'Secret',
   metadata: { namespace: NAMESPACE, name: 'login', labels: { 'strimzi.io/cluster': 'c' } },
@@ -151,9 +151,9 @@ const loginOf = (password: string) => ({
 test('the connectors of a mirror have placeholders instead of passwords', () => {
   const source = { alias: 'a', bootstrapServers: 'a:1', authentication: LOGIN };
   const spec = { replicas: 1, target: { alias: 'b', ...groupOf('g') }, mirrors: [{ source, checkpointConnector: {} }] };
-  const { workload, connectors } = mirroringOf(
+  const { workload, connectors } = buildMirrorMaker(
     { spec } as unknown as MirrorResource,
-    new Map([['login', loginOf('hunter2')]]),
+    new Map([['login', buildAuthenticationConfig('hunter2')]]),
   );
   assert.doesNotMatch(JSON.stringify(connectors), /hunter2/);
   const [, file, key] = /custom-config\/(.*):(.*)\}$/.exec(connectors[0]!.config['source.cluster.sasl.jaas.config']!)!;
@@ -162,43 +162,43 @@ test('the connectors of a mirror have placeholders instead of passwords', () => 
 
 for (const { kind, suffix, clientPrefix } of [SCHEMA_REGISTRY, GATEWAY]) {
   test(`a ${kind.kind} waits for its Secret, restarts when that changes, and writes nothing otherwise`, async (t) => {
-    const [site, name] = [await start(t), `s-${suffix}`];
-    site.put(kind, 's', {
+    const [view, name] = [await start(t), `s-${suffix}`];
+    view.put(kind, 's', {
       replicas: 1,
       bootstrapServers: 'k:1',
       tls: { trustedCertificates: [{ secretName: 'login', pattern: '*.crt' }] },
       authentication: LOGIN,
     });
-    await site.reaches(kind, 's', /Waiting for the Secret login/);
-    site.api.put(loginOf('hunter2'));
-    await makeReady(site, name);
-    await site.reaches(kind, 's');
-    const properties = propertiesOf(site, name);
+    await view.reaches(kind, 's', /Waiting for the Secret login/);
+    view.api.put(buildAuthenticationConfig('hunter2'));
+    await makeReady(view, name);
+    await view.reaches(kind, 's');
+    const properties = propertiesOf(view, name);
     assert.deepEqual(
       ['security.protocol', 'ssl.truststore.certificates'].map((key) => properties.get(clientPrefix + key)),
       ['SASL_SSL', 'CERTIFICATE'],
     );
-    assert.doesNotMatch(JSON.stringify(site.find(STATEFUL_SET, name)), /hunter2|"automountServiceAccountToken":true/);
-    const writes = site.api.writes.length;
-    await site.pass(kind, 's');
-    assert.deepEqual(site.api.writes.slice(writes), []);
-    site.api.put(loginOf('changed'));
-    await site.reaches(kind, 's', /^NotReady Pods/);
-    assert.equal(site.find(STATEFUL_SET, name)?.metadata.generation, 2);
+    assert.doesNotMatch(JSON.stringify(view.find(STATEFUL_SET, name)), /hunter2|"automountServiceAccountToken":true/);
+    const writes = view.api.writes.length;
+    await view.reconcile(kind, 's');
+    assert.deepEqual(view.api.writes.slice(writes), []);
+    view.api.put(buildAuthenticationConfig('changed'));
+    await view.reaches(kind, 's', /^NotReady Pods/);
+    assert.equal(view.find(STATEFUL_SET, name)?.metadata.generation, 2);
   });
 }
 
 test('a bridge points to the gateway, and a Java plugin is refused by its name', async (t) => {
-  const site = await start(t);
-  site.put(BRIDGE, 'b', { replicas: 1, http: { port: 8080 } });
-  await site.reaches(BRIDGE, 'b', /^NotReady.*KafkaGateway/);
-  site.put(CONNECT, 'c', {
+  const view = await start(t);
+  view.put(BRIDGE, 'b', { replicas: 1, http: { port: 8080 } });
+  await view.reaches(BRIDGE, 'b', /^NotReady.*KafkaGateway/);
+  view.put(CONNECT, 'c', {
     replicas: 1,
     ...groupOf('g'),
     build: { plugins: [{ name: 'p', artifacts: [{ url: 'https://a/debezium-connector-mysql-3.0.tar.gz' }] }] },
   });
-  await site.reaches(CONNECT, 'c', /debezium-connector-mysql.*not built in/);
-  assert.deepEqual(site.api.all(STATEFUL_SET), []);
+  await view.reaches(CONNECT, 'c', /debezium-connector-mysql.*not built in/);
+  assert.deepEqual(view.api.all(STATEFUL_SET), []);
 });
 
 test("Strimzi's login with OAuth becomes Kafka's, unless it has an option that would be dropped", () => {
@@ -207,18 +207,21 @@ test("Strimzi's login with OAuth becomes Kafka's, unless it has an option that w
       'sasl.login.callback.handler.class': 'io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler',
       'sasl.jaas.config': `a.Module required oauth.token.endpoint.uri="https://i/token" oauth.client.id=me oauth.client.secret="s" ${more};`,
     };
-    return securityOf({ bootstrapServers: '', authentication: { type: 'custom', sasl: true, config } }, new Map());
+    return buildSecurityConfig(
+      { bootstrapServers: '', authentication: { type: 'custom', sasl: true, config } },
+      new Map(),
+    );
   };
   assert.match(login('')['sasl.jaas.config']!, /required clientId="me" clientSecret="s";$/);
   assert.throws(() => login('oauth.audience="a"'), /cannot use: oauth.audience/);
 });
 
 test('a failed connector restarts after 0, 2 and 6 minutes, up to its limit', () => {
-  const connector = connectorOf('c', { class: 'C', autoRestart: { maxRestarts: 3 } });
+  const connector = buildConnector('c', { class: 'C', autoRestart: { maxRestarts: 3 } });
   const status = { name: 'c', connector: { state: 'RUNNING' }, tasks: [{ id: 0, state: 'FAILED' }] };
   const restarts: number[] = [];
-  for (let minute = 0, former: Parameters<typeof autoRestartOf>[2]; minute < 100; minute++) {
-    const { isDue, next } = autoRestartOf(connector, status, former, minute * 60_000);
+  for (let minute = 0, former: Parameters<typeof decideAutoRestart>[2]; minute < 100; minute++) {
+    const { isDue, next } = decideAutoRestart(connector, status, former, minute * 60_000);
     if (isDue) restarts.push(minute);
     former = next;
   }

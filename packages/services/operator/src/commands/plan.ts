@@ -2,19 +2,19 @@
 import { readFile } from 'node:fs/promises';
 import { StateError, ZERO_UUID } from '@skarab/base';
 import { parseAllDocuments } from 'yaml';
-import { LEDGER_KEY } from '../core/cluster/ledger.ts';
+import { CLUSTER_STATE_KEY } from '../core/cluster/cluster-state.ts';
 import { Names } from '../core/cluster/names.ts';
 import { NOTHING_OBSERVED } from '../core/cluster/observed.ts';
-import { planOf } from '../core/cluster/plan.ts';
+import { planChanges } from '../core/cluster/plan.ts';
 import { KAFKA, type KafkaResource, POOL, type PoolResource } from '../core/cluster/resources.ts';
-import { clusterSpecOf } from '../core/cluster/spec/cluster-spec.ts';
-import { Refusal } from '../core/conditions.ts';
+import { buildClusterSpec } from '../core/cluster/spec/cluster-spec.ts';
+import { InvalidResourceError } from '../core/conditions.ts';
 import { INSTALLATION_KEY, type Installation } from '../core/installation.ts';
-import { CLAIM, CONFIG_MAP, POD, ROUTE, SERVICE } from '../core/kinds.ts';
+import { CONFIG_MAP, POD, PVC, ROUTE, SERVICE } from '../core/kinds.ts';
 import { type DataObject, type Kind, type KubeObject, labelOf, type Resource } from '../core/objects.ts';
 import { belongingTo, CLUSTER_LABEL } from '../core/ownership.ts';
 import type { CommandContext } from './command.ts';
-import { isRefusal, judge, refusalOf } from './judge.ts';
+import { formatRejection, isRejection, validateResource } from './validate.ts';
 
 /** Prints the plan. Resolves with exit code 1 if the operator would reject any of the resources. */
 export async function plan(context: CommandContext): Promise<number> {
@@ -25,9 +25,9 @@ export async function plan(context: CommandContext): Promise<number> {
     return { ...resource, metadata: { namespace: installation.namespace, ...resource.metadata } };
   });
   if (given.length === 0) throw new StateError('these files have no resource of kafka.strimzi.io or skarab.io');
-  let isRefused = false;
+  let isRejected = false;
   const report = (title: string, lines: readonly string[]): void => {
-    isRefused ||= lines.some(isRefusal);
+    isRejected ||= lines.some(isRejection);
     for (const line of [`${title}:`, ...(lines.length === 0 ? ['Nothing changes.'] : lines).map((one) => `  ${one}`)])
       print(line);
   };
@@ -37,14 +37,14 @@ export async function plan(context: CommandContext): Promise<number> {
     apiVersion === KAFKA.apiVersion && (kind === KAFKA.kind || kind === POOL.kind);
   for (const [key, resources] of Map.groupBy(given.filter(isOfCluster), clusterOf)) {
     const [namespace, name] = key.split('/') as [string, string];
-    const lines = await planCluster(new Names(namespace, name), resources, context).catch(refusalOf);
+    const lines = await planCluster(new Names(namespace, name), resources, context).catch(formatRejection);
     report(`Kafka ${key}`, lines);
   }
   for (const resource of given.filter((one) => !isOfCluster(one))) {
-    const lines = judge(resource);
+    const lines = validateResource(resource);
     if (lines.length > 0) report(`${resource.kind} ${resource.metadata.namespace}/${resource.metadata.name}`, lines);
   }
-  return isRefused ? 1 : 0;
+  return isRejected ? 1 : 0;
 }
 
 async function readResources(path: string): Promise<Resource[]> {
@@ -75,32 +75,34 @@ async function planCluster(
   };
   const [kafka] = applied<KafkaResource>(KAFKA, running ? [running] : []);
   if (kafka === undefined)
-    throw new Refusal(`There is no such Kafka. Name its file too, or correct the label ${CLUSTER_LABEL} of the pool.`);
-  const findings = judge(kafka);
-  if (findings.some(isRefusal)) return findings;
+    throw new InvalidResourceError(
+      `There is no such Kafka. Name its file too, or correct the label ${CLUSTER_LABEL} of the pool.`,
+    );
+  const findings = validateResource(kafka);
+  if (findings.some(isRejection)) return findings;
   const objects = belongingTo(
     kafka,
-    (await Promise.all([POD, CLAIM, CONFIG_MAP, SERVICE, ROUTE].map((kind) => list<KubeObject>(kind)))).flat(),
+    (await Promise.all([POD, PVC, CONFIG_MAP, SERVICE, ROUTE].map((kind) => list<KubeObject>(kind)))).flat(),
   );
-  const stored = (objects.get(`ConfigMap/${names.ledger}`) as DataObject | undefined)?.data ?? {};
+  const stored = (objects.get(`ConfigMap/${names.clusterState}`) as DataObject | undefined)?.data ?? {};
   const current: Installation = stored[INSTALLATION_KEY]
     ? JSON.parse(stored[INSTALLATION_KEY])
     : { ...own, image: "the operator's image" };
-  const spec = clusterSpecOf(kafka, applied<PoolResource>(POOL, runningPools), {
+  const spec = buildClusterSpec(kafka, applied<PoolResource>(POOL, runningPools), {
     ...current,
     image: own.image || current.image,
   });
   const observed = { ...NOTHING_OBSERVED, objects, newId: () => ZERO_UUID };
-  const ledger = stored[LEDGER_KEY] ? JSON.parse(stored[LEDGER_KEY]) : undefined;
-  const changes = planOf(spec, running && validSpec(running, runningPools, current), ledger, observed);
+  const clusterState = stored[CLUSTER_STATE_KEY] ? JSON.parse(stored[CLUSTER_STATE_KEY]) : undefined;
+  const changes = planChanges(spec, running && validSpec(running, runningPools, current), clusterState, observed);
   return [...findings, ...spec.warnings.map(({ message }) => `Warning: ${message}`), ...changes];
 }
 
-function validSpec(...resources: Parameters<typeof clusterSpecOf>) {
+function validSpec(...resources: Parameters<typeof buildClusterSpec>) {
   try {
-    return clusterSpecOf(...resources);
+    return buildClusterSpec(...resources);
   } catch (error) {
-    if (error instanceof Refusal) return undefined;
+    if (error instanceof InvalidResourceError) return undefined;
     throw error;
   }
 }

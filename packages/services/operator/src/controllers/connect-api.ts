@@ -1,25 +1,25 @@
 /** Manages connectors through the Kafka Connect REST API. */
-import { type Notice, Refusal } from '../core/conditions.ts';
+import { InvalidResourceError, type Notice } from '../core/conditions.ts';
 import {
-  autoRestartOf,
   type Connector,
   type ConnectorStatus,
+  decideAutoRestart,
+  findConnectorProblem,
   hasConfig,
-  troubleWith,
 } from '../core/connect/connector.ts';
 import type { AutoRestart } from '../core/connect/resources.ts';
 import { CONFIG_MAP } from '../core/kinds.ts';
 import type { KubeObject, Texts } from '../core/objects.ts';
-import type { Context } from '../host/controller.ts';
+import type { ReconcileContext } from '../host/controller.ts';
 
 const STATE_CALLS = { RUNNING: 'resume', PAUSED: 'pause', STOPPED: 'stop' };
 const MAX_REMEMBERED = 10_000;
 /** The connector configuration that each operator instance has last sent, keyed by connector URL. Workers mask secrets in their responses, so a configuration with secrets is sent again if it has no entry here. */
 const written = new WeakMap<object, Map<string, Texts>>();
 
-export interface ConnectorOutcome {
+export interface ConnectorResult {
   readonly status: ConnectorStatus | undefined;
-  readonly trouble: Notice | undefined;
+  readonly problem: Notice | undefined;
   readonly autoRestart: AutoRestart | undefined;
 }
 
@@ -27,10 +27,10 @@ const pathOf = (name: string): string => `/connectors/${encodeURIComponent(name)
 
 export class ConnectApi {
   readonly #url: string;
-  readonly #context: Context;
+  readonly #context: ReconcileContext;
   readonly #written: Map<string, Texts>;
 
-  constructor(url: string, context: Context) {
+  constructor(url: string, context: ReconcileContext) {
     this.#url = url;
     this.#context = context;
     this.#written = written.get(context.objects) ?? new Map();
@@ -58,19 +58,19 @@ export class ConnectApi {
   }
 
   /** Creates or updates a connector, moves it to the desired state (running, paused or stopped), and restarts it if an automatic restart is due. */
-  async apply(connector: Connector, former: AutoRestart | undefined): Promise<ConnectorOutcome> {
+  async apply(connector: Connector, former: AutoRestart | undefined): Promise<ConnectorResult> {
     const { name, state } = connector;
     const status = (await this.#configure(connector))
       ? undefined
       : await this.#call<ConnectorStatus>('GET', `${pathOf(name)}/status`);
-    const trouble = troubleWith(connector, status);
-    if (status === undefined) return { status, trouble, autoRestart: former };
+    const problem = findConnectorProblem(connector, status);
+    if (status === undefined) return { status, problem, autoRestart: former };
     const isSettled = Object.hasOwn(STATE_CALLS, status.connector.state);
     if (status.connector.state !== state && (isSettled || state === 'STOPPED'))
       await this.#call('PUT', `${pathOf(name)}/${STATE_CALLS[state]}`);
-    const { isDue, next } = autoRestartOf(connector, status, former, this.#context.clock.nowMs());
+    const { isDue, next } = decideAutoRestart(connector, status, former, this.#context.clock.nowMs());
     if (isDue) await this.restart(name, 'includeTasks,onlyFailed');
-    return { status, trouble, autoRestart: next };
+    return { status, problem, autoRestart: next };
   }
 
   /** Restarts a connector. `options` is the value of the restart annotation, and may contain `includeTasks` and `onlyFailed`. */
@@ -81,7 +81,7 @@ export class ConnectApi {
 
   async restartTask(name: string, task: string): Promise<void> {
     if (!/^\d+$/.test(task))
-      throw new Refusal(`${task} is not the number of a task. Correct the annotation, or remove it.`);
+      throw new InvalidResourceError(`${task} is not the number of a task. Correct the annotation, or remove it.`);
     await this.#call('POST', `${pathOf(name)}/tasks/${task}/restart`);
   }
 
@@ -92,7 +92,7 @@ export class ConnectApi {
     if (command === 'list') {
       const target = spec.listOffsets?.toConfigMap.name;
       if (target === undefined)
-        throw new Refusal('Name a ConfigMap in listOffsets, to which the offsets can be written.');
+        throw new InvalidResourceError('Name a ConfigMap in listOffsets, to which the offsets can be written.');
       // Store the response unparsed, because JSON.parse would round 64-bit offsets.
       const data = {
         ...objects.get(CONFIG_MAP, namespace, target)?.data,
@@ -102,13 +102,15 @@ export class ConnectApi {
       return;
     }
     if (command !== 'alter' && command !== 'reset')
-      throw new Refusal(`The offsets have no command ${command}. Use list, alter or reset.`);
+      throw new InvalidResourceError(`The offsets have no command ${command}. Use list, alter or reset.`);
     if (state !== 'STOPPED')
-      throw new Refusal(`Set the state of the connector ${name} to stopped, so that its offsets can change.`);
+      throw new InvalidResourceError(
+        `Set the state of the connector ${name} to stopped, so that its offsets can change.`,
+      );
     if (command === 'reset') return void (await this.#send('DELETE', path));
     const source = spec.alterOffsets?.fromConfigMap.name;
     const text = source && (await objects.fetch(CONFIG_MAP, namespace, source))?.data?.[key];
-    if (!text) throw new Refusal(`Name a ConfigMap in alterOffsets that has the key ${key}.`);
+    if (!text) throw new InvalidResourceError(`Name a ConfigMap in alterOffsets that has the key ${key}.`);
     await this.#send('PATCH', path, text);
   }
 

@@ -1,20 +1,20 @@
 /** The controllers for KafkaConnect and KafkaConnector resources. */
-import { notReady, READY, Refusal } from '../core/conditions.ts';
-import { connectorOf } from '../core/connect/connector.ts';
+import { InvalidResourceError, notReady, READY } from '../core/conditions.ts';
+import { buildConnector } from '../core/connect/connector.ts';
 import {
   CONNECT,
-  CONNECT_FATES,
+  CONNECT_FIELDS,
   CONNECTOR,
-  CONNECTOR_FATES,
+  CONNECTOR_FIELDS,
   type ConnectorResource,
   type ConnectResource,
 } from '../core/connect/resources.ts';
 import { CONNECT_WORKERS, connectWorkload, USES_RESOURCES, usesConnectorResources } from '../core/connect/workers.ts';
 import { CONFIG_MAP } from '../core/kinds.ts';
 import { urlOf } from '../core/workload/render.ts';
-import type { Context, Controller, Outcome } from '../host/controller.ts';
+import type { Controller, ReconcileContext, ReconcileResult } from '../host/controller.ts';
+import { Finalizer, parentOf, removeAnnotations, requireParent } from './child-resources.ts';
 import { ConnectApi } from './connect-api.ts';
-import { consume, Finalizer, parentOf, requireParent } from './members.ts';
 import { readSecrets, runWorkload, WORKLOAD_KINDS, watchingSecrets } from './workloads.ts';
 
 const FINALIZER = new Finalizer(CONNECTOR, 'skarab.io/connector');
@@ -23,23 +23,27 @@ export const OFFSETS = 'strimzi.io/connector-offsets';
 /** How long until a connector's status is polled again, since Kafka Connect has no watch API. It is short while the connector changes its state. */
 export const nextCheckMs = (reason: string | undefined): number => (reason === 'ConnectorState' ? 1000 : 15_000);
 
-const apiOf = (connect: ConnectResource, context: Context) => new ConnectApi(urlOf(connect, CONNECT_WORKERS), context);
+const connectApiFor = (connect: ConnectResource, context: ReconcileContext) =>
+  new ConnectApi(urlOf(connect, CONNECT_WORKERS), context);
 
 export const connectController: Controller<ConnectResource> = {
   kind: CONNECT,
-  fates: CONNECT_FATES,
+  fieldSupport: CONNECT_FIELDS,
   owns: WORKLOAD_KINDS,
   watches: watchingSecrets(CONNECT, ({ spec }) => [spec!]),
   async reconcile(resource, context) {
-    const outcome = await runWorkload(connectWorkload(resource, await readSecrets([resource.spec!], context)), context);
-    if (!outcome.isReady || resource.spec!.replicas === 0 || !usesConnectorResources(resource)) return outcome;
-    return { ...outcome, status: { ...outcome.status, connectorPlugins: await apiOf(resource, context).plugins() } };
+    const result = await runWorkload(connectWorkload(resource, await readSecrets([resource.spec!], context)), context);
+    if (!result.isReady || resource.spec!.replicas === 0 || !usesConnectorResources(resource)) return result;
+    return {
+      ...result,
+      status: { ...result.status, connectorPlugins: await connectApiFor(resource, context).plugins() },
+    };
   },
 };
 
 export const connectorController: Controller<ConnectorResource> = {
   kind: CONNECTOR,
-  fates: CONNECTOR_FATES,
+  fieldSupport: CONNECTOR_FIELDS,
   parent: CONNECT,
   owns: [CONFIG_MAP],
   reconcile: reconcileConnector,
@@ -48,7 +52,7 @@ export const connectorController: Controller<ConnectorResource> = {
     const connect = parentOf(CONNECT, resource, context);
     if (FINALIZER.isOn(resource) && connect !== undefined && usesConnectorResources(connect)) {
       checkWorkers(connect);
-      await apiOf(connect, context).delete(resource.metadata.name);
+      await connectApiFor(connect, context).delete(resource.metadata.name);
     }
     await FINALIZER.set(resource, false, context);
     return undefined;
@@ -58,22 +62,22 @@ export const connectorController: Controller<ConnectorResource> = {
 function checkWorkers(connect: ConnectResource): void {
   const { name } = connect.metadata;
   if (!usesConnectorResources(connect))
-    throw new Refusal(
+    throw new InvalidResourceError(
       `Give the KafkaConnect ${name} the annotation ${USES_RESOURCES}=true.`,
       'NoSuchResourceException',
     );
   if (connect.spec?.replicas === 0)
-    throw new Refusal(`The KafkaConnect ${name} has no workers. Raise its replicas.`, 'NoWorkers');
+    throw new InvalidResourceError(`The KafkaConnect ${name} has no workers. Raise its replicas.`, 'NoWorkers');
 }
 
-async function reconcileConnector(resource: ConnectorResource, context: Context): Promise<Outcome> {
+async function reconcileConnector(resource: ConnectorResource, context: ReconcileContext): Promise<ReconcileResult> {
   const connect = requireParent(CONNECT, resource, context);
   checkWorkers(connect);
   const { name, annotations = {} } = resource.metadata;
-  const connector = connectorOf(name, resource.spec);
+  const connector = buildConnector(name, resource.spec);
   await FINALIZER.set(resource, true, context);
-  const api = apiOf(connect, context);
-  const { status: connectorStatus, trouble, autoRestart } = await api.apply(connector, resource.status?.autoRestart);
+  const api = connectApiFor(connect, context);
+  const { status: connectorStatus, problem, autoRestart } = await api.apply(connector, resource.status?.autoRestart);
   const commands: Record<string, (value: string) => Promise<void>> = {
     'strimzi.io/restart': async (options) => (options === 'false' ? undefined : api.restart(name, options)),
     'strimzi.io/restart-task': (task) => api.restartTask(name, task),
@@ -82,7 +86,7 @@ async function reconcileConnector(resource: ConnectorResource, context: Context)
   for (const [annotation, run] of Object.entries(commands)) {
     if (annotations[annotation] === undefined || connectorStatus === undefined) continue;
     await run(annotations[annotation]);
-    await consume(CONNECTOR, resource, [annotation], context);
+    await removeAnnotations(CONNECTOR, resource, [annotation], context);
   }
   const status = {
     connectorStatus,
@@ -91,9 +95,9 @@ async function reconcileConnector(resource: ConnectorResource, context: Context)
     topics: await api.topicsOf(name),
   };
   return {
-    conditions: [trouble === undefined ? READY : notReady(trouble)],
+    conditions: [problem === undefined ? READY : notReady(problem)],
     status,
-    isProgress: trouble?.reason === 'ConnectorState',
-    againMs: nextCheckMs(trouble?.reason),
+    isInProgress: problem?.reason === 'ConnectorState',
+    requeueAfterMs: nextCheckMs(problem?.reason),
   };
 }

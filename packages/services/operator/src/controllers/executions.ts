@@ -1,9 +1,9 @@
 /** Executes rebalance proposals on behalf of KafkaRebalance and KafkaTopic resources. A cluster runs one execution at a time, and stores its progress in a topic. */
 import type { ExecutionStatus, RebalanceRequest, Rebalancer } from '@skarab/rebalancer/engine';
-import { Refusal } from '../core/conditions.ts';
+import { InvalidResourceError } from '../core/conditions.ts';
 import type { KubeObject } from '../core/objects.ts';
 import type { ClusterConnection } from '../host/cluster-connection.ts';
-import { ignoring } from './members.ts';
+import { ignoring } from './child-resources.ts';
 
 type Limits = Parameters<Rebalancer['propose']>[1];
 
@@ -21,10 +21,10 @@ export async function followExecution(
 }
 
 /** Asks the rebalancer for a proposal. Errors: InvalidResourceError if the request is invalid or cannot be satisfied; KafkaError. */
-export async function proposalFor(connection: ClusterConnection, request: RebalanceRequest, limits?: Limits) {
+export async function computeProposal(connection: ClusterConnection, request: RebalanceRequest, limits?: Limits) {
   return (await connection.rebalancer()).propose(request, limits).catch((error: Error & { code?: string }) => {
     throw error.name === 'RebalanceError' && error.code !== 'BUSY'
-      ? new Refusal(error.message, 'RebalanceRefused')
+      ? new InvalidResourceError(error.message, 'RebalanceRefused')
       : error;
   });
 }
@@ -38,7 +38,7 @@ export async function startExecution(
   settings?: Limits,
 ): Promise<'started' | 'busy' | 'needless'> {
   if ((await followExecution(connection))?.isOpen) return 'busy';
-  const proposal = await proposalFor(connection, request, settings);
+  const proposal = await computeProposal(connection, request, settings);
   if (proposal.moves.length === 0) return 'needless';
   const origin = { client: 'skarab-operator', reason: `${kind} ${metadata.name}` };
   const running = await (await connection.rebalancer())

@@ -1,53 +1,53 @@
 /** The KafkaRebalance controller: computes a proposal with the built-in rebalancer, and executes it once it is approved. */
 import type { ExecutionStatus } from '@skarab/rebalancer/engine';
 import { KAFKA } from '../core/cluster/resources.ts';
-import { type Notice, notReady, Refusal } from '../core/conditions.ts';
+import { InvalidResourceError, type Notice, notReady } from '../core/conditions.ts';
 import { CONFIG_MAP } from '../core/kinds.ts';
 import { isAnnotated, type Texts } from '../core/objects.ts';
 import { COMMAND, decideRebalance, type State, stateOf } from '../core/rebalance/decide.ts';
 import { progressReport, proposalReport } from '../core/rebalance/reports.ts';
-import { limitsOf, requestOf } from '../core/rebalance/request.ts';
-import { REBALANCE, REBALANCE_FATES, type RebalanceResource } from '../core/rebalance/resource.ts';
+import { buildRebalanceRequest, limitsOf } from '../core/rebalance/request.ts';
+import { REBALANCE, REBALANCE_FIELDS, type RebalanceResource } from '../core/rebalance/resource.ts';
 import type { ClusterConnection } from '../host/cluster-connection.ts';
-import type { Context, Controller, Outcome } from '../host/controller.ts';
+import type { Controller, ReconcileContext, ReconcileResult } from '../host/controller.ts';
 import { hasStatus } from '../host/kubernetes-api.ts';
-import { followExecution, proposalFor, startExecution } from './executions.ts';
-import { clusterOf, consume, Finalizer, parentOf } from './members.ts';
+import { Finalizer, parentOf, removeAnnotations, requireCluster } from './child-resources.ts';
+import { computeProposal, followExecution, startExecution } from './executions.ts';
 
 /** The finalizer is present only while replicas move, so that deleting the resource stops the moves and removes the throttles. */
 const FINALIZER = new Finalizer(REBALANCE, 'skarab.io/rebalance');
 const CHECK_MS = 2000;
 const RETRY_MS = 10_000;
 
-const inState = (type: State, notice?: Notice): Outcome => ({
+const inState = (type: State, notice?: Notice): ReconcileResult => ({
   conditions: [{ type, status: 'True', ...notice }],
-  isProgress: true,
+  isInProgress: true,
 });
 /** The rebalancer engine is loaded on first use, because most installations never rebalance. */
 const loadEngine = () => import('@skarab/rebalancer/engine');
 
 export const rebalanceController: Controller<RebalanceResource> = {
   kind: REBALANCE,
-  fates: REBALANCE_FATES,
+  fieldSupport: REBALANCE_FIELDS,
   parent: KAFKA,
   owns: [CONFIG_MAP],
   async reconcile(resource, context) {
     if (isAnnotated(resource, 'strimzi.io/rebalance-template') && !FINALIZER.isOn(resource))
       return { conditions: [], status: {} };
     try {
-      return await advance(resource, (await clusterOf(resource, context)).connection, context);
+      return await advance(resource, (await requireCluster(resource, context)).connection, context);
     } catch (error) {
       // Keep the current state after a transient error. Reporting NotReady would lose the state, and with it the user's approval.
       const state = stateOf(resource);
-      if (state === undefined || state === 'PendingProposal' || error instanceof Refusal) throw error;
-      if (state !== 'Rebalancing' || hasStatus(error, 409)) return { againMs: CHECK_MS };
-      return { ...inState(state, { reason: 'Retrying', message: (error as Error).message }), againMs: RETRY_MS };
+      if (state === undefined || state === 'PendingProposal' || error instanceof InvalidResourceError) throw error;
+      if (state !== 'Rebalancing' || hasStatus(error, 409)) return { requeueAfterMs: CHECK_MS };
+      return { ...inState(state, { reason: 'Retrying', message: (error as Error).message }), requeueAfterMs: RETRY_MS };
     }
   },
   maintain: (resource, context) => FINALIZER.dropIfOrphan(KAFKA, resource, context),
   async finalize(resource, context) {
     if (FINALIZER.isOn(resource) && parentOf(KAFKA, resource, context) !== undefined) {
-      const { connection } = await clusterOf(resource, context);
+      const { connection } = await requireCluster(resource, context);
       if ((await followExecution(connection, resource.status?.sessionId ?? ''))?.isOpen) return stop(connection);
     }
     await FINALIZER.set(resource, false, context);
@@ -55,7 +55,11 @@ export const rebalanceController: Controller<RebalanceResource> = {
   },
 };
 
-async function advance(resource: RebalanceResource, connection: ClusterConnection, context: Context): Promise<Outcome> {
+async function advance(
+  resource: RebalanceResource,
+  connection: ClusterConnection,
+  context: ReconcileContext,
+): Promise<ReconcileResult> {
   const { sessionId } = resource.status ?? {};
   const mayRun =
     sessionId !== undefined && (FINALIZER.isOn(resource) || ['Rebalancing', undefined].includes(stateOf(resource)));
@@ -72,17 +76,17 @@ async function advance(resource: RebalanceResource, connection: ClusterConnectio
             notReady({ reason, message: `${execution?.notes.join(' ')} Set ${COMMAND}=refresh to try again.` }),
           ],
         };
-      return { ...inState(state), status: state === 'PendingProposal' ? {} : undefined, againMs: 0 };
+      return { ...inState(state), status: state === 'PendingProposal' ? {} : undefined, requeueAfterMs: 0 };
     }
     case 'consume':
-      await consume(REBALANCE, resource, [COMMAND], context);
-      return { againMs: 0 };
+      await removeAnnotations(REBALANCE, resource, [COMMAND], context);
+      return { requeueAfterMs: 0 };
     case 'propose':
       return propose(resource, connection, context);
     case 'start':
       return start(resource, connection);
     case 'follow':
-      return { ...inState('Rebalancing'), againMs: CHECK_MS };
+      return { ...inState('Rebalancing'), requeueAfterMs: CHECK_MS };
     case 'stop':
       return stop(connection);
     case 'rest':
@@ -90,10 +94,18 @@ async function advance(resource: RebalanceResource, connection: ClusterConnectio
   }
 }
 
-async function propose(resource: RebalanceResource, connection: ClusterConnection, context: Context): Promise<Outcome> {
+async function propose(
+  resource: RebalanceResource,
+  connection: ClusterConnection,
+  context: ReconcileContext,
+): Promise<ReconcileResult> {
   const { name, generation } = resource.metadata;
   const [{ optimizationJson, STRATEGIES }, rebalancer] = await Promise.all([loadEngine(), connection.rebalancer()]);
-  const proposal = await proposalFor(connection, requestOf(resource.spec, STRATEGIES), limitsOf(resource.spec));
+  const proposal = await computeProposal(
+    connection,
+    buildRebalanceRequest(resource.spec, STRATEGIES),
+    limitsOf(resource.spec),
+  );
   await writeReport(resource, proposalReport(proposal), context);
   const { summary } = optimizationJson(proposal, rebalancer.settings);
   const status = {
@@ -101,38 +113,42 @@ async function propose(resource: RebalanceResource, connection: ClusterConnectio
     optimizationResult: { ...summary, afterBeforeLoadConfigMap: name },
     progress: { rebalanceProgressConfigMap: name },
   };
-  return { ...inState('ProposalReady'), status, againMs: 0 };
+  return { ...inState('ProposalReady'), status, requeueAfterMs: 0 };
 }
 
 /** Starts an approved rebalance. The moves are computed again, because the cluster may have changed since the proposal. */
-async function start(resource: RebalanceResource, connection: ClusterConnection): Promise<Outcome> {
+async function start(resource: RebalanceResource, connection: ClusterConnection): Promise<ReconcileResult> {
   const { spec, status } = resource;
   const started = await startExecution(
     connection,
     resource,
     status!.sessionId!,
-    requestOf(spec, (await loadEngine()).STRATEGIES),
+    buildRebalanceRequest(spec, (await loadEngine()).STRATEGIES),
     limitsOf(spec),
   );
-  if (started === 'needless') return { ...inState('Ready'), againMs: 0 };
+  if (started === 'needless') return { ...inState('Ready'), requeueAfterMs: 0 };
   const notice = started === 'busy' ? { reason: 'Waiting', message: 'Waiting for the end of other moves.' } : undefined;
-  return { ...inState('Rebalancing', notice), againMs: CHECK_MS };
+  return { ...inState('Rebalancing', notice), requeueAfterMs: CHECK_MS };
 }
 
-async function stop(connection: ClusterConnection): Promise<Outcome> {
+async function stop(connection: ClusterConnection): Promise<ReconcileResult> {
   await (await connection.rebalancer()).executions.stop();
   return {
     ...inState('Rebalancing', { reason: 'Stopping', message: 'Waiting for the moves in flight to be taken back.' }),
-    againMs: CHECK_MS,
+    requeueAfterMs: CHECK_MS,
   };
 }
 
-function reportProgress(resource: RebalanceResource, execution: ExecutionStatus, context: Context): Promise<unknown> {
+function reportProgress(
+  resource: RebalanceResource,
+  execution: ExecutionStatus,
+  context: ReconcileContext,
+): Promise<unknown> {
   const data = context.objects.get(CONFIG_MAP, context.namespace, resource.metadata.name)?.data;
   return writeReport(resource, { ...data, ...progressReport(execution) }, context);
 }
 
-function writeReport(resource: RebalanceResource, data: Texts, { objects }: Context): Promise<unknown> {
+function writeReport(resource: RebalanceResource, data: Texts, { objects }: ReconcileContext): Promise<unknown> {
   return objects.apply(
     CONFIG_MAP,
     { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: resource.metadata.name }, data },

@@ -2,23 +2,29 @@
 import { isUuid } from '@skarab/base';
 import type { Admin, TopicDescription } from '@skarab/client';
 import { KAFKA } from '../core/cluster/resources.ts';
-import { READY, Refusal, warning } from '../core/conditions.ts';
-import { configTexts } from '../core/config-values.ts';
+import { InvalidResourceError, READY, warning } from '../core/conditions.ts';
+import { toConfigStrings } from '../core/config-values.ts';
 import type { Texts } from '../core/objects.ts';
-import { checkClaim, configChange, finalFactors, isThrottle, rivalsOf } from '../core/topic/decide.ts';
+import {
+  checkTopicOwnership,
+  configChange,
+  conflictingResources,
+  finalFactors,
+  isThrottle,
+} from '../core/topic/decide.ts';
 import type { ExistingTopic } from '../core/topic/export.ts';
 import {
   isManaged,
   type ReplicasChange,
   TOPIC,
-  TOPIC_FATES,
+  TOPIC_FIELDS,
   type TopicResource,
   topicNameOf,
 } from '../core/topic/resource.ts';
 import type { ClusterConnection } from '../host/cluster-connection.ts';
-import type { Context, Controller, Outcome } from '../host/controller.ts';
+import type { Controller, ReconcileContext, ReconcileResult } from '../host/controller.ts';
+import { Finalizer, ignoring, parentOf, requireCluster } from './child-resources.ts';
 import { followExecution, startExecution } from './executions.ts';
-import { clusterOf, Finalizer, ignoring, parentOf } from './members.ts';
 
 const FINALIZER = new Finalizer(TOPIC, 'strimzi.io/topic-operator');
 const INTERNAL_TOPICS = ['__consumer_offsets', '__transaction_state', '__share_group_state'];
@@ -34,7 +40,7 @@ const THROTTLES = warning({
 
 export const topicController: Controller<TopicResource> = {
   kind: TOPIC,
-  fates: TOPIC_FATES,
+  fieldSupport: TOPIC_FIELDS,
   parent: KAFKA,
   concurrency: 32,
   reconcile,
@@ -44,12 +50,12 @@ export const topicController: Controller<TopicResource> = {
     const { topicId = '', topicName = '' } = resource.status ?? {};
     const isWanted =
       INTERNAL_TOPICS.includes(topicName) ||
-      rivalsOf(resource, context.objects.list(TOPIC, context.namespace)).length > 0;
+      conflictingResources(resource, context.objects.list(TOPIC, context.namespace)).length > 0;
     // Delete by topic ID, so that a topic of the same name that this resource never managed is safe.
     if (isManaged(resource) && isUuid(topicId) && !isWanted && parentOf(KAFKA, resource, context) !== undefined) {
-      const { connection } = await clusterOf(resource, context);
+      const { connection } = await requireCluster(resource, context);
       await connection.admin.deleteTopics({ topicId }).catch((error) => {
-        if (error.code === 'TOPIC_DELETION_DISABLED') throw new Refusal(UNDELETABLE, 'NotSupported');
+        if (error.code === 'TOPIC_DELETION_DISABLED') throw new InvalidResourceError(UNDELETABLE, 'NotSupported');
         ignoring('UNKNOWN_TOPIC_ID')(error);
       });
     }
@@ -58,16 +64,16 @@ export const topicController: Controller<TopicResource> = {
   },
 };
 
-async function reconcile(resource: TopicResource, context: Context): Promise<Outcome> {
+async function reconcile(resource: TopicResource, context: ReconcileContext): Promise<ReconcileResult> {
   if (!isManaged(resource)) {
     await FINALIZER.set(resource, false, context);
     return { conditions: [{ type: 'Unmanaged', status: 'True' }], status: {} };
   }
-  const { kafka, connection } = await clusterOf(resource, context);
-  checkClaim(resource, context.objects.list(TOPIC, context.namespace));
+  const { kafka, connection } = await requireCluster(resource, context);
+  checkTopicOwnership(resource, context.objects.list(TOPIC, context.namespace));
   const { admin } = connection;
   const [name, { partitions, replicas, config } = {}] = [topicNameOf(resource), resource.spec];
-  const wanted = configTexts(config);
+  const wanted = toConfigStrings(config);
   const conditions = Object.keys(wanted).some(isThrottle) ? [READY, THROTTLES] : [READY];
   await FINALIZER.set(resource, true, context);
   const described = await admin.describeTopics(name).catch(ignoring(UNKNOWN));
@@ -76,16 +82,16 @@ async function reconcile(resource: TopicResource, context: Context): Promise<Out
     const topic = { name, partitions, replicationFactor: replicas, configs: configChange(wanted, {})?.set };
     const created = await admin.createTopics(topic).catch(ignoring('TOPIC_ALREADY_EXISTS'));
     if (created !== undefined) return { conditions, status: { topicName: name, topicId: created.topicId } };
-    return { againMs: STALE_BROKER_MS };
+    return { requeueAfterMs: STALE_BROKER_MS };
   }
   if (partitions !== undefined && partitions < existing.factors.length)
-    throw new Refusal(
+    throw new InvalidResourceError(
       `Kafka cannot remove partitions. Set spec.partitions to ${existing.factors.length} again.`,
       'NotSupported',
     );
   const other = existing.factors.find((factor) => factor !== (replicas ?? factor));
   if (other !== undefined && kafka.spec?.cruiseControl === undefined)
-    throw new Refusal(
+    throw new InvalidResourceError(
       `The topic has ${other} replicas. Set spec.replicas to that, or allow moves with spec.cruiseControl in the Kafka.`,
       'NotSupported',
     );
@@ -94,7 +100,7 @@ async function reconcile(resource: TopicResource, context: Context): Promise<Out
   return {
     conditions,
     status: { topicName: name, topicId: described.topicId, replicasChange },
-    againMs: replicasChange && MOVE_CHECK_MS,
+    requeueAfterMs: replicasChange && MOVE_CHECK_MS,
   };
 }
 

@@ -1,20 +1,20 @@
 /** Writes the Secret that holds a KafkaUser's password or client certificate. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import type { Signer } from '../core/cluster/authority.ts';
+import type { Signer } from '../core/cluster/certificate-authority.ts';
 import type { KafkaResource } from '../core/cluster/resources.ts';
-import { DAY_MS, policyOf } from '../core/cluster/spec/cluster-spec.ts';
-import { Refusal } from '../core/conditions.ts';
+import { buildCaPolicy, DAY_MS } from '../core/cluster/spec/cluster-spec.ts';
+import { InvalidResourceError } from '../core/conditions.ts';
 import { SECRET } from '../core/kinds.ts';
 import { type DataObject, isAnnotated, type Texts } from '../core/objects.ts';
 import { ownerOf } from '../core/ownership.ts';
 import { secretData, secretText } from '../core/secrets.ts';
-import { metadataOf } from '../core/templates.ts';
-import { checkPasswordSource } from '../core/user/limits.ts';
+import { buildMetadata } from '../core/templates.ts';
+import { checkPasswordSource } from '../core/user/privilege-checks.ts';
 import type { UserResource } from '../core/user/resource.ts';
 import { quoted } from '../core/workload/client.ts';
-import type { Context } from '../host/controller.ts';
+import type { ReconcileContext } from '../host/controller.ts';
+import { removeAnnotations } from './child-resources.ts';
 import { isInWindow } from './kafka/observe.ts';
-import { consume } from './members.ts';
 
 const FORCE_RENEW = 'strimzi.io/force-renew';
 /** Source: RFC 5280, ub-common-name. */
@@ -26,20 +26,20 @@ export async function writeUserSecret(
   existing: DataObject | undefined,
   kafka: KafkaResource,
   signer: Signer,
-  context: Context,
+  context: ReconcileContext,
 ): Promise<DataObject> {
   const { authentication, template } = user.spec!;
   const data =
     authentication!.type === 'tls'
       ? await certificateData(user, existing, kafka, signer, context)
       : await passwordData(user, existing, kafka, context);
-  const metadata = metadataOf(
+  const metadata = buildMetadata(
     user.metadata.name,
     { 'app.kubernetes.io/name': 'strimzi-user-operator' },
     template?.secret,
   );
   const secret = await context.objects.apply(SECRET, { apiVersion: 'v1', kind: 'Secret', metadata, data }, user);
-  if (existing !== undefined) await consume(SECRET, existing, [FORCE_RENEW], context);
+  if (existing !== undefined) await removeAnnotations(SECRET, existing, [FORCE_RENEW], context);
   return secret;
 }
 
@@ -47,7 +47,7 @@ async function passwordData(
   { metadata, spec }: UserResource,
   existing: DataObject | undefined,
   kafka: KafkaResource,
-  context: Context,
+  context: ReconcileContext,
 ): Promise<Texts> {
   const given = spec?.authentication?.password;
   const password =
@@ -62,15 +62,16 @@ async function readPassword(
   { name = '', key = '' } = {},
   user: string,
   kafka: KafkaResource,
-  { objects, namespace }: Context,
+  { objects, namespace }: ReconcileContext,
 ): Promise<string> {
   const source = name === '' ? undefined : await objects.fetch(SECRET, namespace, name);
   // The value is copied into the user's Secret, which must not reveal the private key of a CA or a node. A CA Secret that a user or Strimzi has created has no owner annotation, so the name is checked too.
   if (source !== undefined && (ownerOf(source)?.kind === 'Kafka' || /-(cluster|clients)-ca$/.test(name)))
-    throw new Refusal(`The Secret ${name} belongs to a Kafka. Put the password into one of your own.`);
+    throw new InvalidResourceError(`The Secret ${name} belongs to a Kafka. Put the password into one of your own.`);
   if (source !== undefined) checkPasswordSource(source, user, kafka);
   const password = secretText(source, key);
-  if (!password) throw new Refusal(`The password needs the Secret ${name} with the key ${key}.`, 'MissingSecret');
+  if (!password)
+    throw new InvalidResourceError(`The password needs the Secret ${name} with the key ${key}.`, 'MissingSecret');
   return password;
 }
 
@@ -79,17 +80,17 @@ async function certificateData(
   existing: DataObject | undefined,
   kafka: KafkaResource,
   signer: Signer,
-  { pki, clock }: Context,
+  { pki, clock }: ReconcileContext,
 ): Promise<Texts> {
   const { name } = user.metadata;
   if (name.length > MAX_NAME_LENGTH)
-    throw new Refusal(`A user with a certificate needs a name of at most ${MAX_NAME_LENGTH} characters.`);
-  const { validityMs, renewalMs } = policyOf({ ...kafka.spec?.clientsCa, ...user.spec?.authentication });
+    throw new InvalidResourceError(`A user with a certificate needs a name of at most ${MAX_NAME_LENGTH} characters.`);
+  const { validityMs, renewalMs } = buildCaPolicy({ ...kafka.spec?.clientsCa, ...user.spec?.authentication });
   const leftMs = expiryOf(existing, name, signer) - clock.nowMs();
   const isDue =
     leftMs < renewalMs && (leftMs < DAY_MS || isInWindow(kafka.spec?.maintenanceTimeWindows ?? [], clock.nowMs()));
-  const authority = secretData({ 'ca.crt': signer.pem });
-  if (!isDue && !isAnnotated(existing, FORCE_RENEW)) return { ...existing?.data, ...authority };
+  const ca = secretData({ 'ca.crt': signer.pem });
+  if (!isDue && !isAnnotated(existing, FORCE_RENEW)) return { ...existing?.data, ...ca };
   const identity = await pki.issue(signer, { commonName: name, validityMs });
   // Keep the keystore password, because a client that reloads the keystore may still use the old one.
   const password = secretText(existing, 'user.password') || pki.password();
@@ -99,7 +100,7 @@ async function certificateData(
     'user.p12': pki.keyStore(name, identity, password),
     'user.password': password,
   };
-  return { ...secretData(files), ...authority };
+  return { ...secretData(files), ...ca };
 }
 
 /** Returns when the certificate in the Secret expires. Returns 0 if the Secret is incomplete, or the certificate does not match the user, the private key or the signer. */

@@ -1,16 +1,16 @@
 /** The KafkaUser controller: manages the user's Secret, and the user's SCRAM credential, ACLs and quotas in Kafka. */
 import type { AclBinding, Admin } from '@skarab/client';
 import { KAFKA, type KafkaResource } from '../core/cluster/resources.ts';
-import { READY, Refusal } from '../core/conditions.ts';
+import { InvalidResourceError, READY } from '../core/conditions.ts';
 import { SECRET } from '../core/kinds.ts';
 import { labelOf } from '../core/objects.ts';
 import { CLUSTER_LABEL, checkOwner, isFromStrimzi, isOwnedBy } from '../core/ownership.ts';
 import { secretText } from '../core/secrets.ts';
-import { checkPrivileges } from '../core/user/limits.ts';
-import { USER, USER_FATES, type UserResource, usernameOf } from '../core/user/resource.ts';
-import { aclSteps, aclsOf, quotasOf } from '../core/user/rights.ts';
-import type { Context, Controller, Outcome } from '../host/controller.ts';
-import { clusterOf, Finalizer, ignoring, parentOf } from './members.ts';
+import { aclSteps, buildAclBindings, toKafkaQuotas } from '../core/user/acls.ts';
+import { checkPrivileges } from '../core/user/privilege-checks.ts';
+import { USER, USER_FIELDS, type UserResource, usernameOf } from '../core/user/resource.ts';
+import type { Controller, ReconcileContext, ReconcileResult } from '../host/controller.ts';
+import { Finalizer, ignoring, parentOf, requireCluster } from './child-resources.ts';
 import { writeUserSecret } from './user-secret.ts';
 
 const FINALIZER = new Finalizer(USER, 'skarab.io/user-operator');
@@ -20,7 +20,7 @@ const RECHECK_MS = 2000;
 
 export const userController: Controller<UserResource> = {
   kind: USER,
-  fates: USER_FATES,
+  fieldSupport: USER_FIELDS,
   parent: KAFKA,
   owns: [SECRET],
   watches: [
@@ -40,7 +40,7 @@ export const userController: Controller<UserResource> = {
   async finalize(resource, context) {
     if (!FINALIZER.isOn(resource)) return undefined;
     if (parentOf(KAFKA, resource, context) !== undefined) {
-      const { kafka, connection } = await clusterOf(resource, context);
+      const { kafka, connection } = await requireCluster(resource, context);
       for (const name of new Set([usernameOf(resource), resource.status?.username]))
         if (name) await revoke(connection.admin, kafka, name);
     }
@@ -54,14 +54,14 @@ function hasAcls({ spec }: KafkaResource): boolean {
   return type === 'simple' || supportsAdminApi === true;
 }
 
-async function reconcile(resource: UserResource, context: Context): Promise<Outcome> {
-  const { kafka, connection } = await clusterOf(resource, context);
+async function reconcile(resource: UserResource, context: ReconcileContext): Promise<ReconcileResult> {
+  const { kafka, connection } = await requireCluster(resource, context);
   const { admin } = connection;
   const { authentication, authorization, quotas } = resource.spec ?? {};
   const [{ name, uid }, username] = [resource.metadata, usernameOf(resource)];
-  const acls = aclsOf(username, authorization?.acls);
+  const acls = buildAclBindings(username, authorization?.acls);
   if (acls.length > 0 && !hasAcls(kafka))
-    throw new Refusal(
+    throw new InvalidResourceError(
       `The Kafka ${kafka.metadata.name} checks no ACLs. Give it an authorization of the type simple, or remove the user's.`,
     );
   checkPrivileges(username, acls, kafka);
@@ -70,7 +70,7 @@ async function reconcile(resource: UserResource, context: Context): Promise<Outc
   if (hasSecret && existing !== undefined) checkOwner(existing, resource);
   await FINALIZER.set(resource, true, context);
   const secret = hasSecret
-    ? await writeUserSecret(resource, existing, kafka, connection.authority('clients').current, context)
+    ? await writeUserSecret(resource, existing, kafka, connection.ca('clients').current, context)
     : undefined;
   if (!hasSecret && existing !== undefined && (isOwnedBy(existing, resource) || isFromStrimzi(existing, resource)))
     await context.objects.delete(SECRET, existing);
@@ -79,14 +79,14 @@ async function reconcile(resource: UserResource, context: Context): Promise<Outc
   // Set ACLs and quotas before the password, so that they apply from the user's first connection.
   const changes = [
     hasAcls(kafka) && (await setAcls(admin, username, acls)),
-    await setQuotas(admin, username, quotasOf(quotas)),
+    await setQuotas(admin, username, toKafkaQuotas(quotas)),
   ];
   // Kafka does not reveal passwords, so every reconciliation sets it. The salt is fixed, because a new salt would fail the SCRAM authentications in flight.
   if (username === name) await setPassword(admin, name, secretText(secret, 'password') ?? null, Buffer.from(uid!));
   return {
     conditions: [READY],
     status: { username, secret: secret && name },
-    againMs: changes.includes(true) ? RECHECK_MS : undefined,
+    requeueAfterMs: changes.includes(true) ? RECHECK_MS : undefined,
   };
 }
 
@@ -109,5 +109,5 @@ const setPassword = (admin: Admin, user: string, password: string | null, salt?:
 async function revoke(admin: Admin, kafka: KafkaResource, user: string): Promise<void> {
   await setPassword(admin, user, null);
   if (hasAcls(kafka)) await admin.deleteAcls({ principal: `User:${user}` });
-  await admin.alterQuotas({ entity: { user }, quotas: quotasOf() });
+  await admin.alterQuotas({ entity: { user }, quotas: toKafkaQuotas() });
 }

@@ -1,6 +1,6 @@
 /** Reconciles the pods of Kafka Connect, MirrorMaker 2, the schema registry and the gateway, each of which runs as a StatefulSet. */
 
-import { isReady, troubleOf } from '../core/cluster/pods.ts';
+import { describeUnreadyPod, isReady } from '../core/cluster/pods.ts';
 import { notReady, READY, warning } from '../core/conditions.ts';
 import { DISRUPTION_BUDGET, NETWORK_POLICY, POD, SECRET, SERVICE, SERVICE_ACCOUNT } from '../core/kinds.ts';
 import { annotationOf, type Condition, isSame, type Kind, type Resource } from '../core/objects.ts';
@@ -9,10 +9,10 @@ import { type Secrets, secretNamesOf } from '../core/workload/client.ts';
 import {
   checkWorkload,
   FILES_REVISION,
-  filesOf,
   isStrimziImage,
   labelsOf,
   nameOf,
+  renderFiles,
   renderWorkload,
   selectorOf,
   urlOf,
@@ -20,26 +20,26 @@ import {
 } from '../core/workload/render.ts';
 import {
   BRIDGE,
-  BRIDGE_FATES,
-  SERVICE_FATES,
+  BRIDGE_FIELDS,
+  SERVICE_FIELDS,
   type ServiceKind,
   type ServiceResource,
   serviceWorkload,
 } from '../core/workload/services.ts';
 import { type ClientSpec, STATEFUL_SET, type StatefulSet } from '../core/workload/spec.ts';
-import type { Context, Controller } from '../host/controller.ts';
+import type { Controller, ReconcileContext } from '../host/controller.ts';
 
 const STARTING_CHECK_MS = 5000;
 
 export const WORKLOAD_KINDS = [SECRET, SERVICE_ACCOUNT, SERVICE, NETWORK_POLICY, DISRUPTION_BUDGET, STATEFUL_SET];
 
-export interface WorkloadOutcome {
+export interface WorkloadResult {
   /** Whether all pods are ready, and have the newest configuration. */
   readonly isReady: boolean;
-  readonly isProgress: true;
+  readonly isInProgress: true;
   readonly conditions: readonly Condition[];
   readonly status: object;
-  readonly againMs: number | undefined;
+  readonly requeueAfterMs: number | undefined;
 }
 
 /** Returns a watch that queues a resource for reconciliation when an operator-managed Secret that it refers to changes, such as a CA certificate. */
@@ -58,14 +58,17 @@ export const watchingSecrets = <Type extends Resource>(
   },
 ];
 
-export async function readSecrets(clients: readonly ClientSpec[], { objects, namespace }: Context): Promise<Secrets> {
+export async function readSecrets(
+  clients: readonly ClientSpec[],
+  { objects, namespace }: ReconcileContext,
+): Promise<Secrets> {
   const names = [...new Set(clients.flatMap(secretNamesOf))];
   return new Map(
     await Promise.all(names.map(async (name) => [name, await objects.fetch(SECRET, namespace, name)] as const)),
   );
 }
 
-export async function runWorkload(workload: Workload, context: Context): Promise<WorkloadOutcome> {
+export async function runWorkload(workload: Workload, context: ReconcileContext): Promise<WorkloadResult> {
   checkWorkload(workload);
   const { objects, namespace, installation } = context;
   const { resource, spec } = workload;
@@ -75,7 +78,7 @@ export async function runWorkload(workload: Workload, context: Context): Promise
   const policy = workload.peers === undefined ? objects.get(NETWORK_POLICY, namespace, name) : undefined;
   if (policy !== undefined && (isOwnedBy(policy, resource) || isFromStrimzi(policy, resource)))
     await objects.delete(NETWORK_POLICY, policy);
-  const message = waitOf(workload, objects.get(STATEFUL_SET, namespace, name), context);
+  const message = describeRolloutWait(workload, objects.get(STATEFUL_SET, namespace, name), context);
   const image = isStrimziImage(spec.image)
     ? [{ reason: 'Image', message: `${spec.image} is no image of Skarab, so the pods run ${installation.image}.` }]
     : [];
@@ -84,7 +87,7 @@ export async function runWorkload(workload: Workload, context: Context): Promise
     .join();
   return {
     isReady: message === undefined,
-    isProgress: true,
+    isInProgress: true,
     conditions: [
       message === undefined ? READY : notReady({ reason: 'Pods', message }),
       ...[...workload.warnings, ...image].map(warning),
@@ -94,13 +97,13 @@ export async function runWorkload(workload: Workload, context: Context): Promise
       replicas: spec.replicas,
       labelSelector,
     },
-    againMs: message === undefined ? undefined : STARTING_CHECK_MS,
+    requeueAfterMs: message === undefined ? undefined : STARTING_CHECK_MS,
   };
 }
 
 /** Writes the Secret with the service's configuration files. Resolves with their revision, which changes whenever their content does. */
-async function writeFiles(workload: Workload, { objects, namespace, random }: Context): Promise<string> {
-  const [name, data] = [`${nameOf(workload.resource, workload)}-config`, filesOf(workload)];
+async function writeFiles(workload: Workload, { objects, namespace, random }: ReconcileContext): Promise<string> {
+  const [name, data] = [`${nameOf(workload.resource, workload)}-config`, renderFiles(workload)];
   const existing = objects.get(SECRET, namespace, name);
   const kept = isSame(existing?.data, data) ? annotationOf(existing, FILES_REVISION) : undefined;
   const revision = kept ?? Buffer.from(random.bytes(8)).toString('hex');
@@ -109,7 +112,11 @@ async function writeFiles(workload: Workload, { objects, namespace, random }: Co
   return revision;
 }
 
-function waitOf(workload: Workload, set: StatefulSet | undefined, { objects, namespace }: Context): string | undefined {
+function describeRolloutWait(
+  workload: Workload,
+  set: StatefulSet | undefined,
+  { objects, namespace }: ReconcileContext,
+): string | undefined {
   const { observedGeneration, replicas = 0, readyReplicas = 0, updatedReplicas = 0 } = set?.status ?? {};
   const wanted = workload.spec.replicas;
   if (
@@ -122,14 +129,14 @@ function waitOf(workload: Workload, set: StatefulSet | undefined, { objects, nam
     const pod = objects.get(POD, namespace, `${name}-${index}`);
     if (pod?.metadata.ownerReferences?.[0]?.kind === 'StrimziPodSet')
       return `Delete the StrimziPodSet ${name}, so that its pods are replaced.`;
-    if (!isReady(pod)) return `The pod ${name}-${index} ${troubleOf(pod, name)}.`;
+    if (!isReady(pod)) return `The pod ${name}-${index} ${describeUnreadyPod(pod, name)}.`;
   }
   return `Waiting for the StatefulSet ${name} to update its pods.`;
 }
 
 export const serviceController = (service: ServiceKind): Controller<ServiceResource> => ({
   kind: service.kind,
-  fates: SERVICE_FATES,
+  fieldSupport: SERVICE_FIELDS,
   owns: WORKLOAD_KINDS,
   watches: watchingSecrets(service.kind, ({ spec }) => [spec!]),
   reconcile: async (resource, context) =>
@@ -137,4 +144,4 @@ export const serviceController = (service: ServiceKind): Controller<ServiceResou
 });
 
 /** KafkaBridge is unsupported: field validation rejects every such resource, so `reconcile` is never called. */
-export const bridgeController: Controller = { kind: BRIDGE, fates: BRIDGE_FATES, reconcile: async () => ({}) };
+export const bridgeController: Controller = { kind: BRIDGE, fieldSupport: BRIDGE_FIELDS, reconcile: async () => ({}) };

@@ -1,5 +1,5 @@
 /** The conditions in the status of a resource. */
-import { type Condition, timestampOf } from './objects.ts';
+import { type Condition, formatTimestamp } from './objects.ts';
 
 /** The reason and message of a condition or an event. `reason` is one word in UpperCamelCase, and `message` tells the user what to do. */
 export interface Notice {
@@ -8,7 +8,7 @@ export interface Notice {
 }
 
 /** A resource is invalid, or asks for a dangerous change. When a controller throws this error, the resource gets the condition NotReady. */
-export class Refusal extends Error implements Notice {
+export class InvalidResourceError extends Error implements Notice {
   readonly reason: string;
 
   constructor(message: string, reason = 'InvalidResourceException') {
@@ -40,6 +40,6 @@ export function withTimes(next: readonly Condition[], previous: readonly Conditi
       ({ type, status, reason }) =>
         type === condition.type && status === condition.status && reason === condition.reason,
     );
-    return { ...condition, lastTransitionTime: same?.lastTransitionTime ?? timestampOf(nowMs) };
+    return { ...condition, lastTransitionTime: same?.lastTransitionTime ?? formatTimestamp(nowMs) };
   });
 }

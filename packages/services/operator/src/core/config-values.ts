@@ -1,5 +1,5 @@
 /** The free-form configurations of nodes, topics, workers and connectors. */
-import { Refusal } from './conditions.ts';
+import { InvalidResourceError } from './conditions.ts';
 import { isRecord } from './objects.ts';
 
 export type ConfigValues = Readonly<Record<string, unknown>>;
@@ -8,14 +8,16 @@ export type ConfigValues = Readonly<Record<string, unknown>>;
 const MAX_LONG = '9223372036854775807';
 
 /** Converts configuration values to strings, and lists to comma-separated strings. Errors: InvalidResourceError for a nested object, or a number that JSON may have rounded. */
-export function configTexts(values: ConfigValues = {}): Record<string, string> {
+export function toConfigStrings(values: ConfigValues = {}): Record<string, string> {
   const textOf = (name: string, value: unknown): string => {
     if (Array.isArray(value)) return value.map((item) => textOf(name, item)).join();
     if (value === null || isRecord(value))
-      throw new Refusal(`The configuration ${name} must be a text, a number or a boolean.`);
+      throw new InvalidResourceError(`The configuration ${name} must be a text, a number or a boolean.`);
     if (value === 2 ** 63) return MAX_LONG;
     if (Number.isInteger(value) && !Number.isSafeInteger(value))
-      throw new Refusal(`The number of the configuration ${name} is too large to be exact. Put it in quotes.`);
+      throw new InvalidResourceError(
+        `The number of the configuration ${name} is too large to be exact. Put it in quotes.`,
+      );
     return String(value);
   };
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, textOf(name, value)]));

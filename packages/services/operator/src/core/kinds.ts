@@ -1,5 +1,5 @@
 /** The built-in Kubernetes kinds that the operator uses, with only the fields that it reads. */
-import { type Condition, type DataObject, type KubeObject, kindOf, type Texts } from './objects.ts';
+import { type Condition, type DataObject, defineKind, type KubeObject, type Texts } from './objects.ts';
 
 interface ContainerState {
   readonly running?: object;
@@ -21,7 +21,7 @@ export interface Pod extends KubeObject {
   };
 }
 
-export interface Claim extends KubeObject {
+export interface Pvc extends KubeObject {
   readonly spec?: { readonly storageClassName?: string; readonly resources?: { readonly requests?: Texts } };
   readonly status?: { readonly phase?: string; readonly conditions?: readonly Condition[] };
 }
@@ -38,7 +38,7 @@ export interface Route extends KubeObject {
 }
 
 /** A Kubernetes Node. Elsewhere in this package, "node" alone always means a Kafka node. */
-export interface Machine extends KubeObject {
+export interface KubernetesNode extends KubeObject {
   readonly status?: { readonly addresses?: readonly { readonly type: string; readonly address: string }[] };
 }
 
@@ -50,23 +50,23 @@ export interface Lease extends KubeObject {
   };
 }
 
-export const POD = kindOf<Pod>('v1', 'Pod');
-export const SECRET = kindOf<DataObject>('v1', 'Secret');
-export const CONFIG_MAP = kindOf<DataObject>('v1', 'ConfigMap');
-export const CLAIM = kindOf<Claim>('v1', 'PersistentVolumeClaim');
-export const SERVICE = kindOf<Service>('v1', 'Service');
-export const SERVICE_ACCOUNT = kindOf('v1', 'ServiceAccount');
-export const MACHINE = kindOf<Machine>('v1', 'Node');
-export const NAMESPACE = kindOf('v1', 'Namespace');
-export const EVENT = kindOf('v1', 'Event');
-export const LEASE = kindOf<Lease>('coordination.k8s.io/v1', 'Lease');
-export const DISRUPTION_BUDGET = kindOf('policy/v1', 'PodDisruptionBudget');
-export const NETWORK_POLICY = kindOf('networking.k8s.io/v1', 'NetworkPolicy');
-export const INGRESS = kindOf('networking.k8s.io/v1', 'Ingress');
-export const ROUTE = kindOf<Route>('route.openshift.io/v1', 'Route');
-export const TLS_ROUTE = kindOf('gateway.networking.k8s.io/v1', 'TLSRoute');
+export const POD = defineKind<Pod>('v1', 'Pod');
+export const SECRET = defineKind<DataObject>('v1', 'Secret');
+export const CONFIG_MAP = defineKind<DataObject>('v1', 'ConfigMap');
+export const PVC = defineKind<Pvc>('v1', 'PersistentVolumeClaim');
+export const SERVICE = defineKind<Service>('v1', 'Service');
+export const SERVICE_ACCOUNT = defineKind('v1', 'ServiceAccount');
+export const KUBERNETES_NODE = defineKind<KubernetesNode>('v1', 'Node');
+export const NAMESPACE = defineKind('v1', 'Namespace');
+export const EVENT = defineKind('v1', 'Event');
+export const LEASE = defineKind<Lease>('coordination.k8s.io/v1', 'Lease');
+export const DISRUPTION_BUDGET = defineKind('policy/v1', 'PodDisruptionBudget');
+export const NETWORK_POLICY = defineKind('networking.k8s.io/v1', 'NetworkPolicy');
+export const INGRESS = defineKind('networking.k8s.io/v1', 'Ingress');
+export const ROUTE = defineKind<Route>('route.openshift.io/v1', 'Route');
+export const TLS_ROUTE = defineKind('gateway.networking.k8s.io/v1', 'TLSRoute');
 
 /** The API group and version of Strimzi's custom resources. */
 export const STRIMZI_API = 'kafka.strimzi.io/v1';
 /** Only Strimzi installs this CRD, so its presence shows that Strimzi is installed. */
-export const POD_SET = kindOf('core.strimzi.io/v1', 'StrimziPodSet');
+export const POD_SET = defineKind('core.strimzi.io/v1', 'StrimziPodSet');

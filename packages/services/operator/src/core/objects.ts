@@ -62,7 +62,7 @@ export interface Kind<Type extends KubeObject = KubeObject> {
 }
 
 /** Defines a kind. By default, the plural is derived from the name: `ingresses`, `networkpolicies`. */
-export function kindOf<Type extends KubeObject = Manifest>(
+export function defineKind<Type extends KubeObject = Manifest>(
   apiVersion: string,
   kind: string,
   plural = `${kind.toLowerCase().replace(/s$/, 'se').replace(/cy$/, 'cie')}s`,
@@ -107,4 +107,4 @@ export function digestOf(value: unknown): string {
 }
 
 /** Formats a time as a Kubernetes timestamp, which has whole seconds. */
-export const timestampOf = (timeMs: number): string => new Date(timeMs).toISOString().replace(/\.\d+/, '');
+export const formatTimestamp = (timeMs: number): string => new Date(timeMs).toISOString().replace(/\.\d+/, '');

@@ -1,5 +1,5 @@
 /** Tracks which Kubernetes objects belong to a custom resource, and updates them without removing the labels, annotations and finalizers that others have added. */
-import { Refusal } from './conditions.ts';
+import { InvalidResourceError } from './conditions.ts';
 import {
   annotationOf,
   type DataObject,
@@ -64,11 +64,11 @@ export function belongingTo(owner: KubeObject, objects: readonly KubeObject[]): 
 export function checkOwner(object: KubeObject, owner: KubeObject): void {
   if (isOwnedBy(object, owner) || isFromStrimzi(object, owner)) return;
   const message = `The ${object.kind} ${object.metadata.name} exists and does not belong to this ${owner.kind}. Delete it, or choose another name.`;
-  throw new Refusal(message, 'ForeignObject');
+  throw new InvalidResourceError(message, 'ForeignObject');
 }
 
 /** Adds the namespace, labels, annotations and owner reference that every owned object has. An object that sets `ownerReferences: []` is not garbage-collected with its owner. */
-export function owned<Type extends KubeObject>(object: Type, owner: KubeObject): Type {
+export function withOwnership<Type extends KubeObject>(object: Type, owner: KubeObject): Type {
   const { name, namespace, labels: ownerLabels = {} } = owner.metadata;
   const labels = {
     ...Object.fromEntries(Object.entries(ownerLabels).filter(([key]) => !UNINHERITED.test(key))),
@@ -102,7 +102,7 @@ export function isUpToDate(existing: KubeObject, wanted: KubeObject): boolean {
 }
 
 /** Returns the update for an existing object: the desired state, plus the labels, annotations and finalizers that others have added. */
-export function merged(existing: KubeObject, wanted: KubeObject): Manifest {
+export function mergeUpdate(existing: KubeObject, wanted: KubeObject): Manifest {
   const ours = new Set(annotationOf(existing, KEYS)?.split(','));
   const others = (texts: Texts = {}): Texts =>
     Object.fromEntries(Object.entries(texts).filter(([key]) => !ours.has(key)));

@@ -1,6 +1,6 @@
 /** Strimzi's `template` sections, which customize pods and other generated objects. All kinds that run pods share them. */
-import { Refusal } from './conditions.ts';
-import { type Fates, works } from './fates.ts';
+import { InvalidResourceError } from './conditions.ts';
+import { type FieldSupportMap, supported } from './field-support.ts';
 import type { ObjectMeta, Texts } from './objects.ts';
 
 export interface MetadataTemplate {
@@ -43,10 +43,10 @@ const PASSED_ON = [
   'hostUsers',
 ];
 
-export const POD_FATES: Fates = { [`{metadata,${PASSED_ON},tmpDirSizeLimit,volumes}`]: works() };
-export const CONTAINER_FATES: Fates = {
-  '{env,securityContext}': works(),
-  volumeMounts: works('The paths must be below /mnt.'),
+export const POD_FIELDS: FieldSupportMap = { [`{metadata,${PASSED_ON},tmpDirSizeLimit,volumes}`]: supported() };
+export const CONTAINER_FIELDS: FieldSupportMap = {
+  '{env,securityContext}': supported(),
+  volumeMounts: supported('The paths must be below /mnt.'),
 };
 
 /** The default security contexts, which meet the Pod Security Standard `restricted`. Strimzi's images run as user 1001, so that ID keeps existing volumes readable. */
@@ -69,7 +69,7 @@ export const podFieldsOf = (template: PodTemplate = {}): object =>
   Object.fromEntries(Object.entries(template).filter(([name]) => PASSED_ON.includes(name)));
 
 /** Builds object metadata with the labels and annotations of the templates. `labels` override those of a template, because selectors depend on them. */
-export function metadataOf(
+export function buildMetadata(
   name: string,
   labels: Texts,
   ...templates: readonly (MetadataTemplate | undefined)[]
@@ -83,5 +83,5 @@ export function metadataOf(
 export function checkMounts({ volumeMounts = [] }: ContainerTemplate = {}): void {
   for (const { mountPath } of volumeMounts)
     if (!/^\/mnt(\/|$)/.test(mountPath) || mountPath.split('/').includes('..'))
-      throw new Refusal(`The volume at ${mountPath} must be mounted below /mnt.`);
+      throw new InvalidResourceError(`The volume at ${mountPath} must be mounted below /mnt.`);
 }

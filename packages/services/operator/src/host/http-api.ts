@@ -18,7 +18,7 @@ import {
 const REQUEST_TIMEOUT_MS = 15_000;
 const PAGE_LENGTH = 250;
 /** The connection pool is replaced this often, so that a renewed client certificate is picked up. */
-const POOL_LIFE_MS = 60_000;
+const POOL_MAX_AGE_MS = 60_000;
 /** The official client falls back to this address if there is no kubeconfig, and then fails with a misleading error about TLS. */
 const NO_SERVER = 'http://localhost:8080';
 
@@ -126,8 +126,8 @@ export class HttpApi implements KubernetesApi {
     return this.#call('POST', pathOf(kind, object.metadata.namespace), object);
   }
 
-  replace<Type extends KubeObject>(kind: Kind<Type>, object: Type, part?: 'status'): Promise<Type> {
-    return this.#call('PUT', `${objectPath(kind, object)}${part ? `/${part}` : ''}`, object);
+  replace<Type extends KubeObject>(kind: Kind<Type>, object: Type, subresource?: 'status'): Promise<Type> {
+    return this.#call('PUT', `${objectPath(kind, object)}${subresource ? `/${subresource}` : ''}`, object);
   }
 
   patch<Type extends KubeObject>(kind: Kind<Type>, object: KubeObject, patch: object): Promise<Type> {
@@ -185,7 +185,7 @@ export class HttpApi implements KubernetesApi {
     const dispatcher = request.getDispatcher();
     if (dispatcher === undefined) return;
     if (this.#pool === undefined || this.#clock.monotonicMs() > this.#pool.endMs)
-      this.#pool = { dispatcher, endMs: this.#clock.monotonicMs() + POOL_LIFE_MS };
+      this.#pool = { dispatcher, endMs: this.#clock.monotonicMs() + POOL_MAX_AGE_MS };
     request.setDispatcher(this.#pool.dispatcher);
   }
 }

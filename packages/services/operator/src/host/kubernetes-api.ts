@@ -53,7 +53,7 @@ export interface KubernetesApi {
   ): Promise<void>;
   create<Type extends KubeObject>(kind: Kind<Type>, object: Type): Promise<Type>;
   /** Updates an object or its status. Errors: ApiError 409 if the object has changed since its `resourceVersion`. */
-  replace<Type extends KubeObject>(kind: Kind<Type>, object: Type, part?: 'status'): Promise<Type>;
+  replace<Type extends KubeObject>(kind: Kind<Type>, object: Type, subresource?: 'status'): Promise<Type>;
   /** Applies a JSON merge patch, in which null removes a field. */
   patch<Type extends KubeObject>(kind: Kind<Type>, object: KubeObject, patch: object): Promise<Type>;
   /** Deletes the object with this UID, if it still exists. Resolves with it if it is still terminating. */

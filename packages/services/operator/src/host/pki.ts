@@ -3,7 +3,7 @@ import { createPrivateKey, createPublicKey, generateKeyPair, generateKeyPairSync
 import { promisify } from 'node:util';
 import type { Clock, Random } from '@skarab/base';
 import { certificatesIn, writeCertificate, writePkcs12 } from '@skarab/security';
-import type { Certificate, Signer } from '../core/cluster/authority.ts';
+import type { Certificate, Signer } from '../core/cluster/certificate-authority.ts';
 
 export interface Identity {
   readonly key: string;
@@ -25,7 +25,7 @@ export interface IdentityRequest {
 /** Certificates are backdated by this much, to allow for clock skew between hosts. */
 const SKEW_MS = 600_000;
 /** The maximum number of cross-signed certificates in a chain. Each CA key replacement adds one, which is used until the replaced CA expires. */
-const MAX_BRIDGES = 3;
+const MAX_CROSS_CERTIFICATES = 3;
 
 const certificateOf = (parsed: X509Certificate): Certificate => ({
   pem: parsed.toString(),
@@ -33,7 +33,7 @@ const certificateOf = (parsed: X509Certificate): Certificate => ({
 });
 
 /** Builds a signer from a PEM private key and PEM certificates. Returns undefined if they are invalid, or no certificate matches the key. */
-export function signerOf(key: string | undefined, certificates: string | undefined): Signer | undefined {
+export function parseSigner(key: string | undefined, certificates: string | undefined): Signer | undefined {
   if (key === undefined || certificates === undefined) return undefined;
   try {
     const all = certificatesIn(certificates);
@@ -106,11 +106,15 @@ export class Pki {
     );
     if (previous === undefined) return { ...own, key, chain: [] };
     const issuer = { key: createPrivateKey(previous.key), certificate: new X509Certificate(previous.pem) };
-    const bridge = writeCertificate(
+    const crossCertificate = writeCertificate(
       { ...request, ...this.#validity(previous.notAfterMs - this.#clock.nowMs()) },
       issuer,
     );
-    return { ...own, key, chain: [certificateOf(bridge), ...previous.chain].slice(0, MAX_BRIDGES) };
+    return {
+      ...own,
+      key,
+      chain: [certificateOf(crossCertificate), ...previous.chain].slice(0, MAX_CROSS_CERTIFICATES),
+    };
   }
 
   /** Returns the signer with a new self-signed certificate for the same subject and key. */

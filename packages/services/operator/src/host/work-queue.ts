@@ -44,18 +44,18 @@ export class WorkQueue {
       this.#timers.delete(key);
       this.#running.set(
         key,
-        this.#work(key).then((againMs) => this.#ended(key, againMs)),
+        this.#work(key).then((requeueAfterMs) => this.#ended(key, requeueAfterMs)),
       );
     }
   }
 
-  #ended(key: string, againMs: number | undefined): void {
+  #ended(key: string, requeueAfterMs: number | undefined): void {
     this.#running.delete(key);
     if (!this.#isOpen) return;
-    if (againMs !== undefined)
+    if (requeueAfterMs !== undefined)
       this.#timers.set(
         key,
-        this.#clock.after(againMs, () => this.add(key)),
+        this.#clock.after(requeueAfterMs, () => this.add(key)),
       );
     this.#clock.soon(() => this.#startSome());
   }

@@ -1,2 +1,2 @@
-export { Pki, signerOf } from '../host/pki.ts';
+export { Pki, parseSigner } from '../host/pki.ts';
 export { MemoryApi } from './memory-api.ts';

@@ -1,7 +1,15 @@
 /** An in-memory Kubernetes API server for tests, with resource versions, generations, statuses, finalizers, garbage collection and watches. It validates no schemas and runs no pods. */
 import type { Clock } from '@skarab/base';
 import { POD_SET } from '../core/kinds.ts';
-import { isRecord, isSame, type Kind, type KubeObject, labelOf, type Manifest, timestampOf } from '../core/objects.ts';
+import {
+  formatTimestamp,
+  isRecord,
+  isSame,
+  type Kind,
+  type KubeObject,
+  labelOf,
+  type Manifest,
+} from '../core/objects.ts';
 import {
   ApiError,
   type KubernetesApi,
@@ -38,7 +46,7 @@ export class MemoryApi implements KubernetesApi {
   /** The kinds whose CRDs are not installed. */
   readonly missingKinds = new Set([POD_SET.kind]);
   /** Called before each request. A test throws from it to make the request fail. */
-  onRequest: (verb: string, kind: Kind, part: string | undefined) => void = () => {};
+  onRequest: (verb: string, kind: Kind, subresource: string | undefined) => void = () => {};
   /** Acts as an admission webhook: it can change each object that is created, or throw to reject it. */
   admit: (object: Manifest) => Manifest = (object) => object;
   /** While true, watches stay open but receive no events and never time out, like a dead connection. */
@@ -82,7 +90,7 @@ export class MemoryApi implements KubernetesApi {
       object.metadata.finalizers?.length || (kind === 'Pod' && isRecord(object['spec']) && object['spec']['nodeName']);
     if (lingers && !isForced) {
       this.#store(
-        { ...object, metadata: { deletionTimestamp: timestampOf(this.#clock.nowMs()), ...object.metadata } },
+        { ...object, metadata: { deletionTimestamp: formatTimestamp(this.#clock.nowMs()), ...object.metadata } },
         object,
       );
       return;
@@ -156,12 +164,12 @@ export class MemoryApi implements KubernetesApi {
     return this.put(this.admit(copy(object) as Manifest)) as KubeObject as Type;
   }
 
-  async replace<Type extends KubeObject>(kind: Kind<Type>, object: Type, part?: 'status'): Promise<Type> {
-    this.#note('update', kind, object.metadata.name, part);
+  async replace<Type extends KubeObject>(kind: Kind<Type>, object: Type, subresource?: 'status'): Promise<Type> {
+    this.#note('update', kind, object.metadata.name, subresource);
     const before = this.#existing(kind, object);
     if (before.metadata.resourceVersion !== object.metadata.resourceVersion)
       throw new ApiError(409, 'the object has been modified');
-    const next = part
+    const next = subresource
       ? { ...before, status: (object as Manifest)['status'] }
       : { ...(object as Manifest), status: before['status'] };
     return this.#store(next, before) as KubeObject as Type;
@@ -184,9 +192,9 @@ export class MemoryApi implements KubernetesApi {
     return this.find(kind, namespace, name);
   }
 
-  #note(verb: string, kind: Kind, name: string, part?: string): void {
-    this.onRequest(verb, kind, part);
-    this.requests.push(`${verb} ${kind.kind}${part ? `/${part}` : ''} ${name}`);
+  #note(verb: string, kind: Kind, name: string, subresource?: string): void {
+    this.onRequest(verb, kind, subresource);
+    this.requests.push(`${verb} ${kind.kind}${subresource ? `/${subresource}` : ''} ${name}`);
   }
 
   #existing(kind: Kind, { metadata }: KubeObject): Manifest {
@@ -200,7 +208,7 @@ export class MemoryApi implements KubernetesApi {
     const resourceVersion = String(++this.#version);
     const {
       uid = `uid-${resourceVersion}`,
-      creationTimestamp = timestampOf(this.#clock.nowMs()),
+      creationTimestamp = formatTimestamp(this.#clock.nowMs()),
       generation = 0,
     } = before?.metadata ?? {};
     const isNewSpec = before === undefined || !isSame(before['spec'], next['spec']);

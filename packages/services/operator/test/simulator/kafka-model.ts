@@ -1,7 +1,7 @@
 /** A model of Kafka that is harder on an operator than the real one: its pods are ready long before their replicas are in sync. It notes every harm. */
 import type { KafkaAction } from '../../src/core/cluster/decide/step.ts';
-import type { KafkaState, Live, QuorumState } from '../../src/core/cluster/observed.ts';
-import type { Nodes } from '../../src/host/cluster-connection.ts';
+import type { KafkaState, LiveState, QuorumState } from '../../src/core/cluster/observed.ts';
+import type { NodeClient } from '../../src/host/cluster-connection.ts';
 
 export interface Process {
   readonly id: number;
@@ -24,7 +24,7 @@ interface Partition {
 const has = (process: Process | undefined, role: string): boolean =>
   process?.config.get('process.roles')?.includes(role) === true;
 
-export class KafkaModel implements Nodes {
+export class KafkaModel implements NodeClient {
   /** What an operator must never cause. */
   readonly harms: string[] = [];
   readonly processes = new Map<number, Process>();
@@ -117,7 +117,7 @@ export class KafkaModel implements Nodes {
     this.#move = undefined;
   }
 
-  async observe(): Promise<Live> {
+  async observe(): Promise<LiveState> {
     const serials = new Map(this.processes.values().map(({ id, files }) => [id, files.serial]));
     if (this.leaderId === undefined) return { serials, problem: 'no leader' };
     const hasBroker = [...this.brokers.keys()].some((id) => !this.#isFenced(id));

@@ -7,12 +7,12 @@ import { ManualClock } from '@skarab/base/testing';
 import { kafkaController } from '../../src/controllers/kafka/kafka-controller.ts';
 import { KAFKA, POOL } from '../../src/core/cluster/resources.ts';
 import type { Installation } from '../../src/core/installation.ts';
-import { EVENT, MACHINE, POD, type Pod } from '../../src/core/kinds.ts';
+import { EVENT, KUBERNETES_NODE, POD, type Pod } from '../../src/core/kinds.ts';
 import type { Condition, Kind, KubeObject } from '../../src/core/objects.ts';
 import { Operator, type OperatorOptions, POD_LABELS } from '../../src/operator.ts';
 import { MemoryApi } from '../../src/testing/index.ts';
 import { KafkaModel } from './kafka-model.ts';
-import { Machines } from './machines.ts';
+import { Kubelets } from './kubelets.ts';
 
 const NAMESPACE = 'ns';
 export const INSTALLATION: Installation = {
@@ -32,7 +32,7 @@ export class World {
   readonly clock = new ManualClock(Date.UTC(2030, 0, 1));
   readonly api = new MemoryApi(this.clock);
   readonly kafka = new KafkaModel();
-  readonly machines = new Machines(this.api, this.kafka);
+  readonly kubelets = new Kubelets(this.api, this.kafka);
   killsOperator: boolean;
   kills = 0;
   /** Called after each second, and after each kill. */
@@ -54,7 +54,7 @@ export class World {
           { type: 'Hostname', address: `machine-${id}` },
         ],
       };
-      this.api.put({ ...MACHINE, metadata: { name: `machine-${id}`, labels: { zone: `zone-${id}` } }, status });
+      this.api.put({ ...KUBERNETES_NODE, metadata: { name: `machine-${id}`, labels: { zone: `zone-${id}` } }, status });
     }
     t.after(async () => {
       await this.#operator?.close();
@@ -151,7 +151,7 @@ export class World {
     for (let second = 0; second < seconds; second++) {
       await this.#work();
       this.clock.advance(1000);
-      this.machines.advance(this.clock.monotonicMs());
+      this.kubelets.advance(this.clock.monotonicMs());
       this.onChange();
     }
     await this.#work();

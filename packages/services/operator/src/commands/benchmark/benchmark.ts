@@ -8,8 +8,8 @@ import { type Kind, type KubeObject, labelOf, type Resource } from '../../core/o
 import { CLUSTER_LABEL } from '../../core/ownership.ts';
 import { TOPIC } from '../../core/topic/resource.ts';
 import type { CommandContext, RunCommand } from '../command.ts';
-import { resourcesOf, type Settings, settingsOf, settingsText } from './resources.ts';
-import { writingDuring } from './steady-writes.ts';
+import { buildResources, parseSettings, type Settings, settingsText } from './resources.ts';
+import { produceDuring } from './steady-writes.ts';
 
 const DEADLINE_MS = 1_200_000;
 const POLL_MS = 500;
@@ -27,7 +27,7 @@ export const benchmark: RunCommand = async (context) => {
     print,
   } = context;
   if (cluster === undefined) throw new Error('name the cluster that the benchmark creates');
-  const settings = settingsOf(rest);
+  const settings = parseSettings(rest);
   const name = `${cluster}-report`;
   for (const [kind, taken] of [
     [KAFKA, cluster],
@@ -46,11 +46,11 @@ export const benchmark: RunCommand = async (context) => {
     '',
     '| Figure | Value |',
     '| --- | ---: |',
-    ...Object.entries(run.figures).map((row) => `| ${row.join(' | ')} |`),
+    ...Object.entries(run.results).map((row) => `| ${row.join(' | ')} |`),
   ];
   const data = {
     'report.md': `${lines.join('\n')}\n`,
-    'report.json': JSON.stringify({ settings, figures: run.figures }),
+    'report.json': JSON.stringify({ settings, results: run.results }),
   };
   for (const line of ['', ...lines]) print(line);
   await api.create(CONFIG_MAP, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace, name }, data });
@@ -58,7 +58,7 @@ export const benchmark: RunCommand = async (context) => {
 };
 
 class Run {
-  readonly figures: Record<string, number> = {};
+  readonly results: Record<string, number> = {};
   readonly #cluster: string;
   readonly #settings: Settings;
   readonly #context: CommandContext;
@@ -75,7 +75,7 @@ class Run {
       installation: { namespace },
       clock,
     } = this.#context;
-    const { kafka, pool, topic } = resourcesOf(namespace, this.#cluster, this.#settings);
+    const { kafka, pool, topic } = buildResources(namespace, this.#cluster, this.#settings);
     await this.#time('Seconds from the resources to Ready', async () => {
       await this.#create(POOL, pool);
       await this.#create(KAFKA, kafka);
@@ -83,7 +83,7 @@ class Run {
     });
     const bootstrapServers = `${this.#cluster}-kafka-bootstrap.${namespace}.svc:9092`;
     for (const size of BATCH_BYTES) await this.#load(bootstrapServers, size);
-    const writes = await writingDuring(new Kafka({ bootstrapServers }), clock, () =>
+    const writes = await produceDuring(new Kafka({ bootstrapServers }), clock, () =>
       this.#time('Seconds for a roll', () => this.#roll(kafka)),
     );
     this.#note('Longest write during the roll, ms', writes.longestMs);
@@ -129,10 +129,10 @@ class Run {
       ...Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]),
       '--json',
     ])) {
-      const figures = JSON.parse(line) as { load: string; bytes: number; seconds: number; p99Ms: number };
-      const name = `${figures.load === 'produce' ? 'Produce' : 'Fetch'} batches of ${size / 1024} KiB`;
-      this.#note(`${name}, MB/s`, figures.bytes / figures.seconds / 1e6);
-      this.#note(`${name}, p99 in ms`, figures.p99Ms);
+      const results = JSON.parse(line) as { load: string; bytes: number; seconds: number; p99Ms: number };
+      const name = `${results.load === 'produce' ? 'Produce' : 'Fetch'} batches of ${size / 1024} KiB`;
+      this.#note(`${name}, MB/s`, results.bytes / results.seconds / 1e6);
+      this.#note(`${name}, p99 in ms`, results.p99Ms);
     }
   }
 
@@ -179,7 +179,7 @@ class Run {
   }
 
   #note(name: string, value: number): void {
-    this.figures[name] = Math.round(value * 10) / 10;
-    this.#context.print(`${name}: ${this.figures[name]}`);
+    this.results[name] = Math.round(value * 10) / 10;
+    this.#context.print(`${name}: ${this.results[name]}`);
   }
 }

@@ -30,7 +30,7 @@ const FORMS: Record<keyof Settings, RegExp> = {
 export type Settings = typeof DEFAULTS;
 
 /** Reads operands such as `topics=100`. */
-export function settingsOf(operands: readonly string[]): Settings {
+export function parseSettings(operands: readonly string[]): Settings {
   const given = operands.map((operand) => {
     const [name = '', value = ''] = operand.split('=');
     if (Object.hasOwn(FORMS, name) && FORMS[name as keyof Settings].test(value)) return [name, value];
@@ -46,7 +46,11 @@ export const settingsText = (settings: Settings): string =>
     .map((pair) => pair.join('='))
     .join(' ');
 
-export function resourcesOf(namespace: string, cluster: string, { operator, nodes, cpu, memory, storage }: Settings) {
+export function buildResources(
+  namespace: string,
+  cluster: string,
+  { operator, nodes, cpu, memory, storage }: Settings,
+) {
   const labels = { [CLUSTER_LABEL]: cluster, [SERVED_LABEL]: String(operator === 'skarab') };
   const resource = ({ apiVersion, kind }: Kind, name: string, spec: object): Manifest => ({
     apiVersion,

@@ -13,7 +13,7 @@ export interface Writes {
   readonly longestMs: number;
 }
 
-export async function writingDuring(kafka: Kafka, clock: Clock, work: () => Promise<void>): Promise<Writes> {
+export async function produceDuring(kafka: Kafka, clock: Clock, work: () => Promise<void>): Promise<Writes> {
   const topic = 'steady-writes';
   await using admin = kafka.admin();
   await admin.createTopics({ name: topic, partitions: PARTITIONS, replicationFactor: 3 });

@@ -1,19 +1,19 @@
 /** Reconciles a Kafka and its KafkaNodePools: observes the cluster, takes the step that `decide` returns, and repeats until it has to wait. */
-import { type Attempts, type Decision, decide, firstStepOf } from '../../core/cluster/decide/decide.ts';
-import { launchPods } from '../../core/cluster/decide/launching.ts';
-import { KAFKA_FATES } from '../../core/cluster/fates.ts';
+import { type Attempts, type Decision, decide, pickFirstStep } from '../../core/cluster/decide/decide.ts';
+import { launchPods } from '../../core/cluster/decide/pod-creation.ts';
+import { KAFKA_FIELDS } from '../../core/cluster/field-support.ts';
 import { Names } from '../../core/cluster/names.ts';
-import type { Live, View } from '../../core/cluster/observed.ts';
+import type { ClusterView, LiveState } from '../../core/cluster/observed.ts';
 import { KAFKA, type KafkaResource, POOL } from '../../core/cluster/resources.ts';
-import { type ClusterSpec, clusterSpecOf } from '../../core/cluster/spec/cluster-spec.ts';
-import { conditionsOf, kafkaStatus, poolStatus } from '../../core/cluster/status.ts';
+import { buildClusterSpec, type ClusterSpec } from '../../core/cluster/spec/cluster-spec.ts';
+import { buildConditions, kafkaStatus, poolStatus } from '../../core/cluster/status.ts';
 import { POD_SET } from '../../core/kinds.ts';
 import { isAnnotated, labelOf } from '../../core/objects.ts';
 import { CLUSTER_LABEL } from '../../core/ownership.ts';
-import type { Context, Controller, Outcome } from '../../host/controller.ts';
+import type { Controller, ReconcileContext, ReconcileResult } from '../../host/controller.ts';
 import { hasStatus } from '../../host/kubernetes-api.ts';
-import { PAUSE, writeStatus } from '../../host/pass.ts';
-import { storedLedger } from '../../host/stored.ts';
+import { PAUSE, writeStatus } from '../../host/reconciliation.ts';
+import { readClusterState } from '../../host/stored-state.ts';
 import { DEPLOYMENT, OWNED_KINDS, observe, observePods } from './observe.ts';
 import { perform } from './perform.ts';
 
@@ -26,12 +26,12 @@ const MAX_REPEATS = 5;
 
 export const kafkaController: Controller<KafkaResource> = {
   kind: KAFKA,
-  fates: KAFKA_FATES,
+  fieldSupport: KAFKA_FIELDS,
   owns: OWNED_KINDS,
   watches: [{ kind: POOL, names: (pool) => [labelOf(pool, CLUSTER_LABEL) ?? ''] }],
-  rights: [
+  permissions: [
     { kind: POOL, verbs: ['patch'] },
-    { kind: POOL, part: 'status', verbs: ['update'] },
+    { kind: POOL, subresource: 'status', verbs: ['update'] },
     ...[POD_SET, DEPLOYMENT].map((kind) => ({ kind, verbs: ['get', 'delete'] })),
   ],
   concurrency: 32,
@@ -40,17 +40,17 @@ export const kafkaController: Controller<KafkaResource> = {
     const spec = { resource, names: new Names(context.namespace, resource.metadata.name) };
     await takeSteps(resource, context, async (attempts) => {
       const observed = await observePods(resource, context);
-      const ledger = storedLedger(context.objects, spec.names);
-      return firstStepOf(ledger === undefined ? [] : launchPods({ spec, ledger, observed }), attempts);
+      const clusterState = readClusterState(context.objects, spec.names);
+      return pickFirstStep(clusterState === undefined ? [] : launchPods({ spec, clusterState, observed }), attempts);
     });
   },
 };
 
-async function reconcile(resource: KafkaResource, context: Context): Promise<Outcome> {
+async function reconcile(resource: KafkaResource, context: ReconcileContext): Promise<ReconcileResult> {
   const { objects, namespace, clock } = context;
   const { name } = resource.metadata;
-  let live: (Live & { readonly atMs: number }) | undefined;
-  let view: View | undefined;
+  let live: (LiveState & { readonly atMs: number }) | undefined;
+  let view: ClusterView | undefined;
   let spec: ClusterSpec | undefined;
   const decision = await takeSteps(resource, context, async (attempts, isLiveStale) => {
     const latest = objects.get(KAFKA, namespace, name);
@@ -59,22 +59,27 @@ async function reconcile(resource: KafkaResource, context: Context): Promise<Out
     const pools = objects
       .list(POOL, namespace)
       .filter((pool) => labelOf(pool, CLUSTER_LABEL) === name && !pool.metadata.deletionTimestamp);
-    spec = clusterSpecOf(latest ?? resource, pools, context.installation);
-    const before = storedLedger(objects, spec.names);
+    spec = buildClusterSpec(latest ?? resource, pools, context.installation);
+    const before = readClusterState(objects, spec.names);
     if (before !== undefined && (live === undefined || isLiveStale || clock.monotonicMs() - live.atMs > LIVE_MS))
       live = { ...(await context.nodes(name).observe(spec, before)), atMs: clock.monotonicMs() };
     const observed = await observe(spec, live ?? { serials: new Map() }, context);
-    const ledger = storedLedger(objects, spec.names);
-    view = ledger && { spec, ledger, observed };
-    return decide(spec, ledger, observed, attempts);
+    const clusterState = readClusterState(objects, spec.names);
+    view = clusterState && { spec, clusterState, observed };
+    return decide(spec, clusterState, observed, attempts);
   });
-  const conditions = conditionsOf(decision, { spec: spec! });
+  const conditions = buildConditions(decision, { spec: spec! });
   const [first] = decision.waits;
-  const againMs = first === undefined ? READY_MS : first.reason === 'StepFailed' ? FAILED_MS : WAITING_MS;
-  if (view === undefined) return { conditions, againMs };
+  const requeueAfterMs = first === undefined ? READY_MS : first.reason === 'StepFailed' ? FAILED_MS : WAITING_MS;
+  if (view === undefined) return { conditions, requeueAfterMs };
   for (const pool of view.spec.pools.values())
     await writeStatus(POOL, pool.resource, { conditions: [], status: poolStatus(view, pool) }, context);
-  return { conditions, status: kafkaStatus(view, first === undefined), againMs, isProgress: againMs === WAITING_MS };
+  return {
+    conditions,
+    status: kafkaStatus(view, first === undefined),
+    requeueAfterMs,
+    isInProgress: requeueAfterMs === WAITING_MS,
+  };
 }
 
 const CHANGED = { reason: 'Changed', message: 'The resource has just changed.' };
@@ -92,7 +97,7 @@ function isUnchanged(latest: KafkaResource | undefined, { metadata }: KafkaResou
 /** Takes the steps that `next` decides, one after another. Resolves with the first decision that has no step. */
 async function takeSteps(
   resource: KafkaResource,
-  context: Context,
+  context: ReconcileContext,
   next: (attempts: Attempts, isLiveStale: boolean) => Promise<Decision>,
 ): Promise<Decision> {
   const attempts = new Map<string, string>();

@@ -1,19 +1,19 @@
 /** Carries out the actions of a step. */
-import { AUTHORITY_KEY, type Authority } from '../../core/cluster/authority.ts';
+import { CA_STATE_KEY, type CertificateAuthority } from '../../core/cluster/certificate-authority.ts';
 import { NOT_AFTER, SERIAL } from '../../core/cluster/decide/certificates.ts';
 import type { Action, CertificateAction } from '../../core/cluster/decide/step.ts';
 import { Names, ORGANIZATION } from '../../core/cluster/names.ts';
 import { NODE_KEY_FILE } from '../../core/cluster/render/node-config.ts';
 import type { KafkaResource } from '../../core/cluster/resources.ts';
-import { policyOf } from '../../core/cluster/spec/cluster-spec.ts';
+import { buildCaPolicy } from '../../core/cluster/spec/cluster-spec.ts';
 import { SECRET } from '../../core/kinds.ts';
-import { type ObjectMeta, timestampOf } from '../../core/objects.ts';
+import { formatTimestamp, type ObjectMeta } from '../../core/objects.ts';
 import { checkOwner } from '../../core/ownership.ts';
 import { secretData, secretText } from '../../core/secrets.ts';
-import type { Context } from '../../host/controller.ts';
+import type { ReconcileContext } from '../../host/controller.ts';
 
 /** Performs one action. Resolves with true if it was a request to Kafka, and with false if it went to Kubernetes. Errors: InvalidResourceError; ApiError; KafkaError. */
-export async function perform(action: Action, resource: KafkaResource, context: Context): Promise<boolean> {
+export async function perform(action: Action, resource: KafkaResource, context: ReconcileContext): Promise<boolean> {
   const { objects, namespace } = context;
   context.signal.throwIfAborted();
   switch (action.type) {
@@ -38,7 +38,7 @@ export async function perform(action: Action, resource: KafkaResource, context: 
     case 'authority':
     case 'publish':
     case 'certify': {
-      const { metadata, values } = await secretOf(action, resource, context);
+      const { metadata, values } = await buildSecret(action, resource, context);
       await objects.apply(SECRET, { apiVersion: 'v1', kind: 'Secret', metadata, data: secretData(values) }, resource);
       return false;
     }
@@ -48,15 +48,15 @@ export async function perform(action: Action, resource: KafkaResource, context: 
   }
 }
 
-async function secretOf(
+async function buildSecret(
   action: CertificateAction,
   resource: KafkaResource,
-  context: Context,
+  context: ReconcileContext,
 ): Promise<{ metadata: ObjectMeta; values: Record<string, string | Uint8Array> }> {
   const { pki, objects, namespace } = context;
   const { metadata } = action;
   if (action.type === 'authority')
-    return { metadata, values: { [AUTHORITY_KEY]: JSON.stringify(await changedAuthority(action, resource, context)) } };
+    return { metadata, values: { [CA_STATE_KEY]: JSON.stringify(await generateCaChange(action, resource, context)) } };
   if (action.type === 'publish') {
     // Keep the truststore password, because clients may have it in their configuration.
     const password = secretText(objects.get(SECRET, namespace, metadata.name), 'ca.password') ?? pki.password();
@@ -66,14 +66,14 @@ async function secretOf(
     };
   }
   const commonName = new Names(namespace, resource.metadata.name).component;
-  const { validityMs } = policyOf(resource.spec?.clusterCa);
+  const { validityMs } = buildCaPolicy(resource.spec?.clusterCa);
   const { key, chain, serial, notAfterMs } = await pki.issue(action.signer, {
     commonName,
     organization: ORGANIZATION,
     hosts: action.hosts,
     validityMs,
   });
-  const annotations = { ...metadata.annotations, [SERIAL]: serial, [NOT_AFTER]: timestampOf(notAfterMs) };
+  const annotations = { ...metadata.annotations, [SERIAL]: serial, [NOT_AFTER]: formatTimestamp(notAfterMs) };
   const values = {
     ...action.files,
     [NODE_KEY_FILE]: `${key}${chain}`,
@@ -83,27 +83,27 @@ async function secretOf(
   return { metadata: { ...metadata, annotations }, values };
 }
 
-async function changedAuthority(
-  { which, authority, make }: CertificateAction & { type: 'authority' },
+async function generateCaChange(
+  { which, ca, make }: CertificateAction & { type: 'authority' },
   resource: KafkaResource,
-  { pki }: Context,
-): Promise<Authority> {
-  const { validityMs } = policyOf(resource.spec?.[`${which}Ca`]);
+  { pki }: ReconcileContext,
+): Promise<CertificateAuthority> {
+  const { validityMs } = buildCaPolicy(resource.spec?.[`${which}Ca`]);
   const subject = (generation: number) => ({ commonName: `${which}-ca v${generation}`, organization: ORGANIZATION });
-  if (authority === undefined)
+  if (ca === undefined)
     return {
       current: await pki.newSigner(subject(0), validityMs),
       old: [],
       certificateGeneration: 0,
       keyGeneration: 0,
     };
-  const { current, keyGeneration, certificateGeneration } = authority;
+  const { current, keyGeneration, certificateGeneration } = ca;
   if (make === 'renewed')
-    return { ...authority, current: pki.renew(current, validityMs), certificateGeneration: certificateGeneration + 1 };
+    return { ...ca, current: pki.renew(current, validityMs), certificateGeneration: certificateGeneration + 1 };
   if (make === 'next')
     return {
-      ...authority,
+      ...ca,
       next: await pki.newSigner(subject(keyGeneration + 1), validityMs, which === 'cluster' ? current : undefined),
     };
-  return authority;
+  return ca;
 }

@@ -12,7 +12,7 @@ export const REPLICATION_LISTENER = `REPLICATION-${REPLICATION_PORT}`;
 export const ORGANIZATION = 'io.strimzi';
 export const OPERATOR_NAME = 'cluster-operator';
 
-export type AuthorityName = 'cluster' | 'clients';
+export type CaName = 'cluster' | 'clients';
 
 export interface NodeName {
   readonly id: number;
@@ -40,7 +40,7 @@ export class Names {
   readonly component: string;
   readonly bootstrap: string;
   readonly brokers: string;
-  readonly ledger: string;
+  readonly clusterState: string;
   /** The labels that all pods of the cluster have. */
   readonly selector: Texts;
 
@@ -50,7 +50,7 @@ export class Names {
     this.component = `${cluster}-kafka`;
     this.bootstrap = `${this.component}-bootstrap`;
     this.brokers = `${this.component}-brokers`;
-    this.ledger = `${this.component}-ledger`;
+    this.clusterState = `${this.component}-ledger`;
     this.selector = { [CLUSTER_LABEL]: cluster, 'strimzi.io/kind': 'Kafka', 'strimzi.io/name': this.component };
   }
 
@@ -59,7 +59,7 @@ export class Names {
     return `${this.cluster}-${pool}-${id}`;
   }
 
-  claim(node: NodeName, volume: string): string {
+  pvc(node: NodeName, volume: string): string {
     return `${volume}-${this.pod(node)}`;
   }
 
@@ -83,7 +83,7 @@ export class Names {
   }
 
   /** Returns the names of a CA's Secrets: Strimzi's key and certificate Secrets, and the one in which the operator stores the CA's state. */
-  authority(which: AuthorityName): { readonly key: string; readonly certificate: string; readonly state: string } {
+  ca(which: CaName): { readonly key: string; readonly certificate: string; readonly state: string } {
     const key = `${this.cluster}-${which}-ca`;
     return { key, certificate: `${key}-cert`, state: `${key}-state` };
   }

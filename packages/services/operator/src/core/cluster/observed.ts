@@ -1,9 +1,9 @@
 /** The observed state of a cluster: everything that `decide` knows about Kubernetes and Kafka. */
-import type { Machine } from '../kinds.ts';
+import type { KubernetesNode } from '../kinds.ts';
 import type { Kind, KubeObject, Texts } from '../objects.ts';
-import type { Authority, Signer } from './authority.ts';
-import type { Ledger } from './ledger.ts';
-import type { AuthorityName } from './names.ts';
+import type { CertificateAuthority, Signer } from './certificate-authority.ts';
+import type { ClusterState } from './cluster-state.ts';
+import type { CaName } from './names.ts';
 import type { ClusterSpec } from './spec/cluster-spec.ts';
 
 /** A voter or an observer of the KRaft quorum. */
@@ -51,7 +51,7 @@ export interface KafkaState {
 }
 
 /** What the running nodes report. `quorum` is undefined if the controllers do not respond, and `kafka` if the brokers do not. */
-export interface Live {
+export interface LiveState {
   readonly quorum?: QuorumState | undefined;
   readonly kafka?: KafkaState | undefined;
   /** The error that explains why `quorum` or `kafka` is undefined. */
@@ -60,59 +60,65 @@ export interface Live {
   readonly serials: ReadonlyMap<number, string>;
 }
 
-export interface AuthorityState {
-  readonly state: Authority | undefined;
+export interface ObservedCa {
+  readonly state: CertificateAuthority | undefined;
   /** The CA in Strimzi's key and certificate Secrets, if a user or Strimzi has provided it. */
   readonly given: Signer | undefined;
 }
 
-export interface Observed extends Live {
+export interface ObservedState extends LiveState {
   readonly nowMs: number;
   /** The cluster's Kubernetes objects, keyed by `KIND/NAME`. */
   readonly objects: ReadonlyMap<string, KubeObject>;
-  readonly authorities: Readonly<Record<AuthorityName, AuthorityState>>;
+  readonly certificateAuthorities: Readonly<Record<CaName, ObservedCa>>;
   /** The PEM key and certificate chain of each listener that has `brokerCertChainAndKey`, by listener name. */
   readonly listenerKeys: ReadonlyMap<string, { readonly key: string; readonly chain: string }>;
   /** The Kubernetes nodes, by name, that host pods which still wait for their rack or node port address. */
-  readonly machines: ReadonlyMap<string, Machine>;
+  readonly kubernetesNodes: ReadonlyMap<string, KubernetesNode>;
   /** The StrimziPodSets and Deployments that a takeover from Strimzi still has to delete. */
-  readonly leftovers: readonly KubeObject[];
+  readonly strimziObjects: readonly KubeObject[];
   readonly isInMaintenanceWindow: boolean;
   /** Returns a random UUID in Kafka's Base64 format. */
   newId(): string;
 }
 
-export const NOTHING_OBSERVED: Omit<Observed, 'objects' | 'newId'> = {
+export const NOTHING_OBSERVED: Omit<ObservedState, 'objects' | 'newId'> = {
   nowMs: 0,
-  machines: new Map(),
+  kubernetesNodes: new Map(),
   serials: new Map(),
-  authorities: { cluster: { state: undefined, given: undefined }, clients: { state: undefined, given: undefined } },
+  certificateAuthorities: {
+    cluster: { state: undefined, given: undefined },
+    clients: { state: undefined, given: undefined },
+  },
   listenerKeys: new Map(),
-  leftovers: [],
+  strimziObjects: [],
   isInMaintenanceWindow: false,
 };
 
 /** The three inputs of every decision: the desired spec, the stored cluster state, and the observed state. */
-export interface View {
+export interface ClusterView {
   readonly spec: ClusterSpec;
-  readonly ledger: Ledger;
-  readonly observed: Observed;
+  readonly clusterState: ClusterState;
+  readonly observed: ObservedState;
 }
 
 /** The part of a `ClusterView` that is needed to recreate pods. It is available even if the resources are invalid. */
-export interface Site extends Omit<View, 'spec'> {
+export interface PodView extends Omit<ClusterView, 'spec'> {
   readonly spec: Pick<ClusterSpec, 'names' | 'resource'>;
 }
 
 export function find<Type extends KubeObject>(
-  { objects }: Pick<Observed, 'objects'>,
+  { objects }: Pick<ObservedState, 'objects'>,
   { kind }: Kind<Type>,
   name: string,
 ): Type | undefined {
   return objects.get(`${kind}/${name}`) as Type | undefined;
 }
 
-export function findAll<Type extends KubeObject>({ objects }: Pick<Observed, 'objects'>, { kind }: Kind<Type>): Type[] {
+export function findAll<Type extends KubeObject>(
+  { objects }: Pick<ObservedState, 'objects'>,
+  { kind }: Kind<Type>,
+): Type[] {
   return objects
     .values()
     .filter((object) => object.kind === kind)

@@ -3,7 +3,7 @@ import { parseProperties } from '@skarab/config';
 import { POD, type Pod } from '../kinds.ts';
 import { annotationOf, labelOf, type Texts } from '../objects.ts';
 import type { NodeName } from './names.ts';
-import { find, type Site } from './observed.ts';
+import { find, type PodView } from './observed.ts';
 import type { Role } from './resources.ts';
 
 /** A pod annotation with the digests of the image, configuration and pod spec that the pod was created with. */
@@ -11,22 +11,22 @@ export const STARTED_WITH = 'skarab.io/started-with';
 /** A pod annotation with the properties that depend on the Kubernetes node: the rack and the node port addresses. Kafka does not start until it is set. */
 export const PLACEMENT = 'skarab.io/placement';
 /** A pod annotation that is set once the restarted broker leads its preferred partitions again. */
-export const LEADS = 'skarab.io/leads';
+export const LEADERSHIP_RESTORED = 'skarab.io/leads';
 
-export const podOf = ({ spec, observed }: Site, node: NodeName): Pod | undefined =>
+export const podOf = ({ spec, observed }: PodView, node: NodeName): Pod | undefined =>
   find(observed, POD, spec.names.pod(node));
 
-const containerOf = (pod: Pod | undefined, container = 'kafka') =>
+const containerStatusOf = (pod: Pod | undefined, container = 'kafka') =>
   pod?.status?.containerStatuses?.find(({ name }) => name === container);
 
-export const isRunning = (pod: Pod | undefined): boolean => containerOf(pod)?.state?.running !== undefined;
+export const isRunning = (pod: Pod | undefined): boolean => containerStatusOf(pod)?.state?.running !== undefined;
 
 export const isReady = (pod: Pod | undefined): boolean =>
   pod?.metadata.deletionTimestamp === undefined &&
   pod?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
 
 /** Whether the operator has created the pod but not yet set its placement annotation, so that Kafka has not started in it. */
-export const isHeld = (pod: Pod): boolean =>
+export const awaitsPlacement = (pod: Pod): boolean =>
   annotationOf(pod, STARTED_WITH) !== undefined && annotationOf(pod, PLACEMENT) === undefined;
 
 export const placementOf = (pod: Pod | undefined): ReadonlyMap<string, string> =>
@@ -42,12 +42,12 @@ export const rolesOf = (pod: Pod | undefined): Role[] =>
   (['broker', 'controller'] as const).filter((role) => labelOf(pod, `strimzi.io/${role}-role`) === 'true');
 
 /** Describes why a pod is not ready, as a phrase that follows "The pod NAME". */
-export function troubleOf(pod: Pod | undefined, container?: string): string {
+export function describeUnreadyPod(pod: Pod | undefined, container?: string): string {
   if (pod === undefined) return 'does not exist yet';
   if (pod.metadata.deletionTimestamp !== undefined) return 'is stopping';
   const unscheduled = pod.status?.conditions?.find(({ type, status }) => type === 'PodScheduled' && status === 'False');
   if (unscheduled !== undefined) return `cannot be scheduled: ${unscheduled.message}`;
-  const { state, lastState } = containerOf(pod, container) ?? {};
+  const { state, lastState } = containerStatusOf(pod, container) ?? {};
   const ended = state?.terminated ?? (state?.waiting && lastState?.terminated);
   if (ended !== undefined)
     return `has ended: ${(ended.message?.trim().split('\n').at(-1) ?? ended.reason ?? '').slice(0, 400)}`;

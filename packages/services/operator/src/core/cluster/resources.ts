@@ -1,7 +1,7 @@
 /** The types of the Kafka and KafkaNodePool resources, with only the fields that the operator reads. `field-support.ts` lists all fields. */
 import type { ConfigValues } from '../config-values.ts';
 import { STRIMZI_API } from '../kinds.ts';
-import { kindOf, type Resource, type Texts } from '../objects.ts';
+import { defineKind, type Resource, type Texts } from '../objects.ts';
 import type { ContainerTemplate, MetadataTemplate, PodTemplate, Probe } from '../templates.ts';
 
 export type Role = 'broker' | 'controller';
@@ -112,7 +112,7 @@ export interface KafkaSection {
   };
 }
 
-export interface AuthoritySection {
+export interface CaSection {
   readonly generateCertificateAuthority?: boolean;
   readonly generateSecretOwnerReference?: boolean;
   readonly validityDays?: number;
@@ -122,8 +122,8 @@ export interface AuthoritySection {
 
 export interface KafkaSpec {
   readonly kafka: KafkaSection;
-  readonly clusterCa?: AuthoritySection;
-  readonly clientsCa?: AuthoritySection;
+  readonly clusterCa?: CaSection;
+  readonly clientsCa?: CaSection;
   readonly entityOperator?: object;
   readonly cruiseControl?: {
     readonly config?: ConfigValues;
@@ -175,5 +175,5 @@ export type PoolResource = Resource<
   { readonly nodeIds?: readonly number[]; readonly roles?: readonly Role[]; readonly clusterId?: string }
 >;
 
-export const KAFKA = kindOf<KafkaResource>(STRIMZI_API, 'Kafka');
-export const POOL = kindOf<PoolResource>(STRIMZI_API, 'KafkaNodePool');
+export const KAFKA = defineKind<KafkaResource>(STRIMZI_API, 'Kafka');
+export const POOL = defineKind<PoolResource>(STRIMZI_API, 'KafkaNodePool');

@@ -1,9 +1,9 @@
 /** Builds the status of a Kafka and of its KafkaNodePools. */
 import { notReady, READY, warning } from '../conditions.ts';
 import type { Condition } from '../objects.ts';
-import { trustBundleOf } from './authority.ts';
+import { trustBundleOf } from './certificate-authority.ts';
 import type { Decision } from './decide/decide.ts';
-import type { View } from './observed.ts';
+import type { ClusterView } from './observed.ts';
 import { addressText, bootstrapAddresses } from './render/addresses.ts';
 import type { KafkaStatus, Listener, ListenerStatus } from './resources.ts';
 import type { Pool } from './spec/pools.ts';
@@ -12,7 +12,7 @@ import { KAFKA_VERSION, metadataVersionOf } from './spec/versions.ts';
 /** The NotReady condition lists at most this many of the reasons to wait. */
 const MAX_WAITS = 3;
 
-export function conditionsOf({ waits, warnings }: Decision, { spec }: Pick<View, 'spec'>): Condition[] {
+export function buildConditions({ waits, warnings }: Decision, { spec }: Pick<ClusterView, 'spec'>): Condition[] {
   const message = waits
     .slice(0, MAX_WAITS)
     .map((wait) => wait.message)
@@ -23,11 +23,11 @@ export function conditionsOf({ waits, warnings }: Decision, { spec }: Pick<View,
   ];
 }
 
-export function kafkaStatus(view: View, isReady: boolean): KafkaStatus {
-  const { spec, ledger, observed } = view;
+export function kafkaStatus(view: ClusterView, isReady: boolean): KafkaStatus {
+  const { spec, clusterState, observed } = view;
   const previous = spec.resource.status;
   return {
-    clusterId: ledger.clusterId,
+    clusterId: clusterState.clusterId,
     listeners: spec.kafka.listeners.flatMap((listener) => listenerStatus(view, listener) ?? []),
     kafkaNodePools: [...spec.pools.keys()].map((name) => ({ name })),
     kafkaVersion: isReady ? KAFKA_VERSION : previous?.kafkaVersion,
@@ -35,15 +35,17 @@ export function kafkaStatus(view: View, isReady: boolean): KafkaStatus {
       (observed.kafka && metadataVersionOf(observed.kafka.metadataLevel)) ?? previous?.kafkaMetadataVersion,
     // If the cluster is handed back, Strimzi reads this field as its own version. So a cluster that was taken over keeps Strimzi's value.
     operatorLastSuccessfulVersion:
-      isReady && ledger.voters === undefined ? spec.installation.version : previous?.operatorLastSuccessfulVersion,
+      isReady && clusterState.voters === undefined
+        ? spec.installation.version
+        : previous?.operatorLastSuccessfulVersion,
   };
 }
 
-function listenerStatus(view: View, listener: Listener): ListenerStatus | undefined {
+function listenerStatus(view: ClusterView, listener: Listener): ListenerStatus | undefined {
   const addresses = bootstrapAddresses(view, listener).flatMap(({ host, port }) =>
     host === undefined || port === undefined ? [] : { host, port },
   );
-  const { state } = view.observed.authorities.cluster;
+  const { state } = view.observed.certificateAuthorities.cluster;
   const certificates = view.observed.listenerKeys.get(listener.name)?.chain ?? (state && trustBundleOf(state));
   if (addresses.length === 0) return undefined;
   const bootstrapServers = addresses.map(addressText).join();
@@ -55,11 +57,11 @@ function listenerStatus(view: View, listener: Listener): ListenerStatus | undefi
   };
 }
 
-export function poolStatus({ spec, ledger }: View, { name }: Pool): object {
-  const nodes = ledger.nodes.filter(({ pool }) => pool === name);
+export function poolStatus({ spec, clusterState }: ClusterView, { name }: Pool): object {
+  const nodes = clusterState.nodes.filter(({ pool }) => pool === name);
   const labels = { ...spec.names.selector, 'strimzi.io/pool-name': name };
   return {
-    clusterId: ledger.clusterId,
+    clusterId: clusterState.clusterId,
     nodeIds: nodes.map(({ id }) => id),
     replicas: nodes.length,
     roles: [...new Set(nodes.flatMap(({ roles }) => roles))].sort(),

@@ -1,7 +1,7 @@
 /** Compares a connector with what its worker reports. */
-import { type Notice, Refusal } from '../conditions.ts';
-import { configTexts } from '../config-values.ts';
-import { isSame, type Texts, timestampOf } from '../objects.ts';
+import { InvalidResourceError, type Notice } from '../conditions.ts';
+import { toConfigStrings } from '../config-values.ts';
+import { formatTimestamp, isSame, type Texts } from '../objects.ts';
 import type { AutoRestart, ConnectorSpec } from './resources.ts';
 
 export interface Connector {
@@ -28,10 +28,10 @@ export interface ConnectorStatus {
 const MASK = '[hidden]';
 
 /** Builds the desired connector from its spec. Errors: InvalidResourceError. */
-export function connectorOf(name: string, spec: ConnectorSpec = {}): Connector {
-  if (!spec.class) throw new Refusal('The connector needs spec.class.');
+export function buildConnector(name: string, spec: ConnectorSpec = {}): Connector {
+  if (!spec.class) throw new InvalidResourceError('The connector needs spec.class.');
   const config = {
-    ...configTexts(spec.config),
+    ...toConfigStrings(spec.config),
     name,
     'connector.class': spec.class,
     ...(spec.tasksMax !== undefined && { 'tasks.max': String(spec.tasksMax) }),
@@ -49,7 +49,10 @@ const failureOf = ({ connector, tasks }: ConnectorStatus) =>
   [connector, ...tasks].find(({ state }) => state === 'FAILED');
 
 /** Returns why a connector is not ready. */
-export function troubleWith({ name, state }: Connector, status: ConnectorStatus | undefined): Notice | undefined {
+export function findConnectorProblem(
+  { name, state }: Connector,
+  status: ConnectorStatus | undefined,
+): Notice | undefined {
   const failure = status && failureOf(status);
   if (failure !== undefined) {
     const who = 'id' in failure ? `Task ${failure.id} of the connector` : 'The connector';
@@ -63,7 +66,7 @@ export function troubleWith({ name, state }: Connector, status: ConnectorStatus 
 }
 
 /** Decides whether a failed connector is restarted now. It uses Strimzi's backoff: after n restarts, the next one waits n² + n minutes, at most an hour. The count is reset if the connector is healthy when that time has passed. */
-export function autoRestartOf(
+export function decideAutoRestart(
   { name, spec }: Connector,
   status: ConnectorStatus,
   former: AutoRestart | undefined,
@@ -77,5 +80,5 @@ export function autoRestartOf(
   if (failureOf(status) === undefined) return { isDue: false, next: hasWaited ? undefined : former };
   if (!hasWaited || count >= (spec.autoRestart.maxRestarts ?? Number.POSITIVE_INFINITY))
     return { isDue: false, next: former };
-  return { isDue: true, next: { connectorName: name, count: count + 1, lastRestartTimestamp: timestampOf(nowMs) } };
+  return { isDue: true, next: { connectorName: name, count: count + 1, lastRestartTimestamp: formatTimestamp(nowMs) } };
 }

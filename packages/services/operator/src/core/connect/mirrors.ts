@@ -1,11 +1,11 @@
 /** Builds the workers and connectors of a KafkaMirrorMaker2. The connectors have the same names as with Strimzi, so that they continue from the existing offsets. */
-import { type Notice, Refusal } from '../conditions.ts';
-import { configTexts } from '../config-values.ts';
+import { InvalidResourceError, type Notice } from '../conditions.ts';
+import { toConfigStrings } from '../config-values.ts';
 import { digestOf, type Texts } from '../objects.ts';
-import { prefixed, type Secrets, securityOf } from '../workload/client.ts';
+import { buildSecurityConfig, prefixed, type Secrets } from '../workload/client.ts';
 import { CONFIG_PATH, MAIN_FILE, type Workload } from '../workload/render.ts';
 import type { ClientSpec } from '../workload/spec.ts';
-import { type Connector, connectorOf } from './connector.ts';
+import { buildConnector, type Connector } from './connector.ts';
 import type { Mirror, MirrorResource } from './resources.ts';
 import { allowedConfig, CONNECT_WORKERS, MOUNTS, rackOf, workerProperties } from './workers.ts';
 
@@ -29,7 +29,7 @@ export const clustersOf = ({ spec }: MirrorResource): (ClientSpec & { alias: str
 const fileOf = (alias: string): string => `cluster-${digestOf(alias)}.properties`;
 
 /** Errors: InvalidResourceError if two clusters have the same alias; those of `buildSecurityConfig`. */
-export function mirroringOf(
+export function buildMirrorMaker(
   resource: MirrorResource,
   secrets: Secrets,
 ): { workload: Workload; connectors: Connector[] } {
@@ -37,9 +37,12 @@ export function mirroringOf(
   const { target, mirrors } = spec;
   const clusters = clustersOf(resource);
   const twice = clusters.find(({ alias }, index) => clusters.findIndex((other) => other.alias === alias) < index);
-  if (twice !== undefined) throw new Refusal(`Two clusters have the alias ${twice.alias}. Give each its own.`);
+  if (twice !== undefined)
+    throw new InvalidResourceError(`Two clusters have the alias ${twice.alias}. Give each its own.`);
   const warnings: Notice[] = [];
-  const files = Object.fromEntries(clusters.map((cluster) => [fileOf(cluster.alias), securityOf(cluster, secrets)]));
+  const files = Object.fromEntries(
+    clusters.map((cluster) => [fileOf(cluster.alias), buildSecurityConfig(cluster, secrets)]),
+  );
   // Connector configurations are stored in a Kafka topic, so they get config provider placeholders instead of keys and passwords.
   const clientOf = (cluster: (typeof clusters)[number], found: Notice[]): Texts => {
     const file = fileOf(cluster.alias);
@@ -62,9 +65,9 @@ export function mirroringOf(
     return Object.entries(CLASSES).flatMap(([field, type]) => {
       const own = mirror[field as keyof typeof CLASSES];
       if (own === undefined) return [];
-      const config = { ...clients, ...rackOf(spec), ...configTexts(own.config), ...patternsOf(mirror) };
+      const config = { ...clients, ...rackOf(spec), ...toConfigStrings(own.config), ...patternsOf(mirror) };
       return [
-        connectorOf(`${mirror.source.alias}->${target.alias}.${type}`, {
+        buildConnector(`${mirror.source.alias}->${target.alias}.${type}`, {
           ...own,
           class: `org.apache.kafka.connect.mirror.${type}`,
           config,

@@ -1,10 +1,10 @@
 /** The resources KafkaConnect, KafkaConnector and KafkaMirrorMaker2. */
 import type { ConfigValues } from '../config-values.ts';
-import { below, type Fates, ignored, refused, works } from '../fates.ts';
+import { type FieldSupportMap, ignored, nestedIn, rejected, supported } from '../field-support.ts';
 import { STRIMZI_API } from '../kinds.ts';
-import { kindOf, type Resource } from '../objects.ts';
-import { CONTAINER_FATES } from '../templates.ts';
-import { CLIENT_FATES, type ClientSpec, WORKLOAD_FATES, type WorkloadSpec } from '../workload/spec.ts';
+import { defineKind, type Resource } from '../objects.ts';
+import { CONTAINER_FIELDS } from '../templates.ts';
+import { CLIENT_FIELDS, type ClientSpec, WORKLOAD_FIELDS, type WorkloadSpec } from '../workload/spec.ts';
 
 /** The Kafka cluster, group and topics in which Kafka Connect workers keep their state. */
 export interface GroupSpec extends ClientSpec {
@@ -59,54 +59,58 @@ export type MirrorResource = Resource<
   { readonly autoRestartStatuses?: readonly AutoRestart[] }
 >;
 
-export const CONNECT = kindOf<ConnectResource>(STRIMZI_API, 'KafkaConnect');
-export const CONNECTOR = kindOf<ConnectorResource>(STRIMZI_API, 'KafkaConnector');
-export const MIRROR_MAKER = kindOf<MirrorResource>(STRIMZI_API, 'KafkaMirrorMaker2');
+export const CONNECT = defineKind<ConnectResource>(STRIMZI_API, 'KafkaConnect');
+export const CONNECTOR = defineKind<ConnectorResource>(STRIMZI_API, 'KafkaConnector');
+export const MIRROR_MAKER = defineKind<MirrorResource>(STRIMZI_API, 'KafkaMirrorMaker2');
 
 const NO_BUILD = ignored('No image is built.');
 
-const WORKERS: Fates = {
-  ...WORKLOAD_FATES,
-  version: works('Every image is Kafka 4.3.1. Another version causes a warning.'),
+const WORKERS: FieldSupportMap = {
+  ...WORKLOAD_FIELDS,
+  version: supported('Every image is Kafka 4.3.1. Another version causes a warning.'),
   jvmOptions: ignored('There is no JVM. A worker sizes its memory by the limit of its container.'),
   '{jmxOptions,template.jmxSecret}': ignored('There is no JMX.'),
   metricsConfig: ignored("Skarab's metrics are always at /metrics of port 8083."),
-  tracing: works('Traces go to the collector that OTEL_EXPORTER_OTLP_ENDPOINT names in template.connectContainer.env.'),
-  'rack.{type,envVarName}': works(),
+  tracing: supported(
+    'Traces go to the collector that OTEL_EXPORTER_OTLP_ENDPOINT names in template.connectContainer.env.',
+  ),
+  'rack.{type,envVarName}': supported(),
   '{rack.topologyKey,clientRackInitImage,template.initContainer,template.clusterRoleBinding}': ignored(
     'Workers do not read the labels of their machines. Use a rack of the type environment-variable.',
   ),
-  ...below('template.connectContainer', CONTAINER_FATES),
+  ...nestedIn('template.connectContainer', CONTAINER_FIELDS),
   'template.{buildPod,buildContainer,buildConfig,buildServiceAccount}': NO_BUILD,
 };
 
-const GROUP: Fates = {
-  ...CLIENT_FATES,
-  '{groupId,configStorageTopic,statusStorageTopic,offsetStorageTopic}': works(),
-  config: works('What the operator sets itself causes a warning. plugin.path may name directories with npm packages.'),
+const GROUP: FieldSupportMap = {
+  ...CLIENT_FIELDS,
+  '{groupId,configStorageTopic,statusStorageTopic,offsetStorageTopic}': supported(),
+  config: supported(
+    'What the operator sets itself causes a warning. plugin.path may name directories with npm packages.',
+  ),
 };
 
-const ANY_CONNECTOR: Fates = {
-  '{tasksMax,config,state,autoRestart,listOffsets,alterOffsets}': works(),
+const ANY_CONNECTOR: FieldSupportMap = {
+  '{tasksMax,config,state,autoRestart,listOffsets,alterOffsets}': supported(),
   version: ignored('There is one version of each plugin.'),
 };
 
-export const CONNECT_FATES: Fates = {
+export const CONNECT_FIELDS: FieldSupportMap = {
   ...WORKERS,
   ...GROUP,
-  'build.plugins': works(
+  'build.plugins': supported(
     "Kafka's file connectors, Debezium for PostgreSQL, the sinks for JDBC and S3, and Confluent's converters are built in. Others are refused.",
   ),
   'build.{output,resources}': NO_BUILD,
-  plugins: refused('Java plugins cannot be loaded. Mount npm packages below /mnt, and name them in plugin.path.'),
+  plugins: rejected('Java plugins cannot be loaded. Mount npm packages below /mnt, and name them in plugin.path.'),
 };
 
-export const CONNECTOR_FATES: Fates = { class: works('The worker must have it.'), ...ANY_CONNECTOR };
+export const CONNECTOR_FIELDS: FieldSupportMap = { class: supported('The worker must have it.'), ...ANY_CONNECTOR };
 
-export const MIRROR_MAKER_FATES: Fates = {
+export const MIRROR_MAKER_FIELDS: FieldSupportMap = {
   ...WORKERS,
-  ...below('target', { ...GROUP, alias: works() }),
-  ...below('mirrors.source', { ...CLIENT_FATES, '{alias,config}': works() }),
-  ...below('mirrors.{sourceConnector,checkpointConnector}', ANY_CONNECTOR),
-  'mirrors.{topicsPattern,topicsExcludePattern,groupsPattern,groupsExcludePattern}': works(),
+  ...nestedIn('target', { ...GROUP, alias: supported() }),
+  ...nestedIn('mirrors.source', { ...CLIENT_FIELDS, '{alias,config}': supported() }),
+  ...nestedIn('mirrors.{sourceConnector,checkpointConnector}', ANY_CONNECTOR),
+  'mirrors.{topicsPattern,topicsExcludePattern,groupsPattern,groupsExcludePattern}': supported(),
 };

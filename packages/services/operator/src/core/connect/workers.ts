@@ -1,10 +1,10 @@
 /** The workers of a KafkaConnect or a KafkaMirrorMaker2. */
 import { KAFKA_VERSION } from '../cluster/spec/versions.ts';
-import { type Notice, Refusal } from '../conditions.ts';
-import { configTexts } from '../config-values.ts';
+import { InvalidResourceError, type Notice } from '../conditions.ts';
+import { toConfigStrings } from '../config-values.ts';
 import { isAnnotated, type KubeObject, type Texts } from '../objects.ts';
-import { prefixed, type Secrets, securityOf } from '../workload/client.ts';
-import { type Component, hostsOf, MAIN_FILE, type Workload } from '../workload/render.ts';
+import { buildSecurityConfig, prefixed, type Secrets } from '../workload/client.ts';
+import { allowedHostsConfig, type Component, MAIN_FILE, type Workload } from '../workload/render.ts';
 import type { Build, ConnectResource, GroupSpec, WorkersSpec } from './resources.ts';
 
 export const CONNECT_WORKERS: Component = { suffix: 'connect', type: 'kafka-connect', command: 'connect', port: 8083 };
@@ -23,12 +23,16 @@ const BUILT_IN =
 
 /** Returns the user's configurations without those that the operator manages itself, and adds a warning that names the dropped ones. */
 export function allowedConfig({ config }: Pick<GroupSpec, 'config'>, warnings: Notice[]): Texts {
-  const entries = Object.entries(configTexts(config));
+  const entries = Object.entries(toConfigStrings(config));
   const reserved = entries.map(([name]) => name).filter((name) => RESERVED.test(name) && !TUNABLE.test(name));
   // Strimzi silently drops these too. They are rejected here, because the user would believe that the REST API requires authentication.
-  const login = reserved.find((name) => /^rest\.extension\.classes$|^listeners\..*client\.auth$/.test(name));
-  if (login !== undefined)
-    throw new Refusal(`The API of the workers cannot have a login. Its network policy protects it. Remove ${login}.`);
+  const authenticationKey = reserved.find((name) =>
+    /^rest\.extension\.classes$|^listeners\..*client\.auth$/.test(name),
+  );
+  if (authenticationKey !== undefined)
+    throw new InvalidResourceError(
+      `The API of the workers cannot have a login. Its network policy protects it. Remove ${authenticationKey}.`,
+    );
   if (reserved.length > 0)
     warnings.push({
       reason: 'IgnoredField',
@@ -53,7 +57,7 @@ export function workerProperties(
       reason: 'KafkaVersion',
       message: `The workers run Kafka ${KAFKA_VERSION}, and not ${spec.version}.`,
     });
-  const [config, security] = [allowedConfig(group, warnings), securityOf(group, secrets)];
+  const [config, security] = [allowedConfig(group, warnings), buildSecurityConfig(group, secrets)];
   const providers = Object.entries(PROVIDERS).map(([name, type]) => [
     `config.providers.${name}.class`,
     `org.apache.kafka.common.config.provider.${type}ConfigProvider`,
@@ -89,7 +93,7 @@ function buildProperties(build: Build | undefined): Texts {
     parts.map(({ artifact, url = '' }) => {
       const file = artifact ?? url.split('?')[0]!.split('/').at(-1)!;
       if (BUILT_IN.test(file)) return file;
-      throw new Refusal(
+      throw new InvalidResourceError(
         `The plugin ${name} needs ${file}, which is not built in, and Java cannot be loaded. Run it with Strimzi, or as an npm package.`,
         'UnsupportedField',
       );
@@ -105,7 +109,7 @@ export function connectWorkload(resource: ConnectResource, secrets: Secrets): Wo
   const [spec, warnings] = [resource.spec!, []];
   const files = {
     [MAIN_FILE]: {
-      ...hostsOf(resource, CONNECT_WORKERS),
+      ...allowedHostsConfig(resource, CONNECT_WORKERS),
       ...buildProperties(spec.build),
       ...workerProperties(spec, spec, secrets, warnings),
     },

@@ -1,19 +1,19 @@
 /** Turns a KafkaRebalance into a request of the rebalancer. */
 import type { Operation, RebalanceRequest, STRATEGIES } from '@skarab/rebalancer/engine';
 import { logDirOf } from '../cluster/names.ts';
-import { Refusal } from '../conditions.ts';
+import { InvalidResourceError } from '../conditions.ts';
 import type { RebalanceSpec } from './resource.ts';
 
 /** Errors: InvalidResourceError for an unknown strategy, or if a field that the mode needs is missing. */
-export function requestOf(spec: RebalanceSpec = {}, strategies: typeof STRATEGIES): RebalanceRequest {
+export function buildRebalanceRequest(spec: RebalanceSpec = {}, strategies: typeof STRATEGIES): RebalanceRequest {
   const priorities = (spec.replicaMovementStrategies ?? []).flatMap((name) => {
     const simple = name.slice(name.lastIndexOf('.') + 1);
     if (Object.hasOwn(strategies, simple)) return strategies[simple]!;
-    throw new Refusal(`There is no strategy ${simple}. Use one of ${Object.keys(strategies).join(', ')}.`);
+    throw new InvalidResourceError(`There is no strategy ${simple}. Use one of ${Object.keys(strategies).join(', ')}.`);
   });
   const { goals, skipHardGoalCheck: skipsHardGoals, excludedTopics } = spec;
   return {
-    operation: operationOf(spec),
+    operation: buildOperation(spec),
     goals: goals?.length ? goals : undefined,
     skipsHardGoals,
     excludedTopics,
@@ -21,7 +21,7 @@ export function requestOf(spec: RebalanceSpec = {}, strategies: typeof STRATEGIE
   };
 }
 
-function operationOf({
+function buildOperation({
   mode = 'full',
   brokers = [],
   moveReplicasOffVolumes = [],
@@ -29,13 +29,13 @@ function operationOf({
 }: RebalanceSpec): Operation {
   if (mode === 'full') return { kind: rebalanceDisk ? 'rebalance-disks' : 'rebalance' };
   if (mode !== 'remove-disks') {
-    if (brokers.length === 0) throw new Refusal(`The mode ${mode} needs spec.brokers.`);
+    if (brokers.length === 0) throw new InvalidResourceError(`The mode ${mode} needs spec.brokers.`);
     return { kind: mode, brokers };
   }
   const disks = moveReplicasOffVolumes.flatMap(({ brokerId, volumeIds = [] }) =>
     volumeIds.map((id) => ({ brokerId, path: logDirOf(`data-${id}`, brokerId) })),
   );
-  if (disks.length === 0) throw new Refusal(`The mode ${mode} needs spec.moveReplicasOffVolumes.`);
+  if (disks.length === 0) throw new InvalidResourceError(`The mode ${mode} needs spec.moveReplicasOffVolumes.`);
   return { kind: mode, disks };
 }
 

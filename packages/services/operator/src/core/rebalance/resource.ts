@@ -1,7 +1,7 @@
 /** The resource KafkaRebalance. */
-import { type Fates, works } from '../fates.ts';
+import { type FieldSupportMap, supported } from '../field-support.ts';
 import { STRIMZI_API } from '../kinds.ts';
-import { kindOf, type Resource } from '../objects.ts';
+import { defineKind, type Resource } from '../objects.ts';
 
 export interface RebalanceSpec {
   readonly mode?: 'full' | 'add-brokers' | 'remove-brokers' | 'remove-disks';
@@ -27,14 +27,15 @@ export interface RebalanceStatus {
 
 export type RebalanceResource = Resource<RebalanceSpec, RebalanceStatus>;
 
-export const REBALANCE = kindOf<RebalanceResource>(STRIMZI_API, 'KafkaRebalance');
+export const REBALANCE = defineKind<RebalanceResource>(STRIMZI_API, 'KafkaRebalance');
 
-export const REBALANCE_FATES: Fates = {
-  '{mode,brokers,moveReplicasOffVolumes,rebalanceDisk,excludedTopics,replicaMovementStrategies}': works(),
-  goals: works('The hard goals apply too, even if they are not listed.'),
-  skipHardGoalCheck: works('Only the listed goals apply.'),
-  '{concurrentPartitionMovementsPerBroker,concurrentIntraBrokerPartitionMovements,concurrentLeaderMovements}': works(),
-  replicationThrottle: works(
+export const REBALANCE_FIELDS: FieldSupportMap = {
+  '{mode,brokers,moveReplicasOffVolumes,rebalanceDisk,excludedTopics,replicaMovementStrategies}': supported(),
+  goals: supported('The hard goals apply too, even if they are not listed.'),
+  skipHardGoalCheck: supported('Only the listed goals apply.'),
+  '{concurrentPartitionMovementsPerBroker,concurrentIntraBrokerPartitionMovements,concurrentLeaderMovements}':
+    supported(),
+  replicationThrottle: supported(
     "It is the upper limit, 100 MiB/s by default. Moves slow down when the clients' latency rises.",
   ),
 };

@@ -1,5 +1,5 @@
 /** Compares a KafkaTopic with its topic. */
-import { Refusal } from '../conditions.ts';
+import { InvalidResourceError } from '../conditions.ts';
 import { labelOf, type Texts } from '../objects.ts';
 import { CLUSTER_LABEL } from '../ownership.ts';
 import { isManaged, type TopicResource, topicNameOf } from './resource.ts';
@@ -8,7 +8,7 @@ import { isManaged, type TopicResource, topicNameOf } from './resource.ts';
 export const isThrottle = (name: string): boolean => /^(leader|follower)\.replication\.throttled\.replicas$/.test(name);
 
 /** Returns the other KafkaTopics that manage, or want to manage, the same topic in the same cluster. */
-export function rivalsOf(resource: TopicResource, all: readonly TopicResource[]): TopicResource[] {
+export function conflictingResources(resource: TopicResource, all: readonly TopicResource[]): TopicResource[] {
   const name = resource.status?.topicName ?? topicNameOf(resource);
   return all.filter(
     (other) =>
@@ -25,13 +25,16 @@ const rankOf = ({ status, metadata }: TopicResource): string =>
   `${status?.topicId === undefined ? 1 : 0} ${metadata.creationTimestamp} ${metadata.name}`;
 
 /** Errors: InvalidResourceError if the resource tries to rename its topic, or another KafkaTopic manages that topic. */
-export function checkClaim(resource: TopicResource, all: readonly TopicResource[]): void {
+export function checkTopicOwnership(resource: TopicResource, all: readonly TopicResource[]): void {
   const [name, former] = [topicNameOf(resource), resource.status?.topicName];
   if (former !== undefined && former !== name)
-    throw new Refusal(`Kafka cannot rename a topic. Set spec.topicName to ${former} again.`, 'NotSupported');
-  const holder = rivalsOf(resource, all).find((other) => rankOf(other) < rankOf(resource));
+    throw new InvalidResourceError(
+      `Kafka cannot rename a topic. Set spec.topicName to ${former} again.`,
+      'NotSupported',
+    );
+  const holder = conflictingResources(resource, all).find((other) => rankOf(other) < rankOf(resource));
   if (holder !== undefined)
-    throw new Refusal(
+    throw new InvalidResourceError(
       `The KafkaTopic ${holder.metadata.name} manages the topic ${name}. Delete one of the two.`,
       'ResourceConflict',
     );

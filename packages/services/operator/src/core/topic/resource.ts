@@ -1,8 +1,8 @@
 /** The resource KafkaTopic. */
 import type { ConfigValues } from '../config-values.ts';
-import { type Fates, works } from '../fates.ts';
+import { type FieldSupportMap, supported } from '../field-support.ts';
 import { STRIMZI_API } from '../kinds.ts';
-import { annotationOf, kindOf, type Resource } from '../objects.ts';
+import { annotationOf, defineKind, type Resource } from '../objects.ts';
 
 export interface TopicSpec {
   readonly topicName?: string;
@@ -26,13 +26,13 @@ export interface TopicStatus {
 
 export type TopicResource = Resource<TopicSpec, TopicStatus>;
 
-export const TOPIC = kindOf<TopicResource>(STRIMZI_API, 'KafkaTopic');
+export const TOPIC = defineKind<TopicResource>(STRIMZI_API, 'KafkaTopic');
 
-export const TOPIC_FATES: Fates = {
-  topicName: works('It cannot change later.'),
-  partitions: works('It can only grow.'),
-  replicas: works('A change needs spec.cruiseControl in the Kafka. The built-in rebalancer makes it.'),
-  config: works('Configurations that are not listed are removed from the topic, except the throttles of moves.'),
+export const TOPIC_FIELDS: FieldSupportMap = {
+  topicName: supported('It cannot change later.'),
+  partitions: supported('It can only grow.'),
+  replicas: supported('A change needs spec.cruiseControl in the Kafka. The built-in rebalancer makes it.'),
+  config: supported('Configurations that are not listed are removed from the topic, except the throttles of moves.'),
 };
 
 export const topicNameOf = ({ spec, metadata }: TopicResource): string => spec?.topicName ?? metadata.name;

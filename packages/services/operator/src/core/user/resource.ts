@@ -1,7 +1,7 @@
 /** The resource KafkaUser. */
-import { type Fates, works } from '../fates.ts';
+import { type FieldSupportMap, supported } from '../field-support.ts';
 import { STRIMZI_API } from '../kinds.ts';
-import { kindOf, type Resource } from '../objects.ts';
+import { defineKind, type Resource } from '../objects.ts';
 import type { MetadataTemplate } from '../templates.ts';
 
 export interface AclRule {
@@ -31,17 +31,17 @@ export interface UserSpec {
 
 export type UserResource = Resource<UserSpec, { readonly username?: string; readonly secret?: string }>;
 
-export const USER = kindOf<UserResource>(STRIMZI_API, 'KafkaUser');
+export const USER = defineKind<UserResource>(STRIMZI_API, 'KafkaUser');
 
-export const USER_FATES: Fates = {
-  'authentication.{type,validityDays,renewalDays}': works(),
-  'authentication.password': works('A changed Secret is noticed within two minutes.'),
-  'authorization.{type,acls.type,acls.host,acls.operations}': works(
+export const USER_FIELDS: FieldSupportMap = {
+  'authentication.{type,validityDays,renewalDays}': supported(),
+  'authentication.password': supported('A changed Secret is noticed within two minutes.'),
+  'authorization.{type,acls.type,acls.host,acls.operations}': supported(
     'ACLs of the user that are not listed are deleted.',
   ),
-  'authorization.acls.resource.{type,name,patternType}': works(),
-  'quotas.{producerByteRate,consumerByteRate,requestPercentage,controllerMutationRate}': works(),
-  'template.secret': works(),
+  'authorization.acls.resource.{type,name,patternType}': supported(),
+  'quotas.{producerByteRate,consumerByteRate,requestPercentage,controllerMutationRate}': supported(),
+  'template.secret': supported(),
 };
 
 /** Returns the name of the principal, without `User:`. */

@@ -1,6 +1,6 @@
 /** Builds the TLS and SASL client properties with which a service's pods connect to Kafka. */
-import { Refusal } from '../conditions.ts';
-import { configTexts } from '../config-values.ts';
+import { InvalidResourceError } from '../conditions.ts';
+import { toConfigStrings } from '../config-values.ts';
 import type { DataObject, Texts } from '../objects.ts';
 import { secretText } from '../secrets.ts';
 import type { ClientSpec } from './spec.ts';
@@ -8,7 +8,7 @@ import type { ClientSpec } from './spec.ts';
 /** The Secrets that `secretNamesOf` lists, by name. The value is undefined if a Secret does not exist. */
 export type Secrets = ReadonlyMap<string, DataObject | undefined>;
 
-const STRIMZI_LOGIN = 'io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler';
+const STRIMZI_OAUTH_HANDLER = 'io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler';
 const HANDLER = 'sasl.login.callback.handler.class';
 export const TOKEN_URL = 'sasl.oauthbearer.token.endpoint.url';
 const OAUTH_OPTIONS =
@@ -44,10 +44,11 @@ function matches(pattern: string, key: string): boolean {
 }
 
 /** Returns `security.protocol`, `ssl.*` and `sasl.*`, with passwords and keys in plain text. Errors: InvalidResourceError; Error if a Secret is missing. */
-export function securityOf(spec: ClientSpec, secrets: Secrets): Texts {
+export function buildSecurityConfig(spec: ClientSpec, secrets: Secrets): Texts {
   const trusted = (spec.tls?.trustedCertificates ?? []).flatMap(({ secretName, certificate, pattern }) => {
     const wanted = certificate ?? pattern;
-    if (wanted === undefined) throw new Refusal(`The trusted Secret ${secretName} needs certificate or pattern.`);
+    if (wanted === undefined)
+      throw new InvalidResourceError(`The trusted Secret ${secretName} needs certificate or pattern.`);
     const keys = Object.keys(secrets.get(secretName)?.data ?? {}).filter((key) => matches(wanted, key));
     return (keys.length > 0 ? keys.sort() : [wanted]).map((key) => read(secrets, secretName, key));
   });
@@ -56,25 +57,25 @@ export function securityOf(spec: ClientSpec, secrets: Secrets): Texts {
   return {
     'security.protocol': `${usesSasl ? 'SASL_' : ''}${spec.tls ? 'SSL' : 'PLAINTEXT'}`,
     ...(trusted.length > 0 && { 'ssl.truststore.type': 'PEM', 'ssl.truststore.certificates': trusted.join('\n') }),
-    ...loginOf(spec, secrets),
+    ...buildAuthenticationConfig(spec, secrets),
   };
 }
 
 export const quoted = (text: string): string =>
   `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}"`;
 
-function loginOf({ tls, authentication }: ClientSpec, secrets: Secrets): Texts {
+function buildAuthenticationConfig({ tls, authentication }: ClientSpec, secrets: Secrets): Texts {
   if (authentication === undefined) return {};
   const { type, certificateAndKey: pair, username, passwordSecret, config } = authentication;
-  if (type === 'custom') return customLogin(configTexts(config));
+  if (type === 'custom') return customAuthenticationConfig(toConfigStrings(config));
   if (type === 'tls') {
     if (pair === undefined || tls === undefined)
-      throw new Refusal('The authentication of the type tls needs certificateAndKey, and tls beside it.');
+      throw new InvalidResourceError('The authentication of the type tls needs certificateAndKey, and tls beside it.');
     const [chain, key] = [read(secrets, pair.secretName, pair.certificate), read(secrets, pair.secretName, pair.key)];
     return { 'ssl.keystore.type': 'PEM', 'ssl.keystore.certificate.chain': chain, 'ssl.keystore.key': key };
   }
   if (!username || passwordSecret === undefined)
-    throw new Refusal(`The authentication of the type ${type} needs username and passwordSecret.`);
+    throw new InvalidResourceError(`The authentication of the type ${type} needs username and passwordSecret.`);
   const module = `org.apache.kafka.common.security.${type === 'plain' ? 'plain.Plain' : 'scram.Scram'}LoginModule`;
   const password = read(secrets, passwordSecret.secretName, passwordSecret.password);
   return {
@@ -83,26 +84,28 @@ function loginOf({ tls, authentication }: ClientSpec, secrets: Secrets): Texts {
   };
 }
 
-function customLogin(given: Texts): Texts {
+function customAuthenticationConfig(given: Texts): Texts {
   const config =
-    given[HANDLER] === STRIMZI_LOGIN ? { ...given, ...oauthLogin(given['sasl.jaas.config'] ?? '') } : given;
+    given[HANDLER] === STRIMZI_OAUTH_HANDLER
+      ? { ...given, ...oauthClientConfig(given['sasl.jaas.config'] ?? '') }
+      : given;
   for (const [name, value] of Object.entries(config)) {
     if (!/^(sasl\.|ssl\.keystore\.|ssl\.key\.)/.test(name))
-      throw new Refusal(`The authentication cannot set ${name}, but only sasl.* and ssl.keystore.*.`);
+      throw new InvalidResourceError(`The authentication cannot set ${name}, but only sasl.* and ssl.keystore.*.`);
     if (name.endsWith('.class') && !value.startsWith('org.apache.kafka.'))
-      throw new Refusal(`The authentication needs the Java class ${value}, which cannot be loaded.`);
+      throw new InvalidResourceError(`The authentication needs the Java class ${value}, which cannot be loaded.`);
   }
   return config;
 }
 
-function oauthLogin(jaas: string): Texts {
+function oauthClientConfig(jaas: string): Texts {
   const options = new Map(
     [...jaas.matchAll(/([\w.]+)\s*=\s*(?:"([^"]*)"|([^\s;]+))/g)].map(([, key, text, bare]) => [key!, text ?? bare!]),
   );
   const unknown = [...options.keys()].filter((key) => !OAUTH_OPTIONS.test(key));
   const url = options.get('oauth.token.endpoint.uri');
   if (unknown.length > 0 || url === undefined)
-    throw new Refusal(
+    throw new InvalidResourceError(
       `The OAuth of a client needs oauth.token.endpoint.uri, oauth.client.id and oauth.client.secret. It cannot use: ${unknown.join(', ')}.`,
     );
   options.delete('oauth.token.endpoint.uri');

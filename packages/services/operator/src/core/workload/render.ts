@@ -2,13 +2,13 @@
 import { formatProperties } from '@skarab/config';
 import { type Rendered, rendered } from '../cluster/render/rendered.ts';
 import { JWKS_URL } from '../cluster/spec/authentication.ts';
-import { type Notice, Refusal } from '../conditions.ts';
+import { InvalidResourceError, type Notice } from '../conditions.ts';
 import type { Installation } from '../installation.ts';
 import { DISRUPTION_BUDGET, NETWORK_POLICY, SERVICE, SERVICE_ACCOUNT } from '../kinds.ts';
 import type { KubeObject, Texts } from '../objects.ts';
 import { CLUSTER_LABEL } from '../ownership.ts';
 import { secretData } from '../secrets.ts';
-import { CONTAINER_SECURITY, checkMounts, metadataOf, POD_SECURITY, podFieldsOf } from '../templates.ts';
+import { buildMetadata, CONTAINER_SECURITY, checkMounts, POD_SECURITY, podFieldsOf } from '../templates.ts';
 import { TOKEN_URL } from './client.ts';
 import { STATEFUL_SET, type WorkloadSpec } from './spec.ts';
 
@@ -44,7 +44,7 @@ export const urlOf = (resource: KubeObject, component: Component, https = false)
   `${https ? 'https' : 'http'}://${nameOf(resource, component)}-api.${resource.metadata.namespace}.svc:${component.port}`;
 
 /** Returns the `allowed.hosts` setting with the Service names that lack `.svc`. A service without authentication would otherwise reject them in the Host header. */
-export function hostsOf(resource: KubeObject, component: Component): Texts {
+export function allowedHostsConfig(resource: KubeObject, component: Component): Texts {
   const [name, { namespace }] = [nameOf(resource, component), resource.metadata];
   return { 'allowed.hosts': `${name}-api.${namespace},${name}.${namespace},*.${name},*.${name}.${namespace}` };
 }
@@ -61,7 +61,7 @@ export const labelsOf = (workload: Workload): Texts => ({
   'app.kubernetes.io/name': workload.type,
 });
 
-export const filesOf = ({ files }: Workload): Texts =>
+export const renderFiles = ({ files }: Workload): Texts =>
   secretData(
     Object.fromEntries(
       Object.entries(files).map(([name, file]) => [name, formatProperties(new Map(Object.entries(file).sort()))]),
@@ -76,7 +76,7 @@ export function checkWorkload(workload: Workload): void {
   const name = nameOf(workload.resource, workload);
   // Kubernetes appends 11 characters to a StatefulSet's name to form a label value, which may have at most 63.
   if (!/^[a-z][-a-z0-9]{0,51}$/.test(name))
-    throw new Refusal(
+    throw new InvalidResourceError(
       `${name} must have at most 52 characters, have no dots, and begin with a letter. Choose another name.`,
     );
   checkMounts(containerTemplate(workload));
@@ -92,7 +92,7 @@ export function renderWorkload(workload: Workload, filesRevision: string, instal
   const [name, labels, selector] = [nameOf(workload.resource, workload), labelsOf(workload), selectorOf(workload)];
   const podSelector = { matchLabels: selector };
   const service = (serviceName: string, template: typeof apiService, more: object) =>
-    rendered(SERVICE, metadataOf(serviceName, labels, template), {
+    rendered(SERVICE, buildMetadata(serviceName, labels, template), {
       spec: {
         selector,
         ports: [{ name: 'rest-api', port, targetPort: port }],
@@ -106,7 +106,7 @@ export function renderWorkload(workload: Workload, filesRevision: string, instal
     podSelector: { matchLabels: installation.podLabels },
   };
   const ingress = [{ ports: [{ port, protocol: 'TCP' }], from: peers && [{ podSelector }, operator, ...peers] }];
-  const { labels: podLabels, annotations } = metadataOf(
+  const { labels: podLabels, annotations } = buildMetadata(
     name,
     { ...labels, 'app.kubernetes.io/instance': workload.resource.metadata.name },
     pod,
@@ -116,22 +116,22 @@ export function renderWorkload(workload: Workload, filesRevision: string, instal
     spec: podSpec(workload, installation),
   };
   return [
-    rendered(SERVICE_ACCOUNT, metadataOf(name, labels, serviceAccount), {}),
+    rendered(SERVICE_ACCOUNT, buildMetadata(name, labels, serviceAccount), {}),
     service(`${name}-api`, apiService, {}),
     service(name, headlessService, { clusterIP: 'None', publishNotReadyAddresses: true }),
     // NetworkPolicies are additive, so one that admits everyone would override the user's own policies.
     ...(peers === undefined
       ? []
       : [
-          rendered(NETWORK_POLICY, metadataOf(name, labels), {
+          rendered(NETWORK_POLICY, buildMetadata(name, labels), {
             spec: { podSelector, policyTypes: ['Ingress'], ingress },
           }),
         ]),
-    rendered(DISRUPTION_BUDGET, metadataOf(name, labels, podDisruptionBudget), {
+    rendered(DISRUPTION_BUDGET, buildMetadata(name, labels, podDisruptionBudget), {
       spec: { selector: podSelector, maxUnavailable: podDisruptionBudget?.maxUnavailable ?? 1 },
     }),
     // With the default policy OrderedReady, a pod that is not ready would block the update that fixes it.
-    rendered(STATEFUL_SET, metadataOf(name, labels, podSet), {
+    rendered(STATEFUL_SET, buildMetadata(name, labels, podSet), {
       spec: {
         replicas: spec.replicas,
         serviceName: name,
@@ -156,7 +156,7 @@ function podSpec(workload: Workload, installation: Installation): object {
     imagePullSecrets: installation.imagePullSecrets.map((secret) => ({ name: secret })),
     securityContext: installation.leavesUser ? {} : POD_SECURITY,
     ...podFieldsOf(template),
-    containers: [containerOf(workload, installation)],
+    containers: [renderContainer(workload, installation)],
     volumes: [
       { name: 'config', secret: { secretName: `${name}-config` } },
       { name: 'strimzi-tmp', emptyDir: { medium: 'Memory', sizeLimit: template?.tmpDirSizeLimit ?? '5Mi' } },
@@ -174,7 +174,7 @@ const LOG_LEVELS: Texts = {
   OFF: 'error',
 };
 
-function containerOf(workload: Workload, installation: Installation): object {
+function renderContainer(workload: Workload, installation: Installation): object {
   const { resource, spec, command, port, https } = workload;
   const [name, template] = [nameOf(resource, workload), containerTemplate(workload)];
   // With mTLS, the probes can only check the TCP port, because the kubelet has no client certificate.

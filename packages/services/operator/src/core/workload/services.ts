@@ -1,13 +1,13 @@
 /** Skarab's own kinds KafkaSchemaRegistry and KafkaGateway, and Strimzi's KafkaBridge, which is unsupported. */
-import { Refusal } from '../conditions.ts';
-import { configTexts } from '../config-values.ts';
-import { below, type Fates, refused, works } from '../fates.ts';
+import { InvalidResourceError } from '../conditions.ts';
+import { toConfigStrings } from '../config-values.ts';
+import { type FieldSupportMap, nestedIn, rejected, supported } from '../field-support.ts';
 import { STRIMZI_API } from '../kinds.ts';
-import { type Kind, kindOf, type Resource } from '../objects.ts';
-import { CONTAINER_FATES } from '../templates.ts';
-import { prefixed, type Secrets, securityOf } from './client.ts';
-import { type Component, hostsOf, MAIN_FILE, type Workload } from './render.ts';
-import { CLIENT_FATES, type ClientSpec, WORKLOAD_FATES, type WorkloadSpec } from './spec.ts';
+import { defineKind, type Kind, type Resource } from '../objects.ts';
+import { CONTAINER_FIELDS } from '../templates.ts';
+import { buildSecurityConfig, prefixed, type Secrets } from './client.ts';
+import { allowedHostsConfig, type Component, MAIN_FILE, type Workload } from './render.ts';
+import { CLIENT_FIELDS, type ClientSpec, WORKLOAD_FIELDS, type WorkloadSpec } from './spec.ts';
 
 export type ServiceResource = Resource<
   WorkloadSpec & ClientSpec & { readonly https?: boolean; readonly networkPolicyPeers?: readonly object[] }
@@ -23,7 +23,7 @@ export interface ServiceKind extends Component {
 const OWN_API = 'skarab.io/v1alpha1';
 
 export const SCHEMA_REGISTRY: ServiceKind = {
-  kind: kindOf(OWN_API, 'KafkaSchemaRegistry', 'kafkaschemaregistries'),
+  kind: defineKind(OWN_API, 'KafkaSchemaRegistry', 'kafkaschemaregistries'),
   suffix: 'schema-registry',
   type: 'schema-registry',
   command: 'schema-registry',
@@ -33,7 +33,7 @@ export const SCHEMA_REGISTRY: ServiceKind = {
 };
 
 export const GATEWAY: ServiceKind = {
-  kind: kindOf(OWN_API, 'KafkaGateway'),
+  kind: defineKind(OWN_API, 'KafkaGateway'),
   suffix: 'gateway',
   type: 'gateway',
   command: 'gateway',
@@ -42,19 +42,19 @@ export const GATEWAY: ServiceKind = {
   clientPrefix: 'client.',
 };
 
-export const SERVICE_FATES: Fates = {
-  ...WORKLOAD_FATES,
-  ...CLIENT_FATES,
-  ...below('template.container', CONTAINER_FATES),
-  config: works('The properties of the service. Pass secret ones as variables in template.container.env.'),
-  https: works('It needs ssl.keystore.* in config, and the store in a volume.'),
-  networkPolicyPeers: works('Without it, a service without authentication admits only the pods of its namespace.'),
+export const SERVICE_FIELDS: FieldSupportMap = {
+  ...WORKLOAD_FIELDS,
+  ...CLIENT_FIELDS,
+  ...nestedIn('template.container', CONTAINER_FIELDS),
+  config: supported('The properties of the service. Pass secret ones as variables in template.container.env.'),
+  https: supported('It needs ssl.keystore.* in config, and the store in a volume.'),
+  networkPolicyPeers: supported('Without it, a service without authentication admits only the pods of its namespace.'),
 };
 
-export const BRIDGE = kindOf<Resource>(STRIMZI_API, 'KafkaBridge');
+export const BRIDGE = defineKind<Resource>(STRIMZI_API, 'KafkaBridge');
 
-export const BRIDGE_FATES: Fates = {
-  '': refused(
+export const BRIDGE_FIELDS: FieldSupportMap = {
+  '': rejected(
     `There is no HTTP bridge. A KafkaGateway of ${OWN_API} takes the same replicas, bootstrapServers, tls and authentication, and serves the API of Confluent's REST Proxy.`,
   ),
 };
@@ -65,13 +65,15 @@ export function serviceWorkload(service: ServiceKind, resource: ServiceResource,
   const own = {
     [service.bootstrapProperty]: spec.bootstrapServers,
     listeners: `${spec.https ? 'https' : 'http'}://0.0.0.0:${service.port}`,
-    ...prefixed(service.clientPrefix, securityOf(spec, secrets)),
+    ...prefixed(service.clientPrefix, buildSecurityConfig(spec, secrets)),
   };
-  const config = configTexts(spec.config);
+  const config = toConfigStrings(spec.config);
   const taken = Object.keys(config).find((name) => name in own || name === 'host.name');
-  if (taken !== undefined) throw new Refusal(`The operator sets ${taken}. Remove it from spec.config.`);
-  const hasLogin = !/^\s*(none)?\s*$/i.test(config['authentication.method'] ?? '');
-  const files = { [MAIN_FILE]: { ...(!hasLogin && !spec.https && hostsOf(resource, service)), ...config, ...own } };
-  const peers = spec.networkPolicyPeers ?? (hasLogin ? undefined : [{ podSelector: {} }]);
+  if (taken !== undefined) throw new InvalidResourceError(`The operator sets ${taken}. Remove it from spec.config.`);
+  const hasAuthentication = !/^\s*(none)?\s*$/i.test(config['authentication.method'] ?? '');
+  const files = {
+    [MAIN_FILE]: { ...(!hasAuthentication && !spec.https && allowedHostsConfig(resource, service)), ...config, ...own },
+  };
+  const peers = spec.networkPolicyPeers ?? (hasAuthentication ? undefined : [{ podSelector: {} }]);
   return { ...service, resource, spec, files, https: spec.https, peers, warnings: [] };
 }

@@ -1,12 +1,12 @@
 /** The spec fields that are common to the resources whose pods are Kafka clients: Connect, MirrorMaker, the schema registry and the gateway. */
 import type { IpFamilies } from '../cluster/resources.ts';
 import type { ConfigValues } from '../config-values.ts';
-import { below, type Fates, ignored, refused, works } from '../fates.ts';
-import { type KubeObject, kindOf, type Texts } from '../objects.ts';
+import { type FieldSupportMap, ignored, nestedIn, rejected, supported } from '../field-support.ts';
+import { defineKind, type KubeObject, type Texts } from '../objects.ts';
 import {
   type ContainerTemplate,
   type MetadataTemplate,
-  POD_FATES,
+  POD_FIELDS,
   type PodTemplate,
   type Probe,
 } from '../templates.ts';
@@ -60,23 +60,30 @@ export interface StatefulSet extends KubeObject {
   };
 }
 
-export const STATEFUL_SET = kindOf<StatefulSet>('apps/v1', 'StatefulSet');
+export const STATEFUL_SET = defineKind<StatefulSet>('apps/v1', 'StatefulSet');
 
-export const CLIENT_FATES: Fates = {
-  bootstrapServers: works(),
-  'tls.trustedCertificates.{secretName,certificate,pattern}': works('A changed Secret restarts the pods.'),
-  'authentication.{type,certificateAndKey,username,passwordSecret,sasl}': works('A changed Secret restarts the pods.'),
-  'authentication.config': works(
+export const CLIENT_FIELDS: FieldSupportMap = {
+  bootstrapServers: supported(),
+  'tls.trustedCertificates.{secretName,certificate,pattern}': supported('A changed Secret restarts the pods.'),
+  'authentication.{type,certificateAndKey,username,passwordSecret,sasl}': supported(
+    'A changed Secret restarts the pods.',
+  ),
+  'authentication.config': supported(
     "Strimzi's handler for OAuth with a client's secret is mapped to the built-in one. Other Java classes are refused.",
   ),
 };
 
-export const WORKLOAD_FATES: Fates = {
-  '{replicas,resources,livenessProbe,readinessProbe}': works(),
-  image: works("It must be an image of Skarab. One of Strimzi's is replaced by the operator's own, with a warning."),
-  'logging.{type,loggers}': works('Only rootLogger.level is read.'),
+export const WORKLOAD_FIELDS: FieldSupportMap = {
+  '{replicas,resources,livenessProbe,readinessProbe}': supported(),
+  image: supported(
+    "It must be an image of Skarab. One of Strimzi's is replaced by the operator's own, with a warning.",
+  ),
+  'logging.{type,loggers}': supported('Only rootLogger.level is read.'),
   'logging.valueFrom': ignored('Files of Log4j are not read. Use the type inline.'),
-  ...below('template.pod', { ...POD_FATES, templatedVolumes: refused('All pods have the same volumes. Use volumes.') }),
-  'template.podSet': works('It applies to the StatefulSet.'),
-  'template.{apiService,headlessService,podDisruptionBudget,serviceAccount}': works(),
+  ...nestedIn('template.pod', {
+    ...POD_FIELDS,
+    templatedVolumes: rejected('All pods have the same volumes. Use volumes.'),
+  }),
+  'template.podSet': supported('It applies to the StatefulSet.'),
+  'template.{apiService,headlessService,podDisruptionBudget,serviceAccount}': supported(),
 };

@@ -1,7 +1,7 @@
 /** Asks the nodes of a cluster for their state. */
 import { type Admin, AdminError, type DescribedResource, type QuorumReplica } from '@skarab/client';
-import { unwantedVolumes } from '../../core/cluster/decide/retiring.ts';
-import type { Ledger } from '../../core/cluster/ledger.ts';
+import type { ClusterState } from '../../core/cluster/cluster-state.ts';
+import { removedVolumes } from '../../core/cluster/decide/scale-down.ts';
 import type { BrokerState, KafkaState, PartitionState, QuorumState } from '../../core/cluster/observed.ts';
 import type { ClusterSpec } from '../../core/cluster/spec/cluster-spec.ts';
 import type { Texts } from '../../core/objects.ts';
@@ -37,14 +37,14 @@ export async function readQuorum(controllers: Admin): Promise<QuorumState> {
 export async function readKafka(
   connection: ClusterConnection,
   spec: ClusterSpec,
-  ledger: Ledger,
+  clusterState: ClusterState,
   running: ReadonlySet<number>,
 ): Promise<KafkaState> {
   const { admin } = connection;
   const { nodes } = await admin.describeCluster({ ...LIMITS, includeFencedBrokers: true });
   const readBroker = async ({ nodeId: id, isFenced }: (typeof nodes)[number]): Promise<BrokerState> => {
     if (isFenced || !running.has(id)) return { id, isFenced };
-    const losesVolume = ledger.nodes.some((node) => node.id === id && unwantedVolumes(spec, node).length > 0);
+    const losesVolume = clusterState.nodes.some((node) => node.id === id && removedVolumes(spec, node).length > 0);
     const own = await admin.describeConfigs({ type: 'BROKER', name: String(id) }, LIMITS).catch(() => undefined);
     const dirs = losesVolume ? await admin.describeLogDirs(id, LIMITS).catch(() => undefined) : undefined;
     const counts = dirs?.logDirs.map(({ path, replicas, error }) => [path, error === undefined ? replicas.length : 0]);
@@ -59,10 +59,10 @@ export async function readKafka(
     Promise.all(nodes.map(readBroker)),
     admin.describeConfigs({ type: 'BROKER', name: '' }, LIMITS),
     admin.describeFeatures(LIMITS),
-    ledger.hasQuotas ? admin.describeQuotas({ entity: { user: null }, ...LIMITS }) : [],
+    clusterState.hasQuotas ? admin.describeQuotas({ entity: { user: null }, ...LIMITS }) : [],
   ]);
   const partitions = await readPartitions(admin);
-  const isScaling = ledger.nodes.some(
+  const isScaling = clusterState.nodes.some(
     (node) =>
       node.isLeaving || node.needsReplicas || node.roles.length > (spec.pools.get(node.pool)?.roles.length ?? 0),
   );
@@ -99,7 +99,7 @@ function valuesOf({ configs }: DescribedResource, wanted: string): Texts {
 }
 
 /** Returns the results of an Admin call for many topics, ignoring the topics that have been deleted since they were listed. */
-function ofExisting<Result>(results: Promise<Result[]>): Promise<Result[]> {
+function ignoringDeletedTopics<Result>(results: Promise<Result[]>): Promise<Result[]> {
   return results.catch((error: unknown) => {
     if (error instanceof AdminError && error.failures.values().every(({ code }) => GONE.includes(code)))
       return error.results as Result[];
@@ -111,16 +111,17 @@ async function readPartitions(admin: Admin): Promise<PartitionState[]> {
   const names = (await admin.listTopics({ includeInternal: true, ...TOPIC_LIMITS })).map(({ name }) => name);
   if (names.length === 0) return [];
   const queries = names.map((name) => ({ type: 'TOPIC' as const, name, configs: ['min.insync.replicas'] }));
-  const configs = await ofExisting(admin.describeConfigs(queries, TOPIC_LIMITS));
+  const configs = await ignoringDeletedTopics(admin.describeConfigs(queries, TOPIC_LIMITS));
   const minimums = new Map(configs.map(({ name, configs: [entry] }) => [name, Number(entry?.value ?? 1)]));
-  return (await ofExisting(admin.describeTopics(names, TOPIC_LIMITS))).flatMap(({ name: topic, partitions }) =>
-    partitions.map(({ partition, leader, replicas, inSyncReplicas: isr }) => ({
-      topic,
-      partition,
-      leader,
-      replicas,
-      isr,
-      minIsr: minimums.get(topic) ?? replicas.length,
-    })),
+  return (await ignoringDeletedTopics(admin.describeTopics(names, TOPIC_LIMITS))).flatMap(
+    ({ name: topic, partitions }) =>
+      partitions.map(({ partition, leader, replicas, inSyncReplicas: isr }) => ({
+        topic,
+        partition,
+        leader,
+        replicas,
+        isr,
+        minIsr: minimums.get(topic) ?? replicas.length,
+      })),
   );
 }

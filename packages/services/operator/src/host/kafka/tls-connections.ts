@@ -4,33 +4,33 @@ import { assert, type Clock, getOrInsert, type Logger, type Random, withDeadline
 import { type Admin, Kafka } from '@skarab/client';
 import { tlsDialer } from '@skarab/connections';
 import { Rebalancer } from '@skarab/rebalancer/engine';
-import { type Authority, trustBundleOf } from '../../core/cluster/authority.ts';
+import { type CertificateAuthority, trustBundleOf } from '../../core/cluster/certificate-authority.ts';
+import type { ClusterState } from '../../core/cluster/cluster-state.ts';
 import type { KafkaAction } from '../../core/cluster/decide/step.ts';
-import type { Ledger } from '../../core/cluster/ledger.ts';
 import {
-  type AuthorityName,
+  type CaName,
   CONTROLLER_PORT,
   Names,
   OPERATOR_NAME,
   ORGANIZATION,
   REPLICATION_PORT,
 } from '../../core/cluster/names.ts';
-import type { Live } from '../../core/cluster/observed.ts';
-import { isHeld, isReady, isRunning, rolesOf } from '../../core/cluster/pods.ts';
+import type { LiveState } from '../../core/cluster/observed.ts';
+import { awaitsPlacement, isReady, isRunning, rolesOf } from '../../core/cluster/pods.ts';
 import { KAFKA, type Role } from '../../core/cluster/resources.ts';
 import { type ClusterSpec, DAY_MS } from '../../core/cluster/spec/cluster-spec.ts';
-import { rebalancerSettingsOf } from '../../core/cluster/spec/rebalancing.ts';
+import { parseRebalancerSettings } from '../../core/cluster/spec/rebalancing.ts';
 import { POD, type Pod } from '../../core/kinds.ts';
 import { isSame, labelOf } from '../../core/objects.ts';
-import type { ClusterConnection, ClusterConnections, Nodes } from '../cluster-connection.ts';
-import type { Objects } from '../objects.ts';
+import type { CachedClient } from '../cached-client.ts';
+import type { ClusterConnection, ClusterConnections, NodeClient } from '../cluster-connection.ts';
 import type { Pki } from '../pki.ts';
-import { storedAuthority, storedLedger } from '../stored.ts';
+import { readCaState, readClusterState } from '../stored-state.ts';
 import { performAction } from './perform-action.ts';
 import { READ_TIMEOUT_MS, readKafka, readQuorum } from './read-kafka.ts';
 
 export interface ConnectionContext {
-  readonly objects: Objects;
+  readonly objects: CachedClient;
   readonly pki: Pki;
   readonly clock: Clock;
   readonly random: Random;
@@ -48,11 +48,11 @@ export class TlsConnections implements ClusterConnections {
   async to(namespace: string, name: string): Promise<ClusterConnection | undefined> {
     const { objects } = this.#context;
     const names = new Names(namespace, name);
-    const ledger = objects.get(KAFKA, namespace, name) && storedLedger(objects, names);
-    if (ledger === undefined || ledger.isNew || storedAuthority(objects, names, 'clients') === undefined)
+    const clusterState = objects.get(KAFKA, namespace, name) && readClusterState(objects, names);
+    if (clusterState === undefined || clusterState.isNew || readCaState(objects, names, 'clients') === undefined)
       return undefined;
     const connection = this.nodes(namespace, name);
-    return (await connection.logIn()) ? connection : undefined;
+    return (await connection.ensureCertificate()) ? connection : undefined;
   }
 
   nodes(namespace: string, name: string): TlsConnection {
@@ -73,13 +73,13 @@ export class TlsConnections implements ClusterConnections {
   }
 }
 
-class TlsConnection implements ClusterConnection, Nodes {
+class TlsConnection implements ClusterConnection, NodeClient {
   readonly kafka: Kafka;
   readonly admin: Admin;
   readonly #controllers: Admin;
   readonly #names: Names;
   readonly #context: ConnectionContext;
-  #login: { readonly bundle: string; readonly untilMs: number; readonly ready: Promise<void> } | undefined;
+  #certificate: { readonly bundle: string; readonly untilMs: number; readonly ready: Promise<void> } | undefined;
   #tls: SecureContext | undefined;
   #rebalancer: Rebalancer | undefined;
   #bootstraps = 0;
@@ -107,16 +107,16 @@ class TlsConnection implements ClusterConnection, Nodes {
     this.#controllers = this.kafka.admin({ bootstrapControllers: `${host}:${CONTROLLER_PORT}` });
   }
 
-  authority(which: AuthorityName): Authority {
-    const authority = storedAuthority(this.#context.objects, this.#names, which);
-    assert(authority !== undefined, `the ${which} CA has been deleted`);
-    return authority;
+  ca(which: CaName): CertificateAuthority {
+    const ca = readCaState(this.#context.objects, this.#names, which);
+    assert(ca !== undefined, `the ${which} CA has been deleted`);
+    return ca;
   }
 
   /** Returns the cluster's rebalancer, and replaces it if its settings have changed. An unfinished execution stays open, so that the new instance can resume it. */
   async rebalancer(): Promise<Rebalancer> {
     const { objects, clock, random, logger } = this.#context;
-    const settings = rebalancerSettingsOf(objects.get(KAFKA, this.#names.namespace, this.#names.cluster));
+    const settings = parseRebalancerSettings(objects.get(KAFKA, this.#names.namespace, this.#names.cluster));
     const previous = this.#rebalancer;
     if (previous !== undefined && isSame(previous.settings, settings)) return previous;
     const rebalancer = new Rebalancer({ kafka: this.kafka, settings, clock, random, logger });
@@ -126,27 +126,27 @@ class TlsConnection implements ClusterConnection, Nodes {
   }
 
   /** Issues the operator a client certificate from the current cluster CA, and renews it daily. It is only kept in memory. Resolves with false if the CA does not exist yet. */
-  async logIn(): Promise<boolean> {
+  async ensureCertificate(): Promise<boolean> {
     const { objects, pki, clock } = this.#context;
-    const authority = storedAuthority(objects, this.#names, 'cluster');
-    if (authority === undefined) return false;
-    const bundle = trustBundleOf(authority);
-    if (this.#login?.bundle !== bundle || clock.nowMs() > this.#login.untilMs) {
-      const issued = pki.issue(authority.current, {
+    const ca = readCaState(objects, this.#names, 'cluster');
+    if (ca === undefined) return false;
+    const bundle = trustBundleOf(ca);
+    if (this.#certificate?.bundle !== bundle || clock.nowMs() > this.#certificate.untilMs) {
+      const issued = pki.issue(ca.current, {
         commonName: OPERATOR_NAME,
         organization: ORGANIZATION,
         validityMs: 7 * DAY_MS,
       });
       const ready = issued.then(({ key, chain }) => {
-        if (this.#login?.ready === ready) this.#tls = createSecureContext({ ca: bundle, key, cert: chain });
+        if (this.#certificate?.ready === ready) this.#tls = createSecureContext({ ca: bundle, key, cert: chain });
       });
-      this.#login = { bundle, untilMs: clock.nowMs() + DAY_MS, ready };
+      this.#certificate = { bundle, untilMs: clock.nowMs() + DAY_MS, ready };
     }
-    await this.#login.ready;
+    await this.#certificate.ready;
     return this.#tls !== undefined;
   }
 
-  async observe(spec: ClusterSpec, ledger: Ledger): Promise<Live> {
+  async observe(spec: ClusterSpec, clusterState: ClusterState): Promise<LiveState> {
     const pods = this.#pods();
     let problem: string | undefined;
     const ask = <State>(role: Role, read: () => Promise<State>): Promise<State | undefined> | undefined => {
@@ -158,12 +158,12 @@ class TlsConnection implements ClusterConnection, Nodes {
       problem ??= `no ${role} runs`;
       return undefined;
     };
-    if (pods.length === 0 || !(await this.logIn().catch(() => false)))
+    if (pods.length === 0 || !(await this.ensureCertificate().catch(() => false)))
       return { problem: 'no node runs', serials: new Map() };
     const ids = new Set(pods.map(idOf));
     const [quorum, kafka, serials] = await Promise.all([
       ask('controller', () => readQuorum(this.#controllers)),
-      ask('broker', () => readKafka(this, spec, ledger, ids)),
+      ask('broker', () => readKafka(this, spec, clusterState, ids)),
       Promise.all(pods.map(async (pod) => [idOf(pod), await this.#serialOf(pod)] as const)),
     ]);
     return { quorum, kafka, problem, serials: new Map(serials) };
@@ -185,7 +185,7 @@ class TlsConnection implements ClusterConnection, Nodes {
       (pod) =>
         labelOf(pod, 'strimzi.io/name') === this.#names.component &&
         isRunning(pod) &&
-        !isHeld(pod) &&
+        !awaitsPlacement(pod) &&
         pod.status?.podIP,
     );
   }
@@ -197,9 +197,9 @@ class TlsConnection implements ClusterConnection, Nodes {
       rolesOf(pod).includes(port === CONTROLLER_PORT ? 'controller' : 'broker'),
     );
     if (label !== this.#names.brokers)
-      return pods.find(({ metadata }) => metadata.name === label)?.status?.podIP ?? NOWHERE;
+      return pods.find(({ metadata }) => metadata.name === label)?.status?.podIP ?? UNREACHABLE_ADDRESS;
     const choices = pods.some(isReady) ? pods.filter(isReady) : pods;
-    return choices[this.#bootstraps++ % choices.length]?.status?.podIP ?? NOWHERE;
+    return choices[this.#bootstraps++ % choices.length]?.status?.podIP ?? UNREACHABLE_ADDRESS;
   }
 
   /** Returns the serial number of the certificate that a node presents, or '' if it does not respond. The certificate is not verified, so that an expired one can still be seen and replaced. */
@@ -218,6 +218,6 @@ class TlsConnection implements ClusterConnection, Nodes {
 }
 
 /** The address used for a node without a running pod. Nothing in the operator's pod listens on the Kafka ports, so the connection fails at once. A DNS lookup would instead be cached as a missing name. */
-const NOWHERE = '127.0.0.1';
+const UNREACHABLE_ADDRESS = '127.0.0.1';
 
 const idOf = ({ metadata }: Pod): number => Number(metadata.name.split('-').at(-1));

@@ -9,25 +9,25 @@
  */
 
 import { isAnnotated } from '../../objects.ts';
-import { isBroker, isController, type LedgerNode } from '../ledger.ts';
-import type { PartitionState, View } from '../observed.ts';
+import { isBroker, isController, type NodeState } from '../cluster-state.ts';
+import type { ClusterView, PartitionState } from '../observed.ts';
 import { podOf, rolesOf } from '../pods.ts';
-import { claimsOf, DELETE_CLAIMS } from './restart-reasons.ts';
+import { DELETE_POD_AND_PVC, pvcsOf } from './restart-reasons.ts';
 
 export const partitionName = ({ topic, partition }: PartitionState): string => `${topic}-${partition}`;
 export const majorityOf = (count: number): number => Math.floor(count / 2) + 1;
 
 /** Whether a restart would erase the node's metadata log, because its volume is ephemeral or its PVC is about to be deleted. */
-function losesVolume(view: View, node: LedgerNode): boolean {
+function losesVolume(view: ClusterView, node: NodeState): boolean {
   return (
     node.volumes.some(({ name, isPersistent }) => name === node.metadataVolume && !isPersistent) ||
-    isAnnotated(podOf(view, node), DELETE_CLAIMS) ||
-    claimsOf(view, node).some(({ metadata }) => metadata.deletionTimestamp !== undefined)
+    isAnnotated(podOf(view, node), DELETE_POD_AND_PVC) ||
+    pvcsOf(view, node).some(({ metadata }) => metadata.deletionTimestamp !== undefined)
   );
 }
 
 /** Returns why the node must not be stopped now, as a clause for a status message, or undefined if it can be stopped safely. */
-export function reasonToKeep(view: View, node: LedgerNode): string | undefined {
+export function reasonNotToStop(view: ClusterView, node: NodeState): string | undefined {
   const { quorum, kafka, problem } = view.observed;
   if (quorum === undefined || kafka === undefined) return `Kafka does not respond (${problem})`;
   const needed = kafka.partitions.find(({ replicas, isr, minIsr }) => {
@@ -40,23 +40,25 @@ export function reasonToKeep(view: View, node: LedgerNode): string | undefined {
   if (!voters.some(({ id }) => id === node.id)) return undefined;
   const others = voters.filter(({ id, isCaughtUp }) => id !== node.id && isCaughtUp).length;
   if (others >= majorityOf(voters.length)) return undefined;
-  const controllers = view.ledger.nodes.filter((one) => isController({ roles: rolesOf(podOf(view, one)) })).length;
+  const controllers = view.clusterState.nodes.filter((one) =>
+    isController({ roles: rolesOf(podOf(view, one)) }),
+  ).length;
   if (controllers > 2 || others < controllers - 1)
     return `only ${others} of the other controllers have caught up, and the quorum needs ${majorityOf(voters.length)}`;
-  if (losesVolume(view, node) && view.ledger.nodes.length > 1)
+  if (losesVolume(view, node) && view.clusterState.nodes.length > 1)
     return 'the quorum would not survive the loss of its volume. Use three controllers';
   return undefined;
 }
 
 /** Describes the outage that restarting this node causes no matter how long the operator waits. Returns undefined if there is none. */
-export function outageOf({ observed, ledger }: View, node: LedgerNode): string | undefined {
+export function describeOutage({ observed, clusterState }: ClusterView, node: NodeState): string | undefined {
   const short =
     observed.kafka?.partitions.filter(
       ({ replicas, minIsr }) => isBroker(node) && replicas.includes(node.id) && replicas.length <= minIsr,
     ) ?? [];
   if (short.length > 0)
     return `${short.length} partitions, such as ${partitionName(short[0]!)}, have no replica to spare and will be unavailable`;
-  return isController(node) && ledger.nodes.filter(isController).length <= 2
+  return isController(node) && clusterState.nodes.filter(isController).length <= 2
     ? 'the quorum has no controller to spare and will be unavailable'
     : undefined;
 }

@@ -2,16 +2,16 @@
 import { POD, SECRET } from '../../kinds.ts';
 import { annotationOf, type DataObject, digestOf, type ObjectMeta, type Texts } from '../../objects.ts';
 import { secretText } from '../../secrets.ts';
-import { trustBundleOf } from '../authority.ts';
-import { isBroker, type LedgerNode } from '../ledger.ts';
-import { find, type View } from '../observed.ts';
+import { trustBundleOf } from '../certificate-authority.ts';
+import { isBroker, type NodeState } from '../cluster-state.ts';
+import { type ClusterView, find } from '../observed.ts';
 import { isRunning, podOf } from '../pods.ts';
-import { hostsOf } from '../render/addresses.ts';
+import { subjectAltNames } from '../render/addresses.ts';
 import { listenerKeyFile } from '../render/node-config.ts';
 import { rendered } from '../render/rendered.ts';
 import { DAY_MS } from '../spec/cluster-spec.ts';
 import { isSettled } from './restart-reasons.ts';
-import { applying, type Phase, step } from './step.ts';
+import { applySteps, type Phase, step } from './step.ts';
 
 /** The annotations on a node's Secret. The serial number is also put on the pod, because a change to the pod makes the kubelet refresh the mounted files at once. */
 export const SERIAL = 'skarab.io/serial';
@@ -19,23 +19,26 @@ export const NOT_AFTER = 'skarab.io/not-after';
 const INPUTS = 'skarab.io/inputs';
 const HOSTS = 'skarab.io/hosts';
 
-export function isDue({ observed }: View, notAfterMs: number, renewalMs: number): boolean {
+export function isRenewalDue({ observed }: ClusterView, notAfterMs: number, renewalMs: number): boolean {
   const leftMs = notAfterMs - observed.nowMs;
   return leftMs < renewalMs && (observed.isInMaintenanceWindow || leftMs < DAY_MS);
 }
 
 /** Updates the labels, annotations and owner of a Secret without changing its data. */
-export function relabel(view: View, metadata: ObjectMeta): Phase {
+export function relabel(view: ClusterView, metadata: ObjectMeta): Phase {
   const data = find(view.observed, SECRET, metadata.name)?.data;
-  return applying(view, data === undefined ? [] : [rendered(SECRET, metadata, { data })]);
+  return applySteps(view, data === undefined ? [] : [rendered(SECRET, metadata, { data })]);
 }
 
-const secretOf = ({ spec, observed }: View, node: LedgerNode) => find(observed, SECRET, spec.names.pod(node));
+const secretOf = ({ spec, observed }: ClusterView, node: NodeState) => find(observed, SECRET, spec.names.pod(node));
 const hostsIn = (secret: DataObject | undefined): string[] => annotationOf(secret, HOSTS)?.split(',') ?? [];
 
 /** Returns the signer, trust bundles and listener keys that go into a node's Secret, with a digest of them. Returns undefined until both CAs exist. */
-function inputsOf({ observed }: View, node: LedgerNode) {
-  const [cluster, clients] = [observed.authorities.cluster.state, observed.authorities.clients.state];
+function collectSecretInputs({ observed }: ClusterView, node: NodeState) {
+  const [cluster, clients] = [
+    observed.certificateAuthorities.cluster.state,
+    observed.certificateAuthorities.clients.state,
+  ];
   if (cluster === undefined || clients === undefined) return undefined;
   const own = isBroker(node) ? [...observed.listenerKeys] : [];
   const signer = {
@@ -49,32 +52,36 @@ function inputsOf({ observed }: View, node: LedgerNode) {
 }
 
 /** Whether the node's Secret has the current trust bundles and listener keys, and a certificate that covers all of the node's host names. */
-export function isCertified(view: View, node: LedgerNode): boolean {
+export function hasCurrentSecret(view: ClusterView, node: NodeState): boolean {
   const secret = secretOf(view, node);
-  const digest = inputsOf(view, node)?.digest;
+  const digest = collectSecretInputs(view, node)?.digest;
   return (
     digest !== undefined &&
     annotationOf(secret, INPUTS) === digest &&
-    new Set(hostsOf(view, node)).isSubsetOf(new Set(hostsIn(secret)))
+    new Set(subjectAltNames(view, node)).isSubsetOf(new Set(hostsIn(secret)))
   );
 }
 
-export function usesNewestCertificate(view: View, node: LedgerNode): boolean {
+export function usesNewestCertificate(view: ClusterView, node: NodeState): boolean {
   const isLoaded = view.observed.serials.get(node.id) === annotationOf(secretOf(view, node), SERIAL);
-  return isLoaded && isRunning(podOf(view, node)) && isCertified(view, node);
+  return isLoaded && isRunning(podOf(view, node)) && hasCurrentSecret(view, node);
 }
 
-export function* certifyNode(view: View, node: LedgerNode): Phase {
-  const { names, authorities } = view.spec;
-  const inputs = inputsOf(view, node);
+export function* reconcileNodeSecret(view: ClusterView, node: NodeState): Phase {
+  const { names, certificateAuthorities } = view.spec;
+  const inputs = collectSecretInputs(view, node);
   if (inputs === undefined) return;
   const [name, secret, pod] = [names.pod(node), secretOf(view, node), podOf(view, node)];
   const metadata = (annotations: Texts) => ({ name, labels: names.labels(node), annotations });
-  const isExpiring = isDue(view, Date.parse(annotationOf(secret, NOT_AFTER) ?? ''), authorities.cluster.renewalMs);
-  if (isExpiring || !isCertified(view, node)) {
+  const isExpiring = isRenewalDue(
+    view,
+    Date.parse(annotationOf(secret, NOT_AFTER) ?? ''),
+    certificateAuthorities.cluster.renewalMs,
+  );
+  if (isExpiring || !hasCurrentSecret(view, node)) {
     // Until it restarts, a node still advertises its old host names and reads the keys of its old listeners. So these are dropped only by a later renewal, when no restart is pending.
     const isPruned = (isExpiring || annotationOf(secret, INPUTS) !== inputs.digest) && isSettled(view);
-    const hosts = [...new Set([...hostsOf(view, node), ...(isPruned ? [] : hostsIn(secret))])];
+    const hosts = [...new Set([...subjectAltNames(view, node), ...(isPruned ? [] : hostsIn(secret))])];
     const earlier = Object.keys(secret?.data ?? {}).filter((file) => file.startsWith('listener-') && !isPruned);
     const files = { ...Object.fromEntries(earlier.map((file) => [file, secretText(secret, file)!])), ...inputs.files };
     const annotations = { [INPUTS]: inputs.digest, [HOSTS]: hosts.join() };

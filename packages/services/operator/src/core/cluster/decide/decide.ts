@@ -3,18 +3,18 @@
  */
 import type { Notice } from '../../conditions.ts';
 import { isSame } from '../../objects.ts';
-import type { Ledger } from '../ledger.ts';
-import type { Observed, View } from '../observed.ts';
+import type { ClusterState } from '../cluster-state.ts';
+import type { ClusterView, ObservedState } from '../observed.ts';
 import type { ClusterSpec } from '../spec/cluster-spec.ts';
-import { advanceAuthorities, maintainAuthorities } from './authorities.ts';
-import { firstLedger } from './identity.ts';
-import { launchPods } from './launching.ts';
-import { wantedLedger } from './membership.ts';
+import { advanceCaReplacement, maintainCas } from './certificate-authorities.ts';
+import { initialClusterState } from './identity.ts';
+import { desiredClusterState } from './membership.ts';
 import { deleteUnused, takeOver, writeObjects } from './objects.ts';
-import { fillBrokers, retire } from './retiring.ts';
-import { passOnManualRolls, roll, writeBudget } from './rolling.ts';
+import { launchPods } from './pod-creation.ts';
+import { propagateManualRolls, roll, writeDisruptionBudget } from './rolling-update.ts';
+import { rebalanceToNewBrokers, scaleDown } from './scale-down.ts';
 import { configure, upgradeMetadata } from './settings.ts';
-import { type Phase, type Step, saving, step, wait } from './step.ts';
+import { type Phase, type Step, saveAction, step, wait } from './step.ts';
 import { changeVoters } from './voters.ts';
 
 /** The next step, if there is one. A decision with neither a step nor a wait means that the cluster is ready. */
@@ -30,49 +30,49 @@ export type Attempts = ReadonlyMap<string, string>;
 /** Returns the next step, or the reasons to wait. Errors: InvalidResourceError, before any step is taken, if the resources ask for a dangerous change. */
 export function decide(
   spec: ClusterSpec,
-  ledger: Ledger | undefined,
-  observed: Observed,
+  clusterState: ClusterState | undefined,
+  observed: ObservedState,
   attempts: Attempts,
 ): Decision {
-  const view = { spec, ledger: ledger ?? firstLedger(spec, observed), observed };
-  const wanted = wantedLedger(view);
-  const isCurrent = ledger !== undefined && isSame(wanted, ledger);
-  return firstStepOf(isCurrent ? phases(view) : [step('Note the nodes', saving(view, wanted))], attempts);
+  const view = { spec, clusterState: clusterState ?? initialClusterState(spec, observed), observed };
+  const wanted = desiredClusterState(view);
+  const isCurrent = clusterState !== undefined && isSame(wanted, clusterState);
+  return pickFirstStep(isCurrent ? phases(view) : [step('Note the nodes', saveAction(view, wanted))], attempts);
 }
 
-function* phases(view: View): Phase {
-  yield* maintainAuthorities(view);
+function* phases(view: ClusterView): Phase {
+  yield* maintainCas(view);
   yield* writeObjects(view);
   yield* takeOver(view);
   yield* launchPods(view);
-  yield* passOnManualRolls(view);
-  yield* writeBudget(view);
+  yield* propagateManualRolls(view);
+  yield* writeDisruptionBudget(view);
   yield* changeVoters(view);
   const settings = [...configure(view)];
   yield* settings;
-  yield* retire(view);
+  yield* scaleDown(view);
   // Our configuration files leave out the dynamic configurations. So a pod that Strimzi started must not restart until they are set in Kafka.
   yield* roll(view, settings.length === 0);
   if (view.observed.problem !== undefined) yield wait('Kafka', `Kafka does not respond: ${view.observed.problem}.`);
   yield* upgradeMetadata(view);
-  yield* fillBrokers(view);
-  yield* advanceAuthorities(view);
+  yield* rebalanceToNewBrokers(view);
+  yield* advanceCaReplacement(view);
   yield* deleteUnused(view);
 }
 
 /** Returns the first step that has not been attempted yet, with the waits and warnings before it. A failed step does not block the later ones. */
-export function firstStepOf(findings: Phase, attempts: Attempts): Decision {
+export function pickFirstStep(results: Phase, attempts: Attempts): Decision {
   const waits: Notice[] = [];
   const warnings: Notice[] = [];
-  for (const finding of findings) {
-    if ('wait' in finding) waits.push(finding.wait);
-    else if ('warning' in finding) warnings.push(finding.warning);
+  for (const result of results) {
+    if ('wait' in result) waits.push(result.wait);
+    else if ('warning' in result) warnings.push(result.warning);
     else {
-      const error = attempts.get(finding.text);
-      if (error === undefined) return { step: finding, waits, warnings };
+      const error = attempts.get(result.text);
+      if (error === undefined) return { step: result, waits, warnings };
       if (error === '')
-        waits.push({ reason: 'Kafka', message: `Waiting for the effect of this step: ${finding.text}.` });
-      else waits.unshift({ reason: 'StepFailed', message: `This step has failed: ${finding.text}. ${error}` });
+        waits.push({ reason: 'Kafka', message: `Waiting for the effect of this step: ${result.text}.` });
+      else waits.unshift({ reason: 'StepFailed', message: `This step has failed: ${result.text}. ${error}` });
     }
   }
   return { waits, warnings };

@@ -1,21 +1,21 @@
 /** Determines the cluster ID and the nodes of a cluster that has no stored state: from the copy on its PVCs, from what Strimzi has left, or by generating a new ID. */
 import { isUuid } from '@skarab/base';
-import { Refusal } from '../../conditions.ts';
-import { CLAIM, POD } from '../../kinds.ts';
+import { InvalidResourceError } from '../../conditions.ts';
+import { POD, PVC } from '../../kinds.ts';
 import { annotationOf, type KubeObject, labelOf } from '../../objects.ts';
 import { isFromStrimzi } from '../../ownership.ts';
-import { isController, LEDGER_ANNOTATION, type Ledger, type LedgerNode } from '../ledger.ts';
+import { CLUSTER_STATE_ANNOTATION, type ClusterState, isController, type NodeState } from '../cluster-state.ts';
 import { CONTROLLER_PORT } from '../names.ts';
-import { findAll, type Observed, type View } from '../observed.ts';
+import { type ClusterView, findAll, type ObservedState } from '../observed.ts';
 import type { ClusterSpec } from '../spec/cluster-spec.ts';
 import type { Pool } from '../spec/pools.ts';
 
-export function ledgerOn(claim: KubeObject): Ledger | undefined {
-  const text = annotationOf(claim, LEDGER_ANNOTATION);
+export function clusterStateOnPvc(pvc: KubeObject): ClusterState | undefined {
+  const text = annotationOf(pvc, CLUSTER_STATE_ANNOTATION);
   return text === undefined ? undefined : JSON.parse(text);
 }
 
-export function newNode(id: number, { name, roles, volumes, metadataVolume }: Pool): LedgerNode {
+export function newNode(id: number, { name, roles, volumes, metadataVolume }: Pool): NodeState {
   return {
     id,
     pool: name,
@@ -26,20 +26,20 @@ export function newNode(id: number, { name, roles, volumes, metadataVolume }: Po
 }
 
 /** Returns the initial state for a cluster that has no state ConfigMap. Errors: InvalidResourceError if PVCs or pods exist but their cluster ID is unknown. */
-export function firstLedger(spec: ClusterSpec, observed: Observed): Ledger {
-  const claims = findAll(observed, CLAIM).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+export function initialClusterState(spec: ClusterSpec, observed: ObservedState): ClusterState {
+  const pvcs = findAll(observed, PVC).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   const objects = [
-    ...claims,
+    ...pvcs,
     ...findAll(observed, POD).filter((pod) => labelOf(pod, 'strimzi.io/name') === spec.names.component),
   ];
-  const [copy] = claims.flatMap((claim) => ledgerOn(claim) ?? []).sort((a, b) => b.revision - a.revision);
+  const [copy] = pvcs.flatMap((pvc) => clusterStateOnPvc(pvc) ?? []).sort((a, b) => b.revision - a.revision);
   if (copy !== undefined) return copy;
   const living = objects.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   if (living.length === 0) return { revision: 0, clusterId: observed.newId(), isNew: true, configKeys: [], nodes: [] };
   const clusterId = annotationOf(spec.resource, 'skarab.io/cluster-id') ?? spec.resource.status?.clusterId;
   if (clusterId === undefined || !isUuid(clusterId)) {
     const { kind, metadata } = living[0]!;
-    throw new Refusal(
+    throw new InvalidResourceError(
       `The ${kind} ${metadata.name} is left from a cluster whose ID is not known. To use it, set the annotation skarab.io/cluster-id to the cluster.id in its meta.properties. To start without its records, delete it.`,
       'UnknownVolume',
     );
@@ -52,18 +52,18 @@ export function firstLedger(spec: ClusterSpec, observed: Observed): Ledger {
     const { nodeIds = found.slice(0, pool.replicas), roles = pool.roles } = pool.resource.status ?? {};
     return nodeIds.map((id) => newNode(id, { ...pool, roles: roles.toSorted() }));
   });
-  const ledger = { revision: 0, clusterId, configKeys: [], nodes: nodes.sort((a, b) => a.id - b.id) };
-  if (!living.some((object) => isFromStrimzi(object, spec.resource))) return ledger;
-  const address = (node: LedgerNode) =>
+  const clusterState = { revision: 0, clusterId, configKeys: [], nodes: nodes.sort((a, b) => a.id - b.id) };
+  if (!living.some((object) => isFromStrimzi(object, spec.resource))) return clusterState;
+  const address = (node: NodeState) =>
     `${node.id}@${spec.names.nodeHost(node)}.${spec.installation.dnsDomain}:${CONTROLLER_PORT}`;
-  return { ...ledger, voters: nodes.filter(isController).map(address).join(), isTakingOver: true };
+  return { ...clusterState, voters: nodes.filter(isController).map(address).join(), isTakingOver: true };
 }
 
 /** Whether the cluster has lost all its data, because all its volumes were ephemeral and all its pods are gone. */
-export function hasVanished({ spec, ledger, observed }: View): boolean {
-  const names = new Set(ledger.nodes.map((node) => spec.names.pod(node)));
+export function hasLostAllData({ spec, clusterState, observed }: ClusterView): boolean {
+  const names = new Set(clusterState.nodes.map((node) => spec.names.pod(node)));
   return (
-    ledger.nodes.every(({ volumes }) => volumes.every(({ isPersistent }) => !isPersistent)) &&
+    clusterState.nodes.every(({ volumes }) => volumes.every(({ isPersistent }) => !isPersistent)) &&
     findAll(observed, POD).every(
       ({ metadata }) => !names.has(metadata.name) || metadata.deletionTimestamp !== undefined,
     )
@@ -71,7 +71,7 @@ export function hasVanished({ spec, ledger, observed }: View): boolean {
 }
 
 /** Returns the argument `--initial-controllers` for a new quorum. */
-export function foundersOf({ spec, observed }: View, nodes: readonly LedgerNode[]): string {
+export function buildInitialVoters({ spec, observed }: ClusterView, nodes: readonly NodeState[]): string {
   return nodes
     .filter(isController)
     .map((node) => `${node.id}@${spec.names.nodeHost(node)}:${CONTROLLER_PORT}:${observed.newId()}`)

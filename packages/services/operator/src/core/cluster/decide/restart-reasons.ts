@@ -1,23 +1,27 @@
 /** Determines why a node's pod must be restarted. */
-import { CLAIM, type Claim } from '../../kinds.ts';
+import { PVC, type Pvc } from '../../kinds.ts';
 import { annotationOf, isAnnotated, type Texts } from '../../objects.ts';
-import type { LedgerNode } from '../ledger.ts';
-import { find, type Site } from '../observed.ts';
+import type { NodeState } from '../cluster-state.ts';
+import { find, type PodView } from '../observed.ts';
 import { isReady, podOf, STARTED_WITH } from '../pods.ts';
-import { blueprintOf } from './launching.ts';
+import { podTemplateOf } from './pod-creation.ts';
 
 export const MANUAL_ROLL = 'strimzi.io/manual-rolling-update';
-export const DELETE_CLAIMS = 'strimzi.io/delete-pod-and-pvc';
+export const DELETE_POD_AND_PVC = 'strimzi.io/delete-pod-and-pvc';
 /** How long a file system resize may be pending before the pod is restarted for it. The kubelet resizes most file systems online. */
 const RESIZE_MS = 300_000;
 
-export function claimsOf({ spec, observed }: Site, node: LedgerNode): Claim[] {
-  return node.volumes.flatMap(({ name }) => find(observed, CLAIM, spec.names.claim(node, name)) ?? []);
+export function pvcsOf({ spec, observed }: PodView, node: NodeState): Pvc[] {
+  return node.volumes.flatMap(({ name }) => find(observed, PVC, spec.names.pvc(node, name)) ?? []);
 }
 
 /** Returns why the pod needs a restart, as clauses that follow "because" in an event. The list is empty if the pod is up to date. */
-export function reasonsToRestart(site: Site, node: LedgerNode, digests = blueprintOf(site, node)?.digests): string[] {
-  const pod = podOf(site, node);
+export function reasonsToRestart(
+  view: PodView,
+  node: NodeState,
+  digests = podTemplateOf(view, node)?.digests,
+): string[] {
+  const pod = podOf(view, node);
   if (
     pod === undefined ||
     digests === undefined ||
@@ -31,19 +35,19 @@ export function reasonsToRestart(site: Site, node: LedgerNode, digests = bluepri
   const reasons = changed
     .filter((part) => part !== 'pod' || !changed.includes('image'))
     .map((part) => `its ${part} has changed`);
-  for (const annotation of [MANUAL_ROLL, DELETE_CLAIMS])
+  for (const annotation of [MANUAL_ROLL, DELETE_POD_AND_PVC])
     if (isAnnotated(pod, annotation)) reasons.push(`it has the annotation ${annotation}`);
-  for (const { metadata, status } of claimsOf(site, node)) {
+  for (const { metadata, status } of pvcsOf(view, node)) {
     if (metadata.deletionTimestamp !== undefined) reasons.push(`its claim ${metadata.name} is being deleted`);
     const sinceMs = Date.parse(
       status?.conditions?.find(({ type }) => type === 'FileSystemResizePending')?.lastTransitionTime ?? '',
     );
-    if (sinceMs > Date.parse(pod.metadata.creationTimestamp ?? '') && site.observed.nowMs > sinceMs + RESIZE_MS)
+    if (sinceMs > Date.parse(pod.metadata.creationTimestamp ?? '') && view.observed.nowMs > sinceMs + RESIZE_MS)
       reasons.push(`its claim ${metadata.name} has grown`);
   }
   return reasons;
 }
 
 /** Whether every pod is ready and none needs a restart. */
-export const isSettled = (site: Site): boolean =>
-  site.ledger.nodes.every((node) => isReady(podOf(site, node)) && reasonsToRestart(site, node).length === 0);
+export const isSettled = (view: PodView): boolean =>
+  view.clusterState.nodes.every((node) => isReady(podOf(view, node)) && reasonsToRestart(view, node).length === 0);

@@ -1,9 +1,9 @@
 /** Applies the changes that need no restart: dynamic broker configurations, default quotas, and `metadata.version`. */
 import { isSame } from '../../objects.ts';
-import type { KafkaState, View } from '../observed.ts';
+import type { ClusterView, KafkaState } from '../observed.ts';
 import { metadataVersionOf } from '../spec/versions.ts';
 import { isSettled } from './restart-reasons.ts';
-import { notable, type Phase, saving, step, warn } from './step.ts';
+import { type Phase, saveAction, step, stepWithEvent, warn } from './step.ts';
 
 /** With eligible leader replicas (ELR) enabled, Kafka does not allow deleting this cluster-wide configuration. It is set to Kafka's default instead. */
 const UNDELETABLE: Readonly<Record<string, string>> = { 'min.insync.replicas': '1' };
@@ -14,14 +14,14 @@ function isEqual(a: string | undefined, b: string): boolean {
   return a !== undefined && (plain(a) === plain(b) || (/[.e]/i.test(a + b) && Number(a) === Number(b)));
 }
 
-export function* configure(view: View): Phase {
-  const { spec, ledger } = view;
+export function* configure(view: ClusterView): Phase {
+  const { spec, clusterState } = view;
   const { kafka } = view.observed;
   if (kafka === undefined) return;
   const { dynamic } = spec.configuration;
-  const keys = [...new Set([...ledger.configKeys, ...Object.keys(dynamic)])].sort();
-  if (keys.length > ledger.configKeys.length)
-    return yield step('Note the new configurations', saving(view, { ...ledger, configKeys: keys }));
+  const keys = [...new Set([...clusterState.configKeys, ...Object.keys(dynamic)])].sort();
+  if (keys.length > clusterState.configKeys.length)
+    return yield step('Note the new configurations', saveAction(view, { ...clusterState, configKeys: keys }));
   // These keys were removed from the resource, or now contain a `${…}` variable. A value with a variable goes into the configuration files, and takes effect after a restart.
   const gone = keys.filter((name) => !(name in dynamic));
   const restored = gone.flatMap((name) => (name in UNDELETABLE ? [[name, UNDELETABLE[name]!] as const] : []));
@@ -29,7 +29,7 @@ export function* configure(view: View): Phase {
   const remove = gone.filter((name) => name in kafka.config && !(name in UNDELETABLE));
   if (set.length + remove.length > 0) {
     const names = [...set.map(([name]) => name), ...remove].join(', ');
-    return yield notable('Configuration', `Change ${names} without a restart`, {
+    return yield stepWithEvent('Configuration', `Change ${names} without a restart`, {
       type: 'configure',
       set: Object.fromEntries(set),
       remove,
@@ -48,18 +48,18 @@ export function* configure(view: View): Phase {
   if (gone.length > 0)
     yield step(
       'Forget the removed configurations',
-      saving(view, { ...ledger, configKeys: Object.keys(dynamic).sort() }),
+      saveAction(view, { ...clusterState, configKeys: Object.keys(dynamic).sort() }),
     );
   yield* setQuotas(view, kafka);
-  if (ledger.isNew && ledger.founders === undefined)
-    yield step('Open the cluster to clients', saving(view, { ...ledger, isNew: undefined }));
+  if (clusterState.isNew && clusterState.initialVoters === undefined)
+    yield step('Open the cluster to clients', saveAction(view, { ...clusterState, isNew: undefined }));
 }
 
-function* setQuotas(view: View, { defaultQuotas }: KafkaState): Phase {
-  const { ledger } = view;
+function* setQuotas(view: ClusterView, { defaultQuotas }: KafkaState): Phase {
+  const { clusterState } = view;
   const { quotas } = view.spec.kafka;
-  if (!ledger.hasQuotas) {
-    if (quotas !== undefined) yield step('Note the quotas', saving(view, { ...ledger, hasQuotas: true }));
+  if (!clusterState.hasQuotas) {
+    if (quotas !== undefined) yield step('Note the quotas', saveAction(view, { ...clusterState, hasQuotas: true }));
     return;
   }
   const all = {
@@ -74,12 +74,13 @@ function* setQuotas(view: View, { defaultQuotas }: KafkaState): Phase {
   >;
   const remove = Object.keys(defaultQuotas).filter((name) => !(name in set));
   if (!isSame(set, defaultQuotas))
-    yield notable('Configuration', 'Change the default quotas', { type: 'quotas', set, remove });
-  else if (quotas === undefined) yield step('Forget the quotas', saving(view, { ...ledger, hasQuotas: undefined }));
+    yield stepWithEvent('Configuration', 'Change the default quotas', { type: 'quotas', set, remove });
+  else if (quotas === undefined)
+    yield step('Forget the quotas', saveAction(view, { ...clusterState, hasQuotas: undefined }));
 }
 
 /** Raises `metadata.version`. It waits until all nodes run the new image, because older nodes cannot read newer metadata. */
-export function* upgradeMetadata(view: View): Phase {
+export function* upgradeMetadata(view: ClusterView): Phase {
   const { metadataLevel: level } = view.spec;
   const current = view.observed.kafka?.metadataLevel ?? level;
   if (current > level)
@@ -88,5 +89,8 @@ export function* upgradeMetadata(view: View): Phase {
       `The metadataVersion stays ${metadataVersionOf(current) ?? current}, because it cannot be lowered to ${metadataVersionOf(level)}.`,
     );
   if (current < level && isSettled(view))
-    yield notable('Upgrade', `Raise the metadataVersion to ${metadataVersionOf(level)}`, { type: 'upgrade', level });
+    yield stepWithEvent('Upgrade', `Raise the metadataVersion to ${metadataVersionOf(level)}`, {
+      type: 'upgrade',
+      level,
+    });
 }

@@ -3,11 +3,11 @@ import type { Notice } from '../../conditions.ts';
 import { INSTALLATION_KEY } from '../../installation.ts';
 import { CONFIG_MAP } from '../../kinds.ts';
 import { canonicalJson, type Kind, type KubeObject, type ObjectMeta, type Texts } from '../../objects.ts';
-import { isUpToDate, owned } from '../../ownership.ts';
-import type { Authority, Signer } from '../authority.ts';
-import { LEDGER_KEY, type Ledger } from '../ledger.ts';
-import type { AuthorityName } from '../names.ts';
-import { find, type Site, type View } from '../observed.ts';
+import { isUpToDate, withOwnership } from '../../ownership.ts';
+import type { CertificateAuthority, Signer } from '../certificate-authority.ts';
+import { CLUSTER_STATE_KEY, type ClusterState } from '../cluster-state.ts';
+import type { CaName } from '../names.ts';
+import { type ClusterView, find, type PodView } from '../observed.ts';
 import { type Rendered, rendered } from '../render/rendered.ts';
 
 export type KubernetesAction =
@@ -25,9 +25,9 @@ export type KubernetesAction =
 export type CertificateAction =
   | {
       readonly type: 'authority';
-      readonly which: AuthorityName;
+      readonly which: CaName;
       readonly metadata: ObjectMeta;
-      readonly authority: Authority | undefined;
+      readonly ca: CertificateAuthority | undefined;
       /** What to generate before the Secret is written: the first CA key, a renewed certificate for the current key, or the next key. */
       readonly make?: 'first' | 'renewed' | 'next';
     }
@@ -63,34 +63,37 @@ export interface Step {
 }
 
 /** What a phase of `decide` yields: a step to take, a reason to wait, or a warning. Each phase checks its own preconditions, because a step of an earlier phase may have failed. */
-export type Finding = Step | { readonly wait: Notice } | { readonly warning: Notice };
-export type Phase = Iterable<Finding>;
+export type PhaseResult = Step | { readonly wait: Notice } | { readonly warning: Notice };
+export type Phase = Iterable<PhaseResult>;
 
 export const step = (text: string, ...actions: readonly Action[]): Step => ({ text, actions });
-export const notable = (reason: string, text: string, ...actions: readonly Action[]): Step => ({
+export const stepWithEvent = (reason: string, text: string, ...actions: readonly Action[]): Step => ({
   text,
   actions,
   reason,
 });
-export const wait = (reason: string, message: string): Finding => ({ wait: { reason, message } });
-export const warn = (reason: string, message: string): Finding => ({ warning: { reason, message } });
+export const wait = (reason: string, message: string): PhaseResult => ({ wait: { reason, message } });
+export const warn = (reason: string, message: string): PhaseResult => ({ warning: { reason, message } });
 
-export function saving(view: View, ledger: Ledger): Action {
-  return { type: 'apply', ...renderLedger(view, { ...ledger, revision: ledger.revision + 1 }) };
+export function saveAction(view: ClusterView, clusterState: ClusterState): Action {
+  return { type: 'apply', ...renderClusterState(view, { ...clusterState, revision: clusterState.revision + 1 }) };
 }
 
-export function renderLedger({ spec: { names, installation } }: View, ledger: Ledger): Rendered {
-  const data = { [LEDGER_KEY]: canonicalJson(ledger), [INSTALLATION_KEY]: canonicalJson(installation) };
-  return rendered(CONFIG_MAP, { name: names.ledger, labels: names.labels() }, { data });
+export function renderClusterState(
+  { spec: { names, installation } }: ClusterView,
+  clusterState: ClusterState,
+): Rendered {
+  const data = { [CLUSTER_STATE_KEY]: canonicalJson(clusterState), [INSTALLATION_KEY]: canonicalJson(installation) };
+  return rendered(CONFIG_MAP, { name: names.clusterState, labels: names.labels() }, { data });
 }
 
 /** Yields a step for each of the objects that is missing or out of date. */
-export function* applying({ spec, observed }: Site, objects: readonly Rendered[]): Phase {
+export function* applySteps({ spec, observed }: PodView, objects: readonly Rendered[]): Phase {
   for (const { kind, object } of objects) {
     const existing = find(observed, kind, object.metadata.name);
-    if (existing === undefined || !isUpToDate(existing, owned(object, spec.resource)))
+    if (existing === undefined || !isUpToDate(existing, withOwnership(object, spec.resource)))
       yield step(`Write the ${kind.kind} ${object.metadata.name}`, { type: 'apply', kind, object });
   }
 }
 
-export const deleting = (kind: Kind, object: KubeObject): Action => ({ type: 'delete', kind, object });
+export const deleteAction = (kind: Kind, object: KubeObject): Action => ({ type: 'delete', kind, object });

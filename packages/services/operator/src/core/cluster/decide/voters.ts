@@ -7,22 +7,22 @@
  *
  * A controller that has lost its volume returns as an observer with a new directory ID. Its old voter entry is removed, and it is added again like a new controller.
  */
-import { isController } from '../ledger.ts';
-import type { QuorumMember, View } from '../observed.ts';
+import { isController } from '../cluster-state.ts';
+import type { ClusterView, QuorumMember } from '../observed.ts';
 import { isReady, podOf, rolesOf } from '../pods.ts';
 import { majorityOf } from './availability.ts';
-import { wantedRoles } from './membership.ts';
-import { notable, type Phase, saving, step, wait } from './step.ts';
+import { desiredRoles } from './membership.ts';
+import { type Phase, saveAction, step, stepWithEvent, wait } from './step.ts';
 
-export function* changeVoters(view: View): Phase {
-  const { spec, ledger } = view;
+export function* changeVoters(view: ClusterView): Phase {
+  const { spec, clusterState } = view;
   const { quorum } = view.observed;
-  if (quorum === undefined || ledger.voters !== undefined) return;
-  if (ledger.founders !== undefined)
-    return yield step('Note that the quorum exists', saving(view, { ...ledger, founders: undefined }));
+  if (quorum === undefined || clusterState.voters !== undefined) return;
+  if (clusterState.initialVoters !== undefined)
+    return yield step('Note that the quorum exists', saveAction(view, { ...clusterState, initialVoters: undefined }));
   const voters = quorum.members.filter(({ isVoter }) => isVoter);
   const removal = ({ id, directoryId }: QuorumMember) => ({ type: 'removeVoter', id, directoryId }) as const;
-  const wanted = ledger.nodes.filter((node) => isController({ roles: wantedRoles(view, node) }));
+  const wanted = clusterState.nodes.filter((node) => isController({ roles: desiredRoles(view, node) }));
   let isComplete = true;
   for (const node of wanted) {
     const name = spec.names.pod(node);
@@ -32,23 +32,25 @@ export function* changeVoters(view: View): Phase {
     isComplete = false;
     const pod = podOf(view, node);
     if (voter !== undefined)
-      yield notable('Quorum', `Remove the vote that ${name} had with its lost volume`, removal(voter));
+      yield stepWithEvent('Quorum', `Remove the vote that ${name} had with its lost volume`, removal(voter));
     else if (observer === undefined || !isReady(pod) || !rolesOf(pod).includes('controller'))
       yield wait('Quorum', `Waiting for ${name} to catch up with the quorum.`);
     else
-      yield notable('Quorum', `Make ${name} a voter`, {
+      yield stepWithEvent('Quorum', `Make ${name} a voter`, {
         type: 'addVoter',
         id: node.id,
         directoryId: observer.directoryId,
         host: spec.names.nodeHost(node),
       });
   }
-  const unwanted = voters.filter(({ id }) => ledger.nodes.some((node) => node.id === id && !wanted.includes(node)));
+  const unwanted = voters.filter(({ id }) =>
+    clusterState.nodes.some((node) => node.id === id && !wanted.includes(node)),
+  );
   const rank = ({ id, isCaughtUp }: QuorumMember): number => Number(isCaughtUp) + Number(id === quorum.leaderId);
   const [first] = unwanted.sort((a, b) => rank(a) - rank(b));
   if (first === undefined || !isComplete) return;
   const left = voters.filter((voter) => voter !== first && voter.isCaughtUp).length;
   if (left < majorityOf(voters.length - 1))
     yield wait('Quorum', `Node ${first.id} keeps its vote until a majority of the other controllers has caught up.`);
-  else yield notable('Quorum', `Remove the vote of node ${first.id}`, removal(first));
+  else yield stepWithEvent('Quorum', `Remove the vote of node ${first.id}`, removal(first));
 }

@@ -1,8 +1,8 @@
 /** Computes the addresses at which clients reach the bootstrap service and each broker. */
 import { ROUTE, SERVICE } from '../../kinds.ts';
-import { isBroker, type LedgerNode } from '../ledger.ts';
+import { isBroker, type NodeState } from '../cluster-state.ts';
 import type { NodeName } from '../names.ts';
-import { find, type View } from '../observed.ts';
+import { type ClusterView, find } from '../observed.ts';
 import { placementOf, podOf } from '../pods.ts';
 import type { Listener } from '../resources.ts';
 import { brokerExposure, isRouted } from '../spec/listeners.ts';
@@ -19,7 +19,7 @@ export const addressKey = ({ name }: Listener): string => `address.${name}`;
 export const addressText = ({ host, port }: Address): string => `${host?.includes(':') ? `[${host}]` : host}:${port}`;
 
 /** Returns the address that Kubernetes has assigned to a broker, or to the bootstrap service if `node` is undefined. */
-function assignedAddress(view: View, listener: Listener, node: NodeName | undefined): Address {
+function assignedAddress(view: ClusterView, listener: Listener, node: NodeName | undefined): Address {
   const { names, installation } = view.spec;
   const { type, port, configuration = {} } = listener;
   const name = names.listenerService(listener, node);
@@ -44,7 +44,7 @@ function assignedAddress(view: View, listener: Listener, node: NodeName | undefi
 }
 
 /** Returns the address for `advertised.listeners`. For a node port listener without `advertisedHost`, the host is a variable that the broker resolves from its placement file at startup. */
-export function advertisedAddress(view: View, listener: Listener, node: NodeName): Address {
+export function advertisedAddress(view: ClusterView, listener: Listener, node: NodeName): Address {
   const { advertisedHost, advertisedPort } = brokerExposure(listener, view.spec.names, node);
   const { host, port } = assignedAddress(view, listener, node);
   const placed =
@@ -52,10 +52,10 @@ export function advertisedAddress(view: View, listener: Listener, node: NodeName
   return { host: advertisedHost ?? placed, port: advertisedPort ?? port };
 }
 
-export function bootstrapAddresses(view: View, listener: Listener): Address[] {
+export function bootstrapAddresses(view: ClusterView, listener: Listener): Address[] {
   const own = assignedAddress(view, listener, undefined);
   if (listener.type !== 'nodeport' && listener.configuration?.createBootstrapService !== false) return [own];
-  const addresses = view.ledger.nodes.filter(isBroker).map((node) => {
+  const addresses = view.clusterState.nodes.filter(isBroker).map((node) => {
     const { host, port } = assignedAddress(view, listener, node);
     return {
       host: brokerExposure(listener, view.spec.names, node).advertisedHost ?? host,
@@ -66,7 +66,7 @@ export function bootstrapAddresses(view: View, listener: Listener): Address[] {
 }
 
 /** Returns the subject alternative names for a node's certificate: all DNS names and IP addresses at which it can be reached. */
-export function hostsOf(view: View, node: LedgerNode): string[] {
+export function subjectAltNames(view: ClusterView, node: NodeState): string[] {
   const { names, installation, kafka } = view.spec;
   const forms = (service: string): string[] => {
     const host = names.serviceHost(service);

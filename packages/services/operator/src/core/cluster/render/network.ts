@@ -1,72 +1,72 @@
 /** Renders a cluster's Services, Ingresses, routes and NetworkPolicy. */
 import { INGRESS, NETWORK_POLICY, ROUTE, SERVICE, TLS_ROUTE } from '../../kinds.ts';
-import { type MetadataTemplate, metadataOf } from '../../templates.ts';
-import { isBroker, type LedgerNode } from '../ledger.ts';
+import { buildMetadata, type MetadataTemplate } from '../../templates.ts';
+import { isBroker, type NodeState } from '../cluster-state.ts';
 import { CONTROLLER_PORT, METRICS_PORT, portName, REPLICATION_PORT } from '../names.ts';
-import type { View } from '../observed.ts';
+import type { ClusterView } from '../observed.ts';
 import type { Exposure, IpFamilies, Listener } from '../resources.ts';
 import type { ClusterSpec } from '../spec/cluster-spec.ts';
 import { brokerExposure, isRouted } from '../spec/listeners.ts';
 import { type Rendered, rendered } from './rendered.ts';
 
-const portOf = (name: string, port: number) => ({ name, port, targetPort: port, protocol: 'TCP' });
+const servicePort = (name: string, port: number) => ({ name, port, targetPort: port, protocol: 'TCP' });
 const familiesOf = ({ ipFamilies, ipFamilyPolicy }: IpFamilies = {}) => ({ ipFamilies, ipFamilyPolicy });
 
-export function renderNetwork(view: View): Rendered[] {
-  const { spec, ledger } = view;
+export function renderNetwork(view: ClusterView): Rendered[] {
+  const { spec, clusterState } = view;
   const { names, kafka } = spec;
   const { bootstrapService, brokersService } = kafka.template ?? {};
   const internal = kafka.listeners.filter(({ type }) => type === 'internal');
   const ports = [
-    portOf('tcp-replication', REPLICATION_PORT),
-    ...internal.map((one) => portOf(portName(one), one.port)),
+    servicePort('tcp-replication', REPLICATION_PORT),
+    ...internal.map((one) => servicePort(portName(one), one.port)),
   ];
   const exposed = kafka.listeners.filter(({ type }) => type !== 'internal');
   return [
-    rendered(SERVICE, metadataOf(names.brokers, names.labels(), brokersService), {
+    rendered(SERVICE, buildMetadata(names.brokers, names.labels(), brokersService), {
       spec: {
         clusterIP: 'None',
         // Nodes must find each other before they are ready.
         publishNotReadyAddresses: true,
         selector: names.selector,
-        ports: [portOf('tcp-ctrlplane', CONTROLLER_PORT), ...ports],
+        ports: [servicePort('tcp-ctrlplane', CONTROLLER_PORT), ...ports],
         ...familiesOf(brokersService),
       },
     }),
     rendered(
       SERVICE,
-      metadataOf(names.bootstrap, { ...names.labels(), 'strimzi.io/discovery': 'true' }, bootstrapService),
+      buildMetadata(names.bootstrap, { ...names.labels(), 'strimzi.io/discovery': 'true' }, bootstrapService),
       {
         spec: { selector: bootstrapSelector(view), ports, ...familiesOf(bootstrapService) },
       },
     ),
     ...exposed.flatMap((listener) =>
-      [undefined, ...ledger.nodes.filter(isBroker)].flatMap((node) => expose(view, listener, node)),
+      [undefined, ...clusterState.nodes.filter(isBroker)].flatMap((node) => expose(view, listener, node)),
     ),
     networkPolicy(spec),
   ];
 }
 
 /** Returns the pod selector of the bootstrap Services. It matches no pod until a new cluster has its dynamic configurations, such as `min.insync.replicas`. */
-function bootstrapSelector({ spec, ledger }: View) {
-  return { ...spec.names.selector, 'strimzi.io/broker-role': ledger.isNew ? 'pending' : 'true' };
+function bootstrapSelector({ spec, clusterState }: ClusterView) {
+  return { ...spec.names.selector, 'strimzi.io/broker-role': clusterState.isNew ? 'pending' : 'true' };
 }
 
 /** Renders the Service, and the Ingress or route if there is one, that exposes a listener for one broker, or for bootstrapping if `node` is undefined. */
-function expose(view: View, listener: Listener, node: LedgerNode | undefined): Rendered[] {
+function expose(view: ClusterView, listener: Listener, node: NodeState | undefined): Rendered[] {
   const { names, kafka, pools } = view.spec;
   const { type, configuration: config = {} } = listener;
   if (node === undefined && config.createBootstrapService === false) return [];
   const exposure: Exposure = node === undefined ? (config.bootstrap ?? {}) : brokerExposure(listener, names, node);
   const template = node ? pools.get(node.pool)?.template.perPodService : kafka.template?.externalBootstrapService;
   const own = isRouted(listener) ? undefined : { metadata: exposure };
-  const metadata = metadataOf(names.listenerService(listener, node), names.labels(node), template, own);
+  const metadata = buildMetadata(names.listenerService(listener, node), names.labels(node), template, own);
   const spec = {
     type: type === 'nodeport' ? 'NodePort' : type === 'loadbalancer' ? 'LoadBalancer' : 'ClusterIP',
     selector: node
       ? { ...names.selector, 'statefulset.kubernetes.io/pod-name': names.pod(node) }
       : bootstrapSelector(view),
-    ports: [{ ...portOf(portName(listener), listener.port), nodePort: exposure.nodePort }],
+    ports: [{ ...servicePort(portName(listener), listener.port), nodePort: exposure.nodePort }],
     // A broker can lead partitions before its pod is ready, so its own Service must already reach it.
     publishNotReadyAddresses: config.publishNotReadyAddresses ?? node !== undefined,
     externalIPs: exposure.externalIPs,
@@ -85,7 +85,7 @@ function expose(view: View, listener: Listener, node: LedgerNode | undefined): R
 function routeTo(
   { names, kafka, pools }: ClusterSpec,
   listener: Listener,
-  node: LedgerNode | undefined,
+  node: NodeState | undefined,
   exposure: Exposure,
 ): Rendered {
   const { type, port, configuration: config = {} } = listener;
@@ -96,7 +96,7 @@ function routeTo(
     type === 'ingress'
       ? [PASSTHROUGH, node ? perPodIngress : externalBootstrapIngress]
       : [node ? perPodRoute : externalBootstrapRoute];
-  const metadata = metadataOf(names.listenerRoute(listener, node), names.labels(node), ...templates, {
+  const metadata = buildMetadata(names.listenerRoute(listener, node), names.labels(node), ...templates, {
     metadata: exposure,
   });
   if (type === 'ingress') {
@@ -138,6 +138,6 @@ function networkPolicy({ names, kafka, installation }: ClusterSpec): Rendered {
     ...kafka.listeners.map(({ port, networkPolicyPeers }) => rule(port, networkPolicyPeers)),
     ...(kafka.metricsConfig === undefined ? [] : [rule(METRICS_PORT)]),
   ];
-  const metadata = metadataOf(`${names.cluster}-network-policy-kafka`, names.labels());
+  const metadata = buildMetadata(`${names.cluster}-network-policy-kafka`, names.labels());
   return rendered(NETWORK_POLICY, metadata, { spec: { podSelector, policyTypes: ['Ingress'], ingress } });
 }

@@ -1,6 +1,6 @@
 /** The configuration file of a node. */
 import type { Texts } from '../../objects.ts';
-import { isBroker, isController, type LedgerNode } from '../ledger.ts';
+import { isBroker, isController, type NodeState } from '../cluster-state.ts';
 import {
   CONTROLLER_LISTENER,
   CONTROLLER_PORT,
@@ -9,7 +9,7 @@ import {
   REPLICATION_LISTENER,
   REPLICATION_PORT,
 } from '../names.ts';
-import type { View } from '../observed.ts';
+import type { ClusterView } from '../observed.ts';
 import type { Listener } from '../resources.ts';
 import { usesSasl } from '../spec/authentication.ts';
 import { addressText, advertisedAddress } from './addresses.ts';
@@ -33,7 +33,7 @@ function tlsConfig(listener: string, keyFile: string, trustFile: string | undefi
 }
 
 /** Returns the node's static configuration, any change of which needs a restart. Returns undefined until Kubernetes has assigned all listener addresses. */
-export function nodeConfig(view: View, node: LedgerNode): Texts | undefined {
+export function nodeConfig(view: ClusterView, node: NodeState): Texts | undefined {
   const { names, kafka, configuration } = view.spec;
   const listeners = isBroker(node) ? kafka.listeners : [];
   const host = names.nodeHost(node);
@@ -84,23 +84,23 @@ export function nodeConfig(view: View, node: LedgerNode): Texts | undefined {
   return Object.assign(Object.fromEntries(shared), isBroker(node) && brokerConfig(view), ...stores, ...secured, own);
 }
 
-function brokerConfig({ spec }: View): Texts {
+function brokerConfig({ spec }: ClusterView): Texts {
   const { rack } = spec.kafka;
   const variable =
     rack?.type === 'environment-variable'
       ? `strimzienv:${rack.envVarName}`
       : 'strimzifile:/opt/kafka/init/placement:rack';
   return {
-    ...spec.configuration.ofBrokers,
+    ...spec.configuration.brokerOnly,
     'inter.broker.listener.name': REPLICATION_LISTENER,
     ...(rack !== undefined && { 'broker.rack': `\${${variable}}` }),
   };
 }
 
 /** Returns the configuration by which a node finds the quorum. A change needs no restart, because a running node learns about new voters from the metadata log. */
-export function quorumConfig({ spec, ledger }: View): Texts {
-  if (ledger.voters !== undefined) return { 'controller.quorum.voters': ledger.voters };
-  const controllers = ledger.nodes
+export function quorumConfig({ spec, clusterState }: ClusterView): Texts {
+  if (clusterState.voters !== undefined) return { 'controller.quorum.voters': clusterState.voters };
+  const controllers = clusterState.nodes
     .filter(isController)
     .map((node) => `${spec.names.nodeHost(node)}:${CONTROLLER_PORT}`);
   return { 'controller.quorum.bootstrap.servers': controllers.join() };

@@ -1,11 +1,11 @@
 /** Renders a node's ConfigMap and PVCs. */
 import { getOrInsert } from '@skarab/base';
 import { formatProperties } from '@skarab/config';
-import { CLAIM, CONFIG_MAP } from '../../kinds.ts';
+import { CONFIG_MAP, PVC } from '../../kinds.ts';
 import { canonicalJson, type DataObject, digestOf, type Manifest, type Texts } from '../../objects.ts';
-import { metadataOf } from '../../templates.ts';
-import { isBroker, isController, LEDGER_ANNOTATION, type LedgerNode } from '../ledger.ts';
-import type { View } from '../observed.ts';
+import { buildMetadata } from '../../templates.ts';
+import { CLUSTER_STATE_ANNOTATION, isBroker, isController, type NodeState } from '../cluster-state.ts';
+import type { ClusterView } from '../observed.ts';
 import type { Pool } from '../spec/pools.ts';
 import { metadataVersionOf } from '../spec/versions.ts';
 import { addressKey } from './addresses.ts';
@@ -14,7 +14,7 @@ import { renderPod } from './pod.ts';
 import { type Rendered, rendered } from './rendered.ts';
 
 /** Everything that is needed to create a node's pod. It is stored in the node's ConfigMap, so that a deleted pod is recreated even while the resources are invalid. */
-export interface Blueprint {
+export interface NodePodTemplate {
   readonly pod: Manifest;
   /** Digests of the image, the configuration and the pod spec. The pod needs a restart if one differs from the digest that it was created with. */
   readonly digests: Texts;
@@ -24,18 +24,18 @@ export interface Blueprint {
   readonly addressTypes: Texts;
 }
 
-const BLUEPRINT_KEY = 'blueprint.json';
+const POD_TEMPLATE_KEY = 'blueprint.json';
 /** Caches the parsed templates, because one decision reads each many times. Cached Kubernetes objects are immutable, so no entry gets stale. */
-const parsed = new WeakMap<DataObject, Blueprint>();
+const parsed = new WeakMap<DataObject, NodePodTemplate>();
 
-export function blueprintIn(configMap: DataObject | undefined): Blueprint | undefined {
-  const text = configMap?.data?.[BLUEPRINT_KEY];
+export function parsePodTemplate(configMap: DataObject | undefined): NodePodTemplate | undefined {
+  const text = configMap?.data?.[POD_TEMPLATE_KEY];
   return text === undefined ? undefined : getOrInsert(parsed, configMap!, () => JSON.parse(text));
 }
 
 /** Renders a node's ConfigMap. Returns undefined until Kubernetes has assigned all listener addresses. */
-export function renderConfigMap(view: View, node: LedgerNode, pool: Pool): Rendered | undefined {
-  const { spec, ledger } = view;
+export function renderConfigMap(view: ClusterView, node: NodeState, pool: Pool): Rendered | undefined {
+  const { spec, clusterState } = view;
   const config = nodeConfig(view, node);
   if (config === undefined) return undefined;
   const pod = renderPod(view, node, pool);
@@ -51,33 +51,33 @@ export function renderConfigMap(view: View, node: LedgerNode, pool: Pool): Rende
     configuration: digestOf([config, placement]),
     pod: digestOf(pod['spec']),
   };
-  const blueprint: Blueprint = { pod, digests, ...placement };
+  const podTemplate: NodePodTemplate = { pod, digests, ...placement };
   const data = {
     'server.config': formatProperties(new Map(Object.entries({ ...config, ...quorumConfig(view) }).sort())),
     'initial.controllers':
       (isController(node) &&
-        ledger.founders?.split(',').some((one) => one.startsWith(`${node.id}@`)) &&
-        ledger.founders) ||
+        clusterState.initialVoters?.split(',').some((one) => one.startsWith(`${node.id}@`)) &&
+        clusterState.initialVoters) ||
       'none',
-    'cluster.id': ledger.clusterId,
+    'cluster.id': clusterState.clusterId,
     'metadata.version': metadataVersionOf(spec.metadataLevel),
-    [BLUEPRINT_KEY]: canonicalJson(blueprint),
+    [POD_TEMPLATE_KEY]: canonicalJson(podTemplate),
   };
-  return rendered(CONFIG_MAP, metadataOf(spec.names.pod(node), spec.names.labels(node)), { data });
+  return rendered(CONFIG_MAP, buildMetadata(spec.names.pod(node), spec.names.labels(node)), { data });
 }
 
-export function renderClaims({ spec, ledger }: View, node: LedgerNode, pool: Pool): Rendered[] {
-  const copy = { metadata: { annotations: { [LEDGER_ANNOTATION]: canonicalJson(ledger) } } };
+export function renderPvcs({ spec, clusterState }: ClusterView, node: NodeState, pool: Pool): Rendered[] {
+  const copy = { metadata: { annotations: { [CLUSTER_STATE_ANNOTATION]: canonicalJson(clusterState) } } };
   return pool.volumes
     .filter(({ isPersistent }) => isPersistent)
     .map(({ name, storage }) => {
-      const metadata = metadataOf(
-        spec.names.claim(node, name),
+      const metadata = buildMetadata(
+        spec.names.pvc(node, name),
         spec.names.labels(node),
         pool.template.persistentVolumeClaim,
         copy,
       );
-      return rendered(CLAIM, storage.deleteClaim ? metadata : { ...metadata, ownerReferences: [] }, {
+      return rendered(PVC, storage.deleteClaim ? metadata : { ...metadata, ownerReferences: [] }, {
         spec: {
           accessModes: ['ReadWriteOnce'],
           resources: { requests: { storage: storage.size } },

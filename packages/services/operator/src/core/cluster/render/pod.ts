@@ -1,10 +1,10 @@
 /** The pod of a node. */
 import { POD } from '../../kinds.ts';
 import type { Manifest, Texts } from '../../objects.ts';
-import { CONTAINER_SECURITY, metadataOf, POD_SECURITY, podFieldsOf } from '../../templates.ts';
-import { isBroker, type LedgerNode } from '../ledger.ts';
+import { buildMetadata, CONTAINER_SECURITY, POD_SECURITY, podFieldsOf } from '../../templates.ts';
+import { isBroker, type NodeState } from '../cluster-state.ts';
 import { CONTROLLER_PORT, METRICS_PORT, mountPathOf, portName, REPLICATION_PORT } from '../names.ts';
-import type { View } from '../observed.ts';
+import type { ClusterView } from '../observed.ts';
 import { PLACEMENT, roleLabels } from '../pods.ts';
 import { JWKS_URL } from '../spec/authentication.ts';
 import type { ClusterSpec } from '../spec/cluster-spec.ts';
@@ -18,7 +18,7 @@ const CONFIG_PATH = '/opt/kafka/custom-config';
 /** Strimzi needs this pod annotation if the cluster is ever handed back to it. */
 const VERSION = { metadata: { annotations: { 'strimzi.io/kafka-version': KAFKA_VERSION } } };
 
-export function renderPod(view: View, node: LedgerNode, pool: Pool): Manifest {
+export function renderPod(view: ClusterView, node: NodeState, pool: Pool): Manifest {
   const { names, installation, configuration } = view.spec;
   const name = names.pod(node);
   const template = pool.template.pod;
@@ -31,7 +31,7 @@ export function renderPod(view: View, node: LedgerNode, pool: Pool): Manifest {
   const data = node.volumes.map((volume) => {
     const sizeLimit = pool.volumes.find((one) => one.name === volume.name)?.storage.sizeLimit;
     const source = volume.isPersistent
-      ? { persistentVolumeClaim: { claimName: names.claim(node, volume.name) } }
+      ? { persistentVolumeClaim: { claimName: names.pvc(node, volume.name) } }
       : { emptyDir: { sizeLimit } };
     return { name: volume.name, ...source };
   });
@@ -49,8 +49,8 @@ export function renderPod(view: View, node: LedgerNode, pool: Pool): Manifest {
     imagePullSecrets: installation.imagePullSecrets.map((secret) => ({ name: secret })),
     securityContext: installation.leavesUser ? {} : POD_SECURITY,
     ...podFieldsOf(template),
-    affinity: affinityOf(view.spec, node, template?.affinity),
-    containers: [containerOf(view, node, pool)],
+    affinity: renderAffinity(view.spec, node, template?.affinity),
+    containers: [renderContainer(view, node, pool)],
     volumes: [
       ...data,
       { name: 'config', configMap: { name } },
@@ -61,18 +61,18 @@ export function renderPod(view: View, node: LedgerNode, pool: Pool): Manifest {
       ...JSON.parse(fillTemplate(JSON.stringify(template?.templatedVolumes ?? []), names, node)),
     ],
   };
-  return rendered(POD, metadataOf(name, labels, template, VERSION), { spec }).object;
+  return rendered(POD, buildMetadata(name, labels, template, VERSION), { spec }).object;
 }
 
 /** Returns the pod's affinity. With rack awareness, brokers prefer different racks, unless the template has its own `podAntiAffinity`. */
-function affinityOf({ kafka, names }: ClusterSpec, node: LedgerNode, own: object | undefined): object | undefined {
+function renderAffinity({ kafka, names }: ClusterSpec, node: NodeState, own: object | undefined): object | undefined {
   const topologyKey = kafka.rack?.topologyKey;
   if (topologyKey === undefined || !isBroker(node)) return own;
   const term = { weight: 100, podAffinityTerm: { topologyKey, labelSelector: { matchLabels: names.selector } } };
   return { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [term] }, ...own };
 }
 
-function containerOf(view: View, node: LedgerNode, pool: Pool): object {
+function renderContainer(view: ClusterView, node: NodeState, pool: Pool): object {
   const { kafka, image, installation } = view.spec;
   const template = pool.template.kafkaContainer;
   const listeners = (isBroker(node) ? kafka.listeners : []).map((one) => [portName(one), one.port]);
@@ -106,7 +106,7 @@ function containerOf(view: View, node: LedgerNode, pool: Pool): object {
       '--wait-for',
       '/opt/kafka/init/placement',
     ],
-    env: environmentOf(view, node, pool),
+    env: renderEnvironment(view, node, pool),
     ports: ports.map(([name, containerPort]) => ({ name, containerPort })),
     resources: pool.resource.spec?.resources,
     // /healthz also responds during log recovery, so the probes never kill a broker that is recovering.
@@ -123,9 +123,9 @@ function containerOf(view: View, node: LedgerNode, pool: Pool): object {
   };
 }
 
-function environmentOf({ spec, ledger }: View, node: LedgerNode, pool: Pool): object[] {
+function renderEnvironment({ spec, clusterState }: ClusterView, node: NodeState, pool: Pool): object[] {
   const given = pool.template.kafkaContainer?.env ?? [];
-  const urls = Object.entries(spec.configuration.ofBrokers)
+  const urls = Object.entries(spec.configuration.brokerOnly)
     .filter(([name]) => name.endsWith(JWKS_URL))
     .map(([, url]) => url);
   const allowed = urls.length === 0 ? [] : [`-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${urls.join()}`];
@@ -136,7 +136,7 @@ function environmentOf({ spec, ledger }: View, node: LedgerNode, pool: Pool): ob
     ...given.flatMap(({ name, value }) => (name === 'KAFKA_OPTS' ? (value ?? []) : [])),
   ];
   const values = {
-    CLUSTER_ID: ledger.clusterId,
+    CLUSTER_ID: clusterState.clusterId,
     SKARAB_METRICS_ADDR: `:${METRICS_PORT}`,
     // The compile cache would be written to /tmp, and Kubernetes evicts a pod whose /tmp exceeds its size limit.
     NODE_DISABLE_COMPILE_CACHE: '1',

@@ -1,6 +1,6 @@
 /** Converts a listener's `authentication` into broker configurations, without the prefix `listener.name.NAME.`. */
-import { type Notice, Refusal } from '../../conditions.ts';
-import { configTexts } from '../../config-values.ts';
+import { InvalidResourceError, type Notice } from '../../conditions.ts';
+import { toConfigStrings } from '../../config-values.ts';
 import type { Texts } from '../../objects.ts';
 import type { Listener } from '../resources.ts';
 
@@ -20,7 +20,7 @@ const OAUTH_OPTIONS: Readonly<Record<string, (value: string) => Texts>> = {
   }),
 };
 /** The options of Strimzi's OAuth handler that are accepted although `OAUTH_OPTIONS` lacks them: `oauthConfig` handles them separately, or they are safe to ignore. */
-const HARMLESS =
+const OTHER_ACCEPTED_OPTIONS =
   /^(unsecuredLogin.*|oauth\.(ssl\.truststore\.(location|type|password)|client\.id|check\.(audience|issuer|access\.token\.type)|enable\.metrics|config\.id|fail\.fast|http\.retr.*|(connect|read)\.timeout\.seconds|jwks\.refresh\.min\.pause\.seconds))$/;
 
 export const usesSasl = ({ authentication }: Listener): boolean =>
@@ -34,14 +34,14 @@ export function authenticationConfig({ name, authentication }: Listener, warning
     const jaas = 'org.apache.kafka.common.security.scram.ScramLoginModule required;';
     return { 'sasl.enabled.mechanisms': 'SCRAM-SHA-512', 'scram-sha-512.sasl.jaas.config': jaas };
   }
-  const given = configTexts(authentication.listenerConfig);
+  const given = toConfigStrings(authentication.listenerConfig);
   const config =
     given[HANDLER] === STRIMZI_VALIDATOR ? { ...given, ...oauthConfig(name, given[JAAS] ?? '', warnings) } : given;
   for (const [key, value] of Object.entries(config)) {
     if (key.startsWith('ssl.keystore.'))
-      throw new Refusal(`The listener ${name} cannot set ${key}. Use brokerCertChainAndKey.`);
+      throw new InvalidResourceError(`The listener ${name} cannot set ${key}. Use brokerCertChainAndKey.`);
     if (/(callback\.handler|principal\.builder)\.class$/.test(key) && !value.startsWith('org.apache.kafka.'))
-      throw new Refusal(
+      throw new InvalidResourceError(
         `The listener ${name} needs the Java class ${value}, which cannot be loaded. Use tls, scram-sha-512 or OAUTHBEARER.`,
       );
   }
@@ -51,7 +51,7 @@ export function authenticationConfig({ name, authentication }: Listener, warning
     (claim) => !has(`.expected.${claim}`) && !has(`.allow.unverified.${claim}`),
   );
   if (has(JWKS_URL) && unchecked !== undefined)
-    throw new Refusal(`The listener ${name} needs sasl.oauthbearer.expected.${unchecked}.`);
+    throw new InvalidResourceError(`The listener ${name} needs sasl.oauthbearer.expected.${unchecked}.`);
   return config;
 }
 
@@ -62,22 +62,22 @@ function oauthConfig(listener: string, jaas: string, warnings: Notice[]): Texts 
       quoted ?? bare!,
     ]),
   );
-  const refuse = (problem: string) => new Refusal(`The OAuth of the listener ${listener} ${problem}.`);
-  const unknown = [...options.keys()].filter((key) => !(key in OAUTH_OPTIONS) && !HARMLESS.test(key));
+  const invalid = (problem: string) => new InvalidResourceError(`The OAuth of the listener ${listener} ${problem}.`);
+  const unknown = [...options.keys()].filter((key) => !(key in OAUTH_OPTIONS) && !OTHER_ACCEPTED_OPTIONS.test(key));
   if (unknown.length > 0)
-    throw refuse(
+    throw invalid(
       `cannot use ${unknown.join(', ')}. It only checks signed tokens against the keys of the issuer; remove these options if that suffices`,
     );
-  if (!options.has('oauth.jwks.endpoint.uri')) throw refuse('needs oauth.jwks.endpoint.uri');
+  if (!options.has('oauth.jwks.endpoint.uri')) throw invalid('needs oauth.jwks.endpoint.uri');
   if (!options.has('oauth.valid.issuer.uri') && options.get('oauth.check.issuer') !== 'false')
-    throw refuse('needs oauth.valid.issuer.uri');
+    throw invalid('needs oauth.valid.issuer.uri');
   const audience = options.get('oauth.check.audience') === 'true' ? (options.get('oauth.client.id') ?? '') : undefined;
-  if (audience === '') throw refuse('needs oauth.client.id to check the audience');
+  if (audience === '') throw invalid('needs oauth.client.id to check the audience');
   if (options.get('oauth.check.access.token.type') === 'true')
-    throw refuse('cannot check the type of a token. Use oauth.check.audience');
+    throw invalid('cannot check the type of a token. Use oauth.check.audience');
   // Strimzi checks no audience by default. Here, as in Kafka 4.4, that needs an explicit choice.
   if (audience === undefined && options.get('oauth.check.audience') !== 'false')
-    throw refuse('needs oauth.check.audience=true and oauth.client.id, or else oauth.check.audience=false');
+    throw invalid('needs oauth.check.audience=true and oauth.client.id, or else oauth.check.audience=false');
   const unverified = [
     ...(audience === undefined ? ['audience'] : []),
     ...(options.has('oauth.valid.issuer.uri') ? [] : ['issuer']),

@@ -1,18 +1,18 @@
 /** Validates a Kafka and its KafkaNodePools, and combines them into one `ClusterSpec`. */
-import { type Notice, Refusal } from '../../conditions.ts';
-import { FateTable } from '../../fates.ts';
+import { InvalidResourceError, type Notice } from '../../conditions.ts';
+import { FieldValidator } from '../../field-support.ts';
 import type { Installation } from '../../installation.ts';
-import { POOL_FATES } from '../fates.ts';
-import { isBroker, isController } from '../ledger.ts';
-import { type AuthorityName, Names } from '../names.ts';
-import type { AuthoritySection, KafkaResource, KafkaSection, PoolResource } from '../resources.ts';
-import { type Configuration, configurationOf } from './configuration.ts';
+import { isBroker, isController } from '../cluster-state.ts';
+import { POOL_FIELDS } from '../field-support.ts';
+import { type CaName, Names } from '../names.ts';
+import type { CaSection, KafkaResource, KafkaSection, PoolResource } from '../resources.ts';
+import { buildBrokerConfig, type Configuration } from './configuration.ts';
 import { checkListeners } from './listeners.ts';
-import { type Pool, poolOf } from './pools.ts';
-import { rebalancerSettingsOf } from './rebalancing.ts';
-import { metadataLevelOf } from './versions.ts';
+import { buildPool, type Pool } from './pools.ts';
+import { parseRebalancerSettings } from './rebalancing.ts';
+import { resolveMetadataLevel } from './versions.ts';
 
-export interface AuthorityPolicy {
+export interface CaPolicy {
   readonly isGenerated: boolean;
   /** Whether the CA's Secrets have an owner reference, so that Kubernetes deletes them together with the Kafka resource. */
   readonly isOwned: boolean;
@@ -31,36 +31,36 @@ export interface ClusterSpec {
   readonly configuration: Configuration;
   /** The pools by name, in ascending order. */
   readonly pools: ReadonlyMap<string, Pool>;
-  readonly authorities: Readonly<Record<AuthorityName, AuthorityPolicy>>;
+  readonly certificateAuthorities: Readonly<Record<CaName, CaPolicy>>;
   /** The modes that `spec.cruiseControl.autoRebalance` enables: `add-brokers`, `remove-brokers`, or both. */
   readonly rebalances: readonly string[];
   readonly warnings: readonly Notice[];
 }
 
 export const DAY_MS = 86_400_000;
-const poolFates = new FateTable(POOL_FATES);
+const poolValidator = new FieldValidator(POOL_FIELDS);
 
 /** Errors: InvalidResourceError if the Kafka or one of its pools is invalid. */
-export function clusterSpecOf(
+export function buildClusterSpec(
   resource: KafkaResource,
   poolResources: readonly PoolResource[],
   installation: Installation,
 ): ClusterSpec {
-  if (resource.spec === undefined) throw new Refusal('The Kafka needs a spec.');
+  if (resource.spec === undefined) throw new InvalidResourceError('The Kafka needs a spec.');
   const { kafka, cruiseControl } = resource.spec;
   const names = new Names(resource.metadata.namespace!, resource.metadata.name);
   const warnings: Notice[] = [];
   checkListeners(kafka.listeners);
-  rebalancerSettingsOf(resource, warnings);
+  parseRebalancerSettings(resource, warnings);
   if (kafka.quotas?.type === 'strimzi')
-    throw new Refusal("Strimzi's plugin for quotas is missing. Use the type kafka.");
+    throw new InvalidResourceError("Strimzi's plugin for quotas is missing. Use the type kafka.");
   if (
     kafka.rack !== undefined &&
     !(kafka.rack.type === 'environment-variable' ? kafka.rack.envVarName : kafka.rack.topologyKey)
   )
-    throw new Refusal('The rack needs topologyKey, or envVarName if its type is environment-variable.');
-  const isForeign = /(^|\/)(strimzi\/kafka|amq-streams\/kafka[^:@]*)([:@]|$)/.test(kafka.image ?? '');
-  if (isForeign)
+    throw new InvalidResourceError('The rack needs topologyKey, or envVarName if its type is environment-variable.');
+  const isStrimziImage = /(^|\/)(strimzi\/kafka|amq-streams\/kafka[^:@]*)([:@]|$)/.test(kafka.image ?? '');
+  if (isStrimziImage)
     warnings.push({
       reason: 'Image',
       message: `${kafka.image} is no image of Skarab, so the nodes run ${installation.image}.`,
@@ -68,11 +68,12 @@ export function clusterSpecOf(
   const pools = poolResources
     .toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))
     .map((pool) => {
-      const judged = poolFates.judge(pool);
+      const validation = poolValidator.validate(pool);
       const inPool = (message: string): string => `In the pool ${pool.metadata.name}, ${message}`;
-      if (judged.refusals.length > 0) throw new Refusal(inPool(judged.refusals.join(' ')), 'UnsupportedField');
-      warnings.push(...judged.warnings.map(({ reason, message }) => ({ reason, message: inPool(message) })));
-      return poolOf(pool, kafka);
+      if (validation.errors.length > 0)
+        throw new InvalidResourceError(inPool(validation.errors.join(' ')), 'UnsupportedField');
+      warnings.push(...validation.warnings.map(({ reason, message }) => ({ reason, message: inPool(message) })));
+      return buildPool(pool, kafka);
     });
   checkPools(pools, names);
   return {
@@ -80,11 +81,14 @@ export function clusterSpecOf(
     kafka,
     names,
     installation,
-    image: isForeign ? installation.image : (kafka.image ?? installation.image),
-    metadataLevel: metadataLevelOf(kafka, warnings),
-    configuration: configurationOf(kafka, names, warnings),
+    image: isStrimziImage ? installation.image : (kafka.image ?? installation.image),
+    metadataLevel: resolveMetadataLevel(kafka, warnings),
+    configuration: buildBrokerConfig(kafka, names, warnings),
     pools: new Map(pools.map((pool) => [pool.name, pool])),
-    authorities: { cluster: policyOf(resource.spec.clusterCa), clients: policyOf(resource.spec.clientsCa) },
+    certificateAuthorities: {
+      cluster: buildCaPolicy(resource.spec.clusterCa),
+      clients: buildCaPolicy(resource.spec.clientsCa),
+    },
     rebalances: cruiseControl?.autoRebalance?.map(({ mode }) => mode) ?? [],
     warnings,
   };
@@ -96,23 +100,23 @@ function checkPools(pools: readonly Pool[], names: Names): void {
     ['broker', isBroker],
   ] as const) {
     if (pools.some((pool) => pool.replicas > 0 && hasRole(pool))) continue;
-    throw new Refusal(
+    throw new InvalidResourceError(
       `The cluster needs a KafkaNodePool with the role ${role}, at least one replica, and the label strimzi.io/cluster: ${names.cluster}.`,
     );
   }
   const longest = [names.bootstrap, ...pools.map(({ name }) => names.pod({ id: 999, pool: name }))];
   const wrong = longest.find((name) => !/^[a-z][-a-z0-9]{0,62}$/.test(name));
   if (wrong !== undefined)
-    throw new Refusal(
+    throw new InvalidResourceError(
       `${wrong} cannot be the name of a host. Choose shorter names, without dots, that begin with a letter.`,
     );
 }
 
 /** Applies the defaults to `clusterCa` or `clientsCa`. Errors: InvalidResourceError unless `renewalDays` is less than `validityDays`. */
-export function policyOf(section: AuthoritySection = {}): AuthorityPolicy {
+export function buildCaPolicy(section: CaSection = {}): CaPolicy {
   const { validityDays = 365, renewalDays = 30 } = section;
   if (renewalDays >= validityDays)
-    throw new Refusal(
+    throw new InvalidResourceError(
       `The renewalDays of an authority (${renewalDays}) must be fewer than its validityDays (${validityDays}).`,
     );
   return {

@@ -1,8 +1,8 @@
 /** Builds the broker configuration that all nodes of a cluster share from the Kafka resource. */
 import { ConfigError } from '@skarab/base';
 import { BrokerConfig, brokerConfigDef, inertReason } from '@skarab/config';
-import { type Notice, Refusal } from '../../conditions.ts';
-import { configTexts } from '../../config-values.ts';
+import { InvalidResourceError, type Notice } from '../../conditions.ts';
+import { toConfigStrings } from '../../config-values.ts';
 import type { Texts } from '../../objects.ts';
 import { listenerName, type Names, OPERATOR_NAME, ORGANIZATION } from '../names.ts';
 import type { KafkaSection } from '../resources.ts';
@@ -14,7 +14,7 @@ export interface Configuration {
   /** The configurations that are set as cluster-wide dynamic defaults. They are left out of the files, so that removing one does not uncover an older value. */
   readonly dynamic: Texts;
   /** The listener and tiered storage configurations, which only brokers get. */
-  readonly ofBrokers: Texts;
+  readonly brokerOnly: Texts;
 }
 
 /** The configurations that the operator manages itself. As in Strimzi, setting one in `spec.kafka.config` has no effect and causes a warning. */
@@ -33,12 +33,12 @@ const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthor
 const PROVIDERS = 'org.apache.kafka.common.config.provider';
 
 /** Errors: InvalidResourceError if Kafka would reject the configuration, or if ignoring a part of it would weaken security. */
-export function configurationOf(kafka: KafkaSection, names: Names, warnings: Notice[]): Configuration {
-  const given = Object.entries(configTexts(kafka.config)).filter(([name, value]) => {
+export function buildBrokerConfig(kafka: KafkaSection, names: Names, warnings: Notice[]): Configuration {
+  const given = Object.entries(toConfigStrings(kafka.config)).filter(([name, value]) => {
     const reason = RESERVED.test(name) && !ALLOWED.test(name) ? 'the operator sets it' : inertReason(name);
     const isUnprotected = name === 'authorizer.class.name' ? kafka.authorization === undefined : RESTRICTING.test(name);
     if (reason !== undefined && isUnprotected && !/^(none)?$/i.test(value.trim()))
-      throw new Refusal(
+      throw new InvalidResourceError(
         `The configuration ${name} would have no effect, and access would be less restricted than it seems. Use the fields authorization and listeners.authentication, or remove it.`,
       );
     if (reason !== undefined)
@@ -52,7 +52,7 @@ export function configurationOf(kafka: KafkaSection, names: Names, warnings: Not
   const configuration = {
     fixed: { ...own, ...authorization(kafka, names), ...providers(own['config.providers']) },
     dynamic: Object.fromEntries(dynamic),
-    ofBrokers: { ...listenerConfigs(kafka, warnings), ...tieredStorage(kafka) },
+    brokerOnly: { ...listenerConfigs(kafka, warnings), ...tieredStorage(kafka) },
   };
   check({ ...configuration.fixed, ...configuration.dynamic, ...tieredStorage(kafka) });
   return configuration;
@@ -81,7 +81,10 @@ function check(config: Texts): void {
     if (!(error instanceof ConfigError)) throw error;
     // Values with variables were left out above, because only a node can resolve them. So ignore an error that is about one of them.
     if (Object.entries(config).some(([name, value]) => hasVariable(value) && error.message.includes(name))) return;
-    throw new Refusal(`Kafka would refuse the configuration: ${error.message}`, 'InvalidConfigurationException');
+    throw new InvalidResourceError(
+      `Kafka would refuse the configuration: ${error.message}`,
+      'InvalidConfigurationException',
+    );
   }
 }
 
@@ -100,7 +103,7 @@ function authorization({ authorization }: KafkaSection, names: Names): Texts {
   if (authorization === undefined) return {};
   const { type, authorizerClass, superUsers = [] } = authorization;
   if (type === 'custom' && !authorizerClass)
-    throw new Refusal('The authorization of the type custom needs authorizerClass.');
+    throw new InvalidResourceError('The authorization of the type custom needs authorizerClass.');
   // The nodes and the operator are super users. No KafkaUser can have these principals, because its certificate has no organization.
   const own = [names.component, OPERATOR_NAME].map((name) => `CN=${name},O=${ORGANIZATION}`);
   return {
@@ -126,6 +129,8 @@ function tieredStorage({ tieredStorage }: KafkaSection): Texts {
   return {
     'remote.log.storage.system.enable': 'true',
     'remote.log.storage.manager.class.name': className,
-    ...Object.fromEntries(Object.entries(configTexts(config)).map(([name, value]) => [`rsm.config.${name}`, value])),
+    ...Object.fromEntries(
+      Object.entries(toConfigStrings(config)).map(([name, value]) => [`rsm.config.${name}`, value]),
+    ),
   };
 }

@@ -1,5 +1,5 @@
 /** Checks the listeners of a Kafka. */
-import { Refusal } from '../../conditions.ts';
+import { InvalidResourceError } from '../../conditions.ts';
 import type { Texts } from '../../objects.ts';
 import { METRICS_PORT, type Names, type NodeName } from '../names.ts';
 import type { Listener, ListenerConfiguration } from '../resources.ts';
@@ -10,7 +10,7 @@ const ROUTED: readonly Type[] = ['ingress', 'route', 'tlsroute'];
 const WITH_SERVICES: readonly Type[] = ['cluster-ip', 'nodeport', 'loadbalancer', ...ROUTED];
 
 /** The fields that apply only to some listener types. On other types they are rejected, because silently ignoring a restriction could leave a listener open. */
-const TYPES_OF: { readonly [Field in keyof ListenerConfiguration]?: readonly Type[] } = {
+const LISTENER_TYPES_BY_FIELD: { readonly [Field in keyof ListenerConfiguration]?: readonly Type[] } = {
   class: ['ingress', 'loadbalancer'],
   externalTrafficPolicy: ['nodeport', 'loadbalancer'],
   loadBalancerSourceRanges: ['loadbalancer'],
@@ -33,19 +33,21 @@ export const isRouted = ({ type }: Listener): boolean => ROUTED.includes(type);
 /** Errors: InvalidResourceError for the first invalid listener. */
 export function checkListeners(listeners: readonly Listener[]): void {
   for (const listener of listeners) {
-    const problem = problemOf(listener, listeners);
-    if (problem !== undefined) throw new Refusal(`The listener ${listener.name} ${problem}.`);
+    const problem = findProblem(listener, listeners);
+    if (problem !== undefined) throw new InvalidResourceError(`The listener ${listener.name} ${problem}.`);
   }
 }
 
-function problemOf(listener: Listener, all: readonly Listener[]): string | undefined {
+function findProblem(listener: Listener, all: readonly Listener[]): string | undefined {
   const { name, port, type, tls, authentication, configuration = {} } = listener;
   if (all.some((other) => other !== listener && (other.name === name || other.port === port)))
     return 'needs a name and a port of its own';
   if (port < 9092 || port === METRICS_PORT) return `needs a port from 9092 on, other than ${METRICS_PORT}`;
   if (!tls && (isRouted(listener) || authentication?.type === 'tls' || configuration.brokerCertChainAndKey))
     return 'needs tls: true';
-  const misplaced = Object.entries(TYPES_OF).find(([field, types]) => field in configuration && !types.includes(type));
+  const misplaced = Object.entries(LISTENER_TYPES_BY_FIELD).find(
+    ([field, types]) => field in configuration && !types.includes(type),
+  );
   if (misplaced !== undefined)
     return `cannot have configuration.${misplaced[0]}, which is for the types ${misplaced[1].join(', ')}`;
   if ((type === 'ingress' || type === 'tlsroute') && configuration.bootstrap?.host === undefined)
@@ -66,7 +68,7 @@ export function brokerExposure(listener: Listener, names: Names, node: NodeName)
     Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, fill(text)!]));
   const host = own?.host ?? fill(config.hostTemplate);
   if (host === undefined && (listener.type === 'ingress' || listener.type === 'tlsroute'))
-    throw new Refusal(
+    throw new InvalidResourceError(
       `The listener ${listener.name} needs a host for broker ${node.id}. Set configuration.hostTemplate.`,
     );
   const formula = fill(config.advertisedPortTemplate);
@@ -74,21 +76,21 @@ export function brokerExposure(listener: Listener, names: Names, node: NodeName)
     ...own,
     host,
     advertisedHost: own?.advertisedHost ?? fill(config.advertisedHostTemplate),
-    advertisedPort: own?.advertisedPort ?? (formula === undefined ? undefined : portOf(formula)),
+    advertisedPort: own?.advertisedPort ?? (formula === undefined ? undefined : evaluatePortTemplate(formula)),
     labels: own?.labels ?? fillAll(config.perBrokerLabelsTemplate),
     annotations: own?.annotations ?? fillAll(config.perBrokerAnnotationsTemplate),
   };
 }
 
 /** Evaluates an `advertisedPortTemplate` with sums, differences and products, such as `9000 + 2 * 10`. */
-function portOf(formula: string): number {
+function evaluatePortTemplate(formula: string): number {
   const text = formula.replaceAll(' ', '');
   const terms = text
     .split(/(?=[+-])/)
     .map((term) => term.split('*').reduce((product, factor) => product * Number(factor), 1));
   const port = terms.reduce((sum, term) => sum + term, 0);
   if (/^\d+([-+*]\d+)*$/.test(text) && port > 0 && port < 65_536) return port;
-  throw new Refusal(
+  throw new InvalidResourceError(
     `The advertisedPortTemplate gives ${formula}, which is no port. Use numbers, {nodeId}, +, - and *.`,
   );
 }

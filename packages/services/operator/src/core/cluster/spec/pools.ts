@@ -1,12 +1,12 @@
 /** Checks a KafkaNodePool. */
-import { Refusal } from '../../conditions.ts';
+import { InvalidResourceError } from '../../conditions.ts';
 import { annotationOf } from '../../objects.ts';
-import { bytesOf } from '../../quantity.ts';
+import { parseQuantity } from '../../quantity.ts';
 import { checkMounts } from '../../templates.ts';
-import type { LedgerVolume } from '../ledger.ts';
+import type { VolumeState } from '../cluster-state.ts';
 import type { KafkaSection, NodeTemplate, PoolResource, Role, Storage } from '../resources.ts';
 
-export interface Volume extends LedgerVolume {
+export interface Volume extends VolumeState {
   readonly storage: Storage;
 }
 
@@ -27,31 +27,31 @@ export interface Pool {
 const MAX_NODES = 1000;
 
 /** Errors: InvalidResourceError if the pool is invalid. */
-export function poolOf(resource: PoolResource, kafka: KafkaSection): Pool {
+export function buildPool(resource: PoolResource, kafka: KafkaSection): Pool {
   const { name } = resource.metadata;
-  const refuse = (problem: string) => new Refusal(`The pool ${name} ${problem}.`);
+  const invalid = (problem: string) => new InvalidResourceError(`The pool ${name} ${problem}.`);
   if (resource.spec === undefined || resource.spec.roles.length === 0)
-    throw refuse('needs a spec with at least one role');
+    throw invalid('needs a spec with at least one role');
   const { replicas, roles, storage } = resource.spec;
-  if (replicas > MAX_NODES) throw refuse(`can have at most ${MAX_NODES} nodes`);
+  if (replicas > MAX_NODES) throw invalid(`can have at most ${MAX_NODES} nodes`);
   const parts = storage.type === 'jbod' ? (storage.volumes ?? []).toSorted((a, b) => a.id! - b.id!) : [storage];
   const volumes = parts.map((part) => ({
     name: storage.type === 'jbod' ? `data-${part.id}` : 'data',
     isPersistent: part.type === 'persistent-claim',
     storage: part,
   }));
-  if (volumes.length === 0) throw refuse('needs a volume');
+  if (volumes.length === 0) throw invalid('needs a volume');
   if (storage.type === 'jbod' && new Set(parts.flatMap(({ id }) => id ?? [])).size < parts.length)
-    throw refuse('needs an id of its own for each volume');
-  if (volumes.some((volume) => volume.isPersistent && !(bytesOf(volume.storage.size) > 0)))
-    throw refuse('needs a size for each claim, such as 100Gi');
+    throw invalid('needs an id of its own for each volume');
+  if (volumes.some((volume) => volume.isPersistent && !(parseQuantity(volume.storage.size) > 0)))
+    throw invalid('needs a size for each claim, such as 100Gi');
   const marked = volumes.filter((volume) => volume.storage.kraftMetadata !== undefined);
-  if (marked.length > 1) throw refuse('can have kraftMetadata on one volume only');
+  if (marked.length > 1) throw invalid('can have kraftMetadata on one volume only');
   const template = { ...kafka.template, ...resource.spec.template };
   checkMounts(template.kafkaContainer);
   const variable = template.kafkaContainer?.env?.find((one) => /^(KAFKA_(?!.*OPTS$)|CLUSTER_ID$)/.test(one.name));
   if (variable !== undefined)
-    throw refuse(
+    throw invalid(
       `cannot have the variable ${variable.name}, which would override the configuration. Use spec.kafka.config`,
     );
   return {
@@ -71,7 +71,7 @@ export function poolOf(resource: PoolResource, kafka: KafkaSection): Pool {
 function idsIn(resource: PoolResource, annotation: string): number[] {
   const text = annotationOf(resource, annotation)?.replaceAll(' ', '') ?? '[]';
   if (!/^\[(\d{1,9}(-\d{1,9})?(,|(?=\])))*\]$/.test(text))
-    throw new Refusal(
+    throw new InvalidResourceError(
       `The annotation ${annotation} of the pool ${resource.metadata.name} must be a list such as [3, 10-12].`,
     );
   return [...text.matchAll(/(\d+)(?:-(\d+))?/g)].flatMap(([, first, last = first]) =>

@@ -2,8 +2,8 @@
 import { ConfigError } from '@skarab/base';
 import { readSettings } from '@skarab/config/settings';
 import { checkIgnoredSettings, engineSettings } from '@skarab/rebalancer/engine';
-import { type Notice, Refusal } from '../../conditions.ts';
-import { configTexts } from '../../config-values.ts';
+import { InvalidResourceError, type Notice } from '../../conditions.ts';
+import { toConfigStrings } from '../../config-values.ts';
 import type { KafkaResource } from '../resources.ts';
 
 /** The settings that users may set. `state.topic` is excluded, because the operator looks for the default topic to find unfinished rebalances. */
@@ -12,8 +12,8 @@ const NAMES = new Set(Object.values(engineSettings).map(({ kafkaName }) => kafka
 );
 
 /** Errors: InvalidResourceError if a setting is invalid. */
-export function rebalancerSettingsOf(resource: KafkaResource | undefined, warnings: Notice[] = []) {
-  const given = Object.entries(configTexts(resource?.spec?.cruiseControl?.config));
+export function parseRebalancerSettings(resource: KafkaResource | undefined, warnings: Notice[] = []) {
+  const given = Object.entries(toConfigStrings(resource?.spec?.cruiseControl?.config));
   const unknown = given.map(([name]) => name).filter((name) => !NAMES.has(name));
   if (unknown.length > 0)
     warnings.push({
@@ -24,6 +24,8 @@ export function rebalancerSettingsOf(resource: KafkaResource | undefined, warnin
     checkIgnoredSettings(new Map(given));
     return readSettings(engineSettings, new Map(given.filter(([name]) => NAMES.has(name))));
   } catch (error) {
-    throw error instanceof ConfigError ? new Refusal(`In spec.cruiseControl.config: ${error.message}`) : error;
+    throw error instanceof ConfigError
+      ? new InvalidResourceError(`In spec.cruiseControl.config: ${error.message}`)
+      : error;
   }
 }

@@ -1,5 +1,5 @@
 /** The supported Kafka versions and metadata versions. */
-import { type Notice, Refusal } from '../../conditions.ts';
+import { InvalidResourceError, type Notice } from '../../conditions.ts';
 import type { KafkaSection } from '../resources.ts';
 
 export const KAFKA_VERSION = '4.3.1';
@@ -14,17 +14,20 @@ const NAMES = Object.entries(RELEASES).flatMap(([release, length]) =>
 export const metadataVersionOf = (level: number): string | undefined => NAMES[level - FIRST_LEVEL];
 
 /** Returns the level of `metadata.version` that the resource asks for. Errors: Refusal. */
-export function metadataLevelOf(
+export function resolveMetadataLevel(
   { version = KAFKA_VERSION, metadataVersion }: KafkaSection,
   warnings: Notice[],
 ): number {
   const release = /^(4\.\d+)\.\d+$/.exec(version)?.[1];
   if (release === undefined || !(release in RELEASES))
-    throw new Refusal(`The version ${version} is not supported. Set spec.kafka.version to ${KAFKA_VERSION}.`);
+    throw new InvalidResourceError(
+      `The version ${version} is not supported. Set spec.kafka.version to ${KAFKA_VERSION}.`,
+    );
   if (!KAFKA_VERSION.startsWith(release))
     warnings.push({ reason: 'KafkaVersion', message: `The nodes run Kafka ${KAFKA_VERSION}, and not ${version}.` });
   const wanted = metadataVersion ?? release;
   const index = NAMES.findLastIndex((name) => name === wanted || name.startsWith(`${wanted}-`));
-  if (index < 0) throw new Refusal(`The metadataVersion ${wanted} is unknown. Use one of ${NAMES.join(', ')}.`);
+  if (index < 0)
+    throw new InvalidResourceError(`The metadataVersion ${wanted} is unknown. Use one of ${NAMES.join(', ')}.`);
   return FIRST_LEVEL + index;
 }

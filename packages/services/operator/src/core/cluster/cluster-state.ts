@@ -2,17 +2,17 @@
 import type { NodeName } from './names.ts';
 import type { Role } from './resources.ts';
 
-export interface LedgerVolume {
+export interface VolumeState {
   /** The volume name: `data`, or `data-ID` with JBOD storage. */
   readonly name: string;
   readonly isPersistent: boolean;
 }
 
-export interface LedgerNode extends NodeName {
+export interface NodeState extends NodeName {
   /** A node keeps the broker role until it has no replicas, and the controller role until it is no longer a voter. A node without roles is being deleted. */
   readonly roles: readonly Role[];
   /** A volume that was removed from the pool stays in this list until it has no replicas. */
-  readonly volumes: readonly LedgerVolume[];
+  readonly volumes: readonly VolumeState[];
   readonly metadataVolume: string;
   /** Set if the node's pool has been scaled down or deleted, so that the node is to be drained and removed. */
   readonly isLeaving?: true | undefined;
@@ -20,14 +20,14 @@ export interface LedgerNode extends NodeName {
   readonly needsReplicas?: true | undefined;
 }
 
-export interface Ledger {
+export interface ClusterState {
   /** Incremented on every change, so that the newest of the copies on the PVCs can be found. */
   readonly revision: number;
   readonly clusterId: string;
   /** Set until a new cluster has formed its quorum and has its dynamic configurations. Until then, the bootstrap Service selects no pods. */
   readonly isNew?: true | undefined;
   /** The value of `--initial-controllers` with which new volumes are formatted. It is cleared once the quorum has a leader: from then on, a controller that loses its volume has forgotten its votes, and must not return with its old directory ID. */
-  readonly founders?: string | undefined;
+  readonly initialVoters?: string | undefined;
   /** The value of `controller.quorum.voters`. It is set only for a cluster that was taken over from Strimzi, which has a static quorum. */
   readonly voters?: string | undefined;
   readonly isTakingOver?: true | undefined;
@@ -35,17 +35,17 @@ export interface Ledger {
   readonly configKeys: readonly string[];
   readonly hasQuotas?: true | undefined;
   /** Sorted by node ID. */
-  readonly nodes: readonly LedgerNode[];
+  readonly nodes: readonly NodeState[];
 }
 
 /** The ConfigMap key and the PVC annotation that hold the cluster state as JSON. */
-export const LEDGER_KEY = 'ledger.json';
-export const LEDGER_ANNOTATION = 'skarab.io/ledger';
+export const CLUSTER_STATE_KEY = 'ledger.json';
+export const CLUSTER_STATE_ANNOTATION = 'skarab.io/ledger';
 
 export const isBroker = ({ roles }: { readonly roles: readonly Role[] }): boolean => roles.includes('broker');
 export const isController = ({ roles }: { readonly roles: readonly Role[] }): boolean => roles.includes('controller');
 
-export const withNode = (ledger: Ledger, id: number, change: Partial<LedgerNode>): Ledger => ({
-  ...ledger,
-  nodes: ledger.nodes.map((node) => (node.id === id ? { ...node, ...change } : node)),
+export const withNode = (clusterState: ClusterState, id: number, change: Partial<NodeState>): ClusterState => ({
+  ...clusterState,
+  nodes: clusterState.nodes.map((node) => (node.id === id ? { ...node, ...change } : node)),
 });

@@ -16,7 +16,7 @@ export interface Signer extends Certificate {
   readonly chain: readonly Certificate[];
 }
 
-export interface Authority {
+export interface CertificateAuthority {
   readonly current: Signer;
   readonly next?: Signer | undefined;
   readonly old: readonly (Certificate & { readonly replacedMs: number })[];
@@ -28,8 +28,8 @@ export interface Authority {
 }
 
 /** The key under which the CA's state Secret holds this value as JSON. */
-export const AUTHORITY_KEY = 'authority.json';
+export const CA_STATE_KEY = 'authority.json';
 
 /** Returns the CA certificates that peers must trust, as concatenated PEM. The current one comes first. */
-export const trustBundleOf = ({ current, next, old }: Authority): string =>
+export const trustBundleOf = ({ current, next, old }: CertificateAuthority): string =>
   [current, ...(next ? [next] : []), ...old].map(({ pem }) => pem).join('');

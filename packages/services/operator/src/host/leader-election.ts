@@ -13,7 +13,7 @@ import { hasStatus } from './kubernetes-api.ts';
 export const LEASE_NAME = 'skarab-operator';
 const DURATION_MS = 15_000;
 /** The leader stops working this long after the start of its last successful renewal, well before the Lease expires. */
-const HOLD_MS = 10_000;
+const RENEW_DEADLINE_MS = 10_000;
 const RETRY_MS = 2000;
 
 export interface LeaseName {
@@ -23,7 +23,7 @@ export interface LeaseName {
   readonly identity: string;
 }
 
-export class LeaseHolder {
+export class LeaderElector {
   readonly #name: LeaseName;
   readonly #context: InformerContext;
   #seen: { readonly lease: Lease | undefined; readonly sinceMs: number } | undefined;
@@ -39,14 +39,14 @@ export class LeaseHolder {
     let expiry: { cancel(): void } | undefined;
     while (!signal.aborted) {
       const startMs = clock.monotonicMs();
-      const isHeld = await this.#claim().catch((error: Error) => {
+      const isHeld = await this.#tryAcquire().catch((error: Error) => {
         if (!hasStatus(error, 409)) logger.warn({ error: error.message }, 'Cannot write the lease');
         return false;
       });
       if (isHeld && !signal.aborted) {
         if (expiry === undefined) onAcquired();
         expiry?.cancel();
-        expiry = clock.after(Math.max(0, startMs + HOLD_MS - clock.monotonicMs()), onLost);
+        expiry = clock.after(Math.max(0, startMs + RENEW_DEADLINE_MS - clock.monotonicMs()), onLost);
       }
       await sleep(clock, RETRY_MS, signal).catch(() => {});
     }
@@ -60,7 +60,7 @@ export class LeaseHolder {
       await this.#context.api.replace(LEASE, { ...lease, spec: {} }).catch(() => {});
   }
 
-  async #claim(): Promise<boolean> {
+  async #tryAcquire(): Promise<boolean> {
     const { api, clock } = this.#context;
     const { namespace, name, identity } = this.#name;
     const lease = await api.get(LEASE, namespace, name);

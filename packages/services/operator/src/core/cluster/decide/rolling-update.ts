@@ -5,42 +5,56 @@
  *
  * For example, 6 brokers and 3 controllers get a new image. A batch has at most 6 / 3 = 2 brokers and one controller. If broker 0 shares partitions with brokers 1 and 2 only, the first batch is a standby controller and the brokers 0 and 3. The next batch starts when these pods are ready, and the two brokers are back in the ISRs of the partitions that they are preferred to lead, and lead them again. The active controller restarts last, so that the quorum elects a new leader only once.
  */
-import { CLAIM, DISRUPTION_BUDGET, POD } from '../../kinds.ts';
+import { DISRUPTION_BUDGET, POD, PVC } from '../../kinds.ts';
 import { annotationOf, isAnnotated } from '../../objects.ts';
-import { metadataOf } from '../../templates.ts';
-import { isBroker, isController, type LedgerNode } from '../ledger.ts';
-import type { View } from '../observed.ts';
-import { isHeld, isReady, isRunning, LEADS, podOf, readySinceMs, STARTED_WITH, troubleOf } from '../pods.ts';
+import { buildMetadata } from '../../templates.ts';
+import { isBroker, isController, type NodeState } from '../cluster-state.ts';
+import type { ClusterView } from '../observed.ts';
+import {
+  awaitsPlacement,
+  describeUnreadyPod,
+  isReady,
+  isRunning,
+  LEADERSHIP_RESTORED,
+  podOf,
+  readySinceMs,
+  STARTED_WITH,
+} from '../pods.ts';
 import { rendered } from '../render/rendered.ts';
 import { KAFKA, POOL } from '../resources.ts';
-import { outageOf, reasonToKeep } from './availability.ts';
-import { isCertified } from './certificates.ts';
-import { claimsOf, DELETE_CLAIMS, MANUAL_ROLL, reasonsToRestart } from './restart-reasons.ts';
-import { type Action, applying, deleting, notable, type Phase, type Step, step, wait } from './step.ts';
+import { describeOutage, reasonNotToStop } from './availability.ts';
+import { hasCurrentSecret } from './certificates.ts';
+import { DELETE_POD_AND_PVC, MANUAL_ROLL, pvcsOf, reasonsToRestart } from './restart-reasons.ts';
+import { type Action, applySteps, deleteAction, type Phase, type Step, step, stepWithEvent, wait } from './step.ts';
 
 /** How long to wait for a restarted broker to rejoin the ISRs of its preferred partitions. A replica that needs longer may be broken, and must not block the rolling update forever. */
 const CATCH_UP_MS = 600_000;
 
-const activeNodes = ({ ledger }: View): LedgerNode[] => ledger.nodes.filter(({ roles }) => roles.length > 0);
+const activeNodes = ({ clusterState }: ClusterView): NodeState[] =>
+  clusterState.nodes.filter(({ roles }) => roles.length > 0);
 
 /** Writes the PodDisruptionBudget. It allows one eviction while every node could be stopped safely, and none while a pod is not ready, needs a restart, or is needed by a partition or the quorum. */
-export function writeBudget(view: View): Phase {
+export function writeDisruptionBudget(view: ClusterView): Phase {
   const { names, kafka } = view.spec;
   const template = kafka.template?.podDisruptionBudget;
-  const { nodes } = view.ledger;
-  const isSpare = (node: LedgerNode) =>
-    isReady(podOf(view, node)) && reasonsToRestart(view, node).length === 0 && reasonToKeep(view, node) === undefined;
+  const { nodes } = view.clusterState;
+  const isSpare = (node: NodeState) =>
+    isReady(podOf(view, node)) &&
+    reasonsToRestart(view, node).length === 0 &&
+    reasonNotToStop(view, node) === undefined;
   const isOpen = template?.maxUnavailable !== 0 && nodes.every((node) => node.roles.length > 0 && isSpare(node));
   const spec = {
     selector: { matchLabels: names.selector },
     minAvailable: nodes.length - (isOpen ? 1 : 0),
     unhealthyPodEvictionPolicy: 'AlwaysAllow',
   };
-  return applying(view, [rendered(DISRUPTION_BUDGET, metadataOf(names.component, names.labels(), template), { spec })]);
+  return applySteps(view, [
+    rendered(DISRUPTION_BUDGET, buildMetadata(names.component, names.labels(), template), { spec }),
+  ]);
 }
 
 /** Moves the annotation `strimzi.io/manual-rolling-update` from a Kafka or a KafkaNodePool to its pods. */
-export function* passOnManualRolls(view: View): Phase {
+export function* propagateManualRolls(view: ClusterView): Phase {
   const { resource, pools } = view.spec;
   for (const object of [resource, ...pools.values().map((pool) => pool.resource)]) {
     if (!isAnnotated(object, MANUAL_ROLL)) continue;
@@ -60,29 +74,32 @@ export function* passOnManualRolls(view: View): Phase {
 }
 
 /** Takes the next step of a rolling update. Ready pods that Strimzi started are not restarted until `isConfigured` says that Kafka has the dynamic configurations. */
-export function* roll(view: View, isConfigured: boolean): Phase {
+export function* roll(view: ClusterView, isConfigured: boolean): Phase {
   const nodes = activeNodes(view);
-  const stale = nodes.filter((node) => reasonsToRestart(view, node).length > 0 && isCertified(view, node));
+  const stale = nodes.filter((node) => reasonsToRestart(view, node).length > 0 && hasCurrentSecret(view, node));
   const unready = nodes.filter((node) => !isReady(podOf(view, node)));
   for (const node of unready) {
     const pod = podOf(view, node);
-    const isRecovering = recovers(view, node);
-    if (stale.includes(node) && !isRecovering && mayReplaceUnready(view, node)) yield restarting(view, [node]);
-    yield wait('Pods', `The pod ${view.spec.names.pod(node)} ${isRecovering ? 'loads its logs' : troubleOf(pod)}.`);
+    const isRecovering = isRecoveringLogs(view, node);
+    if (stale.includes(node) && !isRecovering && mayReplaceUnready(view, node)) yield restartStep(view, [node]);
+    yield wait(
+      'Pods',
+      `The pod ${view.spec.names.pod(node)} ${isRecovering ? 'loads its logs' : describeUnreadyPod(pod)}.`,
+    );
   }
   if (unready.length > 0) return;
-  const returned = [...returnLeaders(view, nodes)];
+  const returned = [...restorePreferredLeaders(view, nodes)];
   yield* returned;
   if (returned.length > 0 || stale.length === 0) return;
   if (!isConfigured && stale.some((node) => annotationOf(podOf(view, node), STARTED_WITH) === undefined)) return;
-  const round = nextRound(view, stale);
-  if (round.length > 0) return yield restarting(view, round);
+  const batch = nextRestartBatch(view, stale);
+  if (batch.length > 0) return yield restartStep(view, batch);
   const next = stale.find(({ id }) => id !== view.observed.quorum?.leaderId) ?? stale[0]!;
-  yield wait('Availability', `${view.spec.names.pod(next)} needs a restart, but ${reasonToKeep(view, next)}.`);
+  yield wait('Availability', `${view.spec.names.pod(next)} needs a restart, but ${reasonNotToStop(view, next)}.`);
 }
 
 /** Whether a broker is in log recovery: it fetches the metadata log, but is still fenced. A restart would start the recovery again. */
-function recovers(view: View, node: LedgerNode): boolean {
+function isRecoveringLogs(view: ClusterView, node: NodeState): boolean {
   const { quorum, kafka } = view.observed;
   const isFetching = quorum?.members.some(({ id, isFetching }) => id === node.id && isFetching) === true;
   const isServing = kafka?.brokers.some(({ id, isFenced }) => id === node.id && !isFenced) === true;
@@ -91,28 +108,28 @@ function recovers(view: View, node: LedgerNode): boolean {
 }
 
 /** Whether an outdated pod that is not ready may be restarted at once, since the pending change may be what fixes it. A pod that runs and fetches metadata may still serve clients, so it gets the usual availability checks. */
-function mayReplaceUnready(view: View, node: LedgerNode): boolean {
+function mayReplaceUnready(view: ClusterView, node: NodeState): boolean {
   const pod = podOf(view, node)!;
-  if (!isRunning(pod) || isHeld(pod)) return true;
+  if (!isRunning(pod) || awaitsPlacement(pod)) return true;
   const { quorum } = view.observed;
   const others = activeNodes(view)
     .filter(({ id }) => id !== node.id)
     .map((other) => podOf(view, other));
   if (quorum === undefined) return !others.some(isReady);
   if (!quorum.members.some(({ id, isFetching }) => id === node.id && isFetching)) return true;
-  return others.every(isReady) && reasonToKeep(view, node) === undefined;
+  return others.every(isReady) && reasonNotToStop(view, node) === undefined;
 }
 
 /** Runs a preferred leader election for each restarted broker, once its pod is ready and clients can therefore reach it. */
-function* returnLeaders(view: View, nodes: readonly LedgerNode[]): Phase {
+function* restorePreferredLeaders(view: ClusterView, nodes: readonly NodeState[]): Phase {
   const { kafka } = view.observed;
   for (const node of nodes.filter(isBroker)) {
     const pod = podOf(view, node)!;
-    if (kafka === undefined || isAnnotated(pod, LEADS)) continue;
+    if (kafka === undefined || isAnnotated(pod, LEADERSHIP_RESTORED)) continue;
     const preferred = kafka.partitions.filter(({ replicas, leader }) => replicas[0] === node.id && leader !== node.id);
     const lost = preferred.filter(({ isr }) => isr.includes(node.id));
-    const isPatient = view.observed.nowMs < readySinceMs(pod) + CATCH_UP_MS;
-    if (isPatient && preferred.some(({ isr, leader }) => leader !== null && !isr.includes(node.id))) {
+    const mayStillCatchUp = view.observed.nowMs < readySinceMs(pod) + CATCH_UP_MS;
+    if (mayStillCatchUp && preferred.some(({ isr, leader }) => leader !== null && !isr.includes(node.id))) {
       yield wait('Leaders', `Waiting for ${pod.metadata.name} to catch up, so that it can lead its partitions again.`);
       continue;
     }
@@ -124,41 +141,42 @@ function* returnLeaders(view: View, nodes: readonly LedgerNode[]): Phase {
         type: 'annotate',
         kind: POD,
         object: pod,
-        annotations: { [LEADS]: 'true' },
+        annotations: { [LEADERSHIP_RESTORED]: 'true' },
       });
   }
 }
 
 /** Chooses the next nodes to restart together. They share no partition, and include at most one controller and a third of the brokers. The active controller goes last. */
-function nextRound(view: View, stale: readonly LedgerNode[]): LedgerNode[] {
+function nextRestartBatch(view: ClusterView, stale: readonly NodeState[]): NodeState[] {
   const { quorum, kafka } = view.observed;
-  const isActive = ({ id }: LedgerNode): boolean => id === quorum?.leaderId;
+  const isActive = ({ id }: NodeState): boolean => id === quorum?.leaderId;
   const candidates = stale.length === 1 ? stale : stale.filter((node) => !isActive(node));
-  const limit = Math.max(1, Math.floor(view.ledger.nodes.filter(isBroker).length / 3));
-  const round: LedgerNode[] = [];
+  const limit = Math.max(1, Math.floor(view.clusterState.nodes.filter(isBroker).length / 3));
+  const batch: NodeState[] = [];
   const neighbours = new Set<number>();
   for (const node of candidates.toSorted((a, b) => Number(isController(b)) - Number(isController(a)))) {
-    if (neighbours.has(node.id) || (isController(node) && round.some(isController))) continue;
-    if ((isBroker(node) && round.filter(isBroker).length >= limit) || reasonToKeep(view, node) !== undefined) continue;
-    round.push(node);
+    if (neighbours.has(node.id) || (isController(node) && batch.some(isController))) continue;
+    if ((isBroker(node) && batch.filter(isBroker).length >= limit) || reasonNotToStop(view, node) !== undefined)
+      continue;
+    batch.push(node);
     for (const { replicas } of kafka?.partitions ?? [])
       if (replicas.includes(node.id)) for (const id of replicas) neighbours.add(id);
   }
-  return round;
+  return batch;
 }
 
-function restarting(view: View, nodes: readonly LedgerNode[]): Step {
+function restartStep(view: ClusterView, nodes: readonly NodeState[]): Step {
   const sentences = nodes.map((node) => {
-    const outage = isReady(podOf(view, node)) ? outageOf(view, node) : undefined;
+    const outage = isReady(podOf(view, node)) ? describeOutage(view, node) : undefined;
     return `Restart ${view.spec.names.pod(node)}, because ${reasonsToRestart(view, node).join(' and ')}${outage ? `; ${outage}` : ''}`;
   });
   const actions = nodes.flatMap((node) => {
     const pod = podOf(view, node)!;
-    const claims = isAnnotated(pod, DELETE_CLAIMS)
-      ? claimsOf(view, node).filter(({ metadata }) => !metadata.deletionTimestamp)
+    const pvcs = isAnnotated(pod, DELETE_POD_AND_PVC)
+      ? pvcsOf(view, node).filter(({ metadata }) => !metadata.deletionTimestamp)
       : [];
-    return [...claims.map((claim) => deleting(CLAIM, claim)), deleting(POD, pod)];
+    return [...pvcs.map((pvc) => deleteAction(PVC, pvc)), deleteAction(POD, pod)];
   });
-  const hasOutage = nodes.some((node) => isReady(podOf(view, node)) && outageOf(view, node) !== undefined);
-  return notable(hasOutage ? 'Unavailable' : 'Restart', sentences.join('. '), ...actions);
+  const hasOutage = nodes.some((node) => isReady(podOf(view, node)) && describeOutage(view, node) !== undefined);
+  return stepWithEvent(hasOutage ? 'Unavailable' : 'Restart', sentences.join('. '), ...actions);
 }

@@ -2,24 +2,24 @@
 import type { Notice } from './conditions.ts';
 import { isRecord, type Resource } from './objects.ts';
 
-export interface Fate {
+export interface FieldSupport {
   readonly kind: 'works' | 'ignored' | 'refused';
   /** An explanation in whole sentences, which appears in the status condition and in the manual. */
   readonly text: string;
 }
 
 /** The support levels of a kind's fields, keyed by path below `spec`, such as `kafka.listeners.{name,port}`. Paths leave out list indexes. An entry also covers all nested fields that have no entry of their own. The empty path stands for the whole resource. */
-export type Fates = Readonly<Record<string, Fate>>;
+export type FieldSupportMap = Readonly<Record<string, FieldSupport>>;
 
-export const works = (text = ''): Fate => ({ kind: 'works', text });
+export const supported = (text = ''): FieldSupport => ({ kind: 'works', text });
 /** Declares a field that has no effect. Setting it adds a Warning condition. */
-export const ignored = (text: string): Fate => ({ kind: 'ignored', text });
+export const ignored = (text: string): FieldSupport => ({ kind: 'ignored', text });
 /** Declares an unsupported field. Setting it makes the resource NotReady, and the operator changes nothing. */
-export const refused = (text: string): Fate => ({ kind: 'refused', text });
+export const rejected = (text: string): FieldSupport => ({ kind: 'refused', text });
 
 /** Returns the same entries with `path` as a prefix. */
-export const below = (path: string, fates: Fates): Fates =>
-  Object.fromEntries(Object.entries(fates).map(([name, fate]) => [`${path}.${name}`, fate]));
+export const nestedIn = (path: string, fieldSupport: FieldSupportMap): FieldSupportMap =>
+  Object.fromEntries(Object.entries(fieldSupport).map(([name, support]) => [`${path}.${name}`, support]));
 
 function expand(pattern: string): string[] {
   const [, before, choices, after] = /^(.*?)\{(.*?)\}(.*)$/.exec(pattern) ?? [];
@@ -27,41 +27,43 @@ function expand(pattern: string): string[] {
 }
 
 /** The field support entries of one kind, with their `{a,b}` patterns expanded for lookup by path. */
-export class FateTable {
-  readonly #byPath: ReadonlyMap<string, Fate>;
+export class FieldValidator {
+  readonly #byPath: ReadonlyMap<string, FieldSupport>;
   /** The paths that have entries for nested fields. */
   readonly #branches = new Set(['']);
 
-  constructor(fates: Fates) {
-    this.#byPath = new Map(Object.entries(fates).flatMap(([key, fate]) => expand(key).map((path) => [path, fate])));
+  constructor(fieldSupport: FieldSupportMap) {
+    this.#byPath = new Map(
+      Object.entries(fieldSupport).flatMap(([key, support]) => expand(key).map((path) => [path, support])),
+    );
     for (const path of this.#byPath.keys())
       for (const { index } of path.matchAll(/\./g)) this.#branches.add(path.slice(0, index));
   }
 
   /** Returns the warnings and errors for the fields that a resource sets. An unknown field is an error, because it might be meant to restrict access. */
-  judge(resource: Resource): { warnings: Notice[]; refusals: string[] } {
+  validate(resource: Resource): { warnings: Notice[]; errors: string[] } {
     const whole = this.#byPath.get('');
-    if (whole?.kind === 'refused') return { warnings: [], refusals: [whole.text] };
-    const [warnings, refusals] = [new Set<string>(), new Set<string>()];
-    const visit = (value: unknown, path: string, inherited: Fate | undefined): void => {
-      const fate = this.#byPath.get(path) ?? inherited;
+    if (whole?.kind === 'refused') return { warnings: [], errors: [whole.text] };
+    const [warnings, errors] = [new Set<string>(), new Set<string>()];
+    const visit = (value: unknown, path: string, inherited: FieldSupport | undefined): void => {
+      const support = this.#byPath.get(path) ?? inherited;
       if (this.#branches.has(path)) {
         for (const item of [value].flat().filter(isRecord))
-          for (const [name, field] of Object.entries(item)) visit(field, join(path, name), fate);
-      } else if (fate === undefined)
-        refusals.add(`spec.${path} is unknown to this version of the operator; remove it.`);
-      else if (fate.kind === 'ignored') warnings.add(`spec.${path} has no effect. ${fate.text}`);
-      else if (fate.kind === 'refused') refusals.add(`spec.${path} is not supported. ${fate.text}`);
+          for (const [name, field] of Object.entries(item)) visit(field, join(path, name), support);
+      } else if (support === undefined)
+        errors.add(`spec.${path} is unknown to this version of the operator; remove it.`);
+      else if (support.kind === 'ignored') warnings.add(`spec.${path} has no effect. ${support.text}`);
+      else if (support.kind === 'refused') errors.add(`spec.${path} is not supported. ${support.text}`);
     };
     visit(resource.spec, '', undefined);
-    return { warnings: [...warnings].map((message) => ({ reason: 'IgnoredField', message })), refusals: [...refusals] };
+    return { warnings: [...warnings].map((message) => ({ reason: 'IgnoredField', message })), errors: [...errors] };
   }
 
   /** Compares the table with the CRD schema of `spec`. Returns one line for each field without an entry, and for each entry without a field. */
-  problemsWith(schema: Schema): string[] {
+  compareWithSchema(schema: Schema): string[] {
     const unused = new Set(this.#byPath.keys());
-    const visit = ({ items, properties = items?.properties }: Schema, path: string, hasFate: boolean): string[] => {
-      const isCovered = unused.delete(path) || hasFate;
+    const visit = ({ items, properties = items?.properties }: Schema, path: string, hasEntry: boolean): string[] => {
+      const isCovered = unused.delete(path) || hasEntry;
       if (properties === undefined) return isCovered ? [] : [`${path} has no fate`];
       return Object.entries(properties).flatMap(([name, field]) => visit(field, join(path, name), isCovered));
     };
@@ -80,8 +82,8 @@ const join = (path: string, name: string): string => (path === '' ? name : `${pa
 const WORDS = { works: 'works', ignored: 'no effect', refused: 'refused' } as const;
 
 /** Returns the lines of the Markdown table that documents these fields. */
-export function fateLines(fates: Fates): string[] {
-  const rows = Object.entries(fates).map(
+export function formatFieldTable(fieldSupport: FieldSupportMap): string[] {
+  const rows = Object.entries(fieldSupport).map(
     ([path, { kind, text }]) =>
       `| ${path === '' ? 'all' : `\`${path.replaceAll(',', ', ')}\``} | ${WORDS[kind]} | ${text} |`,
   );

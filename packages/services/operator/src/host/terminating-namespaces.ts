@@ -17,7 +17,7 @@ const OWN_FINALIZER = /^(skarab|strimzi)\.io\//;
 const CONCURRENCY = 32;
 const MAX_CONFLICTS = 3;
 
-export class EndingNamespaces {
+export class TerminatingNamespaces {
   /** The UIDs of the resources whose finalizers have been removed. They are not reconciled again, because that would add the finalizer back. */
   readonly released = new Set<string | undefined>();
   readonly #context: InformerContext;

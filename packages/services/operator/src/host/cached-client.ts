@@ -1,11 +1,11 @@
 /** The Kubernetes client that controllers use. Reads come from the informer caches. Writes go to the API server, and their results into the caches. */
 import { assert } from '@skarab/base';
 import type { Kind, KubeObject } from '../core/objects.ts';
-import { checkOwner, isUpToDate, merged, owned } from '../core/ownership.ts';
+import { checkOwner, isUpToDate, mergeUpdate, withOwnership } from '../core/ownership.ts';
 import { Informer, type InformerContext, type OnChange } from './informer.ts';
 import type { KubernetesApi } from './kubernetes-api.ts';
 
-export class Objects {
+export class CachedClient {
   readonly #context: InformerContext;
   readonly #namespaces: readonly (string | undefined)[];
   /** The informers by kind, and then by namespace. The namespace is undefined for an informer that watches all of them. */
@@ -57,11 +57,13 @@ export class Objects {
    * Errors: InvalidResourceError if an object of this name belongs to someone else; ApiError.
    */
   async apply<Type extends KubeObject>(kind: Kind<Type>, object: Type, owner: KubeObject): Promise<Type> {
-    const wanted = owned(object, owner);
+    const wanted = withOwnership(object, owner);
     const existing = await this.fetch(kind, owner.metadata.namespace, object.metadata.name);
     if (existing === undefined) return this.create(kind, wanted);
     checkOwner(existing, owner);
-    return isUpToDate(existing, wanted) ? existing : this.replace(kind, merged(existing, wanted) as KubeObject as Type);
+    return isUpToDate(existing, wanted)
+      ? existing
+      : this.replace(kind, mergeUpdate(existing, wanted) as KubeObject as Type);
   }
 
   async create<Type extends KubeObject>(kind: Kind<Type>, object: Type): Promise<Type> {
@@ -69,8 +71,8 @@ export class Objects {
   }
 
   /** Updates an object or its status. Errors: ApiError 409 if the object has changed since it was read. */
-  async replace<Type extends KubeObject>(kind: Kind<Type>, object: Type, part?: 'status'): Promise<Type> {
-    return this.#written(kind, await this.#api.replace(kind, object, part));
+  async replace<Type extends KubeObject>(kind: Kind<Type>, object: Type, subresource?: 'status'): Promise<Type> {
+    return this.#written(kind, await this.#api.replace(kind, object, subresource));
   }
 
   /** Applies a JSON merge patch, in which null removes a field. */

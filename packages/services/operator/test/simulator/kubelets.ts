@@ -3,8 +3,8 @@ import { X509Certificate } from 'node:crypto';
 import { getOrInsert } from '@skarab/base';
 import { parseProperties } from '@skarab/config';
 import { certificatesIn } from '@skarab/security';
-import { isHeld } from '../../src/core/cluster/pods.ts';
-import { CLAIM, CONFIG_MAP, POD, type Pod, SECRET } from '../../src/core/kinds.ts';
+import { awaitsPlacement } from '../../src/core/cluster/pods.ts';
+import { CONFIG_MAP, POD, type Pod, PVC, SECRET } from '../../src/core/kinds.ts';
 import { isSame, type KubeObject } from '../../src/core/objects.ts';
 import { secretText } from '../../src/core/secrets.ts';
 import type { MemoryApi } from '../../src/testing/index.ts';
@@ -19,7 +19,7 @@ export const BROKEN_IMAGE = 'no/such:image';
 export const idOf = ({ metadata }: KubeObject): number => Number(metadata.name.split('-').at(-1));
 export const specOf = (pod: Pod): PodSpec => pod.spec as PodSpec;
 
-export class Machines {
+export class Kubelets {
   /** The IDs of the nodes that have stopped, in groups of those that did so at the same time. */
   readonly rounds: number[][] = [];
   /** The nodes that end as soon as they start. */
@@ -40,7 +40,7 @@ export class Machines {
     if (stopping.length > 0) this.rounds.push(stopping.map(idOf));
     for (const pod of stopping) this.end(pod, false);
     for (const pod of this.#api.all(POD)) this.#run(pod, nowMs);
-    for (const claim of this.#api.all(CLAIM)) this.#protect(claim);
+    for (const pvc of this.#api.all(PVC)) this.#protect(pvc);
     this.#kafka.advance(nowMs);
     this.#checkTrust();
   }
@@ -48,23 +48,23 @@ export class Machines {
   end(pod: Pod, isFault: boolean): void {
     this.#kafka.stop(idOf(pod), isFault);
     this.#api.remove(pod, true);
-    for (const claim of this.#api.all(CLAIM)) this.#protect(claim);
+    for (const pvc of this.#api.all(PVC)) this.#protect(pvc);
   }
 
   /** A claim stays while a pod uses it. */
-  #protect(claim: KubeObject): void {
+  #protect(pvc: KubeObject): void {
     const isUsed = this.#api
       .all(POD)
-      .some((pod) => specOf(pod).volumes.some((one) => one.persistentVolumeClaim?.claimName === claim.metadata.name));
-    if (isUsed !== (claim.metadata.finalizers?.length === 1))
-      this.#api.put({ ...claim, metadata: { ...claim.metadata, finalizers: isUsed ? ['protection'] : [] } });
+      .some((pod) => specOf(pod).volumes.some((one) => one.persistentVolumeClaim?.claimName === pvc.metadata.name));
+    if (isUsed !== (pvc.metadata.finalizers?.length === 1))
+      this.#api.put({ ...pvc, metadata: { ...pvc.metadata, finalizers: isUsed ? ['protection'] : [] } });
   }
 
   #run(pod: Pod, nowMs: number): void {
     const id = idOf(pod);
     const isBroken = specOf(pod).containers[0]!.image === BROKEN_IMAGE || this.crashing.has(id);
     const process = this.#kafka.processes.get(id);
-    if (process === undefined && !isBroken && !isHeld(pod)) this.#start(pod, nowMs);
+    if (process === undefined && !isBroken && !awaitsPlacement(pod)) this.#start(pod, nowMs);
     // Each node reads its files at other times.
     else if (process !== undefined && (nowMs / 1000) % 3 === id % 3) process.files = this.#filesOf(pod);
     const status = {
@@ -80,18 +80,18 @@ export class Machines {
     const { name, namespace, uid } = pod.metadata;
     const { data = {} } = this.#api.find(CONFIG_MAP, namespace, name)!;
     const config = parseProperties(data['server.config']!);
-    const claim = this.#api.find(CLAIM, namespace, specOf(pod).volumes[0]!.persistentVolumeClaim?.claimName ?? '');
-    const founders = [...(data['initial.controllers'] ?? '').matchAll(/(\d+)@[^,]*:([^,]+)/g)].map(
+    const pvc = this.#api.find(PVC, namespace, specOf(pod).volumes[0]!.persistentVolumeClaim?.claimName ?? '');
+    const initialVoters = [...(data['initial.controllers'] ?? '').matchAll(/(\d+)@[^,]*:([^,]+)/g)].map(
       ([, id, directoryId]) => ({ id: Number(id), directoryId: directoryId! }),
     );
-    const volume = claim?.metadata.uid ?? uid!;
+    const volume = pvc?.metadata.uid ?? uid!;
     const directoryId = getOrInsert(this.#volumes, volume, () => {
-      const own = founders.find((founder) => founder.id === id)?.directoryId;
+      const own = initialVoters.find((founder) => founder.id === id)?.directoryId;
       if ([...this.#volumes.values()].includes(own!))
         this.#kafka.harms.push(`node ${id} votes again with an empty log`);
-      if (own !== undefined && !isSame(founders, this.#kafka.voters) && this.#kafka.partitions.length > 0 && claim)
+      if (own !== undefined && !isSame(initialVoters, this.#kafka.voters) && this.#kafka.partitions.length > 0 && pvc)
         this.#kafka.harms.push('a second quorum was founded');
-      if (own !== undefined) this.#kafka.voters = founders;
+      if (own !== undefined) this.#kafka.voters = initialVoters;
       return own ?? volume;
     });
     this.#kafka.processes.set(id, { id, config, directoryId, startedMs, files: this.#filesOf(pod) });

@@ -14,62 +14,62 @@
  */
 import { SECRET } from '../../kinds.ts';
 import { annotationOf, isAnnotated, type ObjectMeta, type Texts } from '../../objects.ts';
-import { isUpToDate, owned } from '../../ownership.ts';
+import { isUpToDate, withOwnership } from '../../ownership.ts';
 import { secretData, secretText } from '../../secrets.ts';
-import { type MetadataTemplate, metadataOf } from '../../templates.ts';
-import { type Authority, trustBundleOf } from '../authority.ts';
-import type { AuthorityName } from '../names.ts';
-import { find, type View } from '../observed.ts';
+import { buildMetadata, type MetadataTemplate } from '../../templates.ts';
+import { type CertificateAuthority, trustBundleOf } from '../certificate-authority.ts';
+import type { CaName } from '../names.ts';
+import { type ClusterView, find } from '../observed.ts';
 import { isReady, podOf } from '../pods.ts';
 import { rendered } from '../render/rendered.ts';
-import { isDue, relabel, usesNewestCertificate } from './certificates.ts';
-import { applying, notable, type Phase, type Step, step, wait, warn } from './step.ts';
+import { isRenewalDue, relabel, usesNewestCertificate } from './certificates.ts';
+import { applySteps, type Phase, type Step, step, stepWithEvent, wait, warn } from './step.ts';
 
 const FORCE_RENEW = 'strimzi.io/force-renew';
 const FORCE_REPLACE = 'strimzi.io/force-replace';
 const DROP_OLD = 'skarab.io/drop-old-clients-ca';
-const AUTHORITIES = ['cluster', 'clients'] as const;
+const CA_NAMES = ['cluster', 'clients'] as const;
 
 function secretMetadata(
-  { spec }: View,
-  which: AuthorityName,
+  { spec }: ClusterView,
+  which: CaName,
   name: string,
   annotations: Texts = {},
   template?: MetadataTemplate,
 ): ObjectMeta {
-  const metadata = metadataOf(name, spec.names.labels(), template, { metadata: { annotations } });
-  return spec.authorities[which].isOwned ? metadata : { ...metadata, ownerReferences: [] };
+  const metadata = buildMetadata(name, spec.names.labels(), template, { metadata: { annotations } });
+  return spec.certificateAuthorities[which].isOwned ? metadata : { ...metadata, ownerReferences: [] };
 }
 
-function changing(
-  view: View,
-  which: AuthorityName,
+function changeCaStep(
+  view: ClusterView,
+  which: CaName,
   text: string,
-  authority: Authority | undefined,
+  ca: CertificateAuthority | undefined,
   make?: 'first' | 'renewed' | 'next',
 ): Step {
-  const metadata = secretMetadata(view, which, view.spec.names.authority(which).state);
-  return notable('Authority', text.replace('CA', `${which} CA`), {
+  const metadata = secretMetadata(view, which, view.spec.names.ca(which).state);
+  return stepWithEvent('Authority', text.replace('CA', `${which} CA`), {
     type: 'authority',
     which,
     metadata,
-    authority,
+    ca,
     ...(make && { make }),
   });
 }
 
 /** Creates or adopts each CA, publishes it in Strimzi's key Secret and certificate Secret, and starts a renewal when one is due. */
-export function* maintainAuthorities(view: View): Phase {
-  for (const which of AUTHORITIES) {
-    const { state, given } = view.observed.authorities[which];
-    const { isGenerated, renewalMs } = view.spec.authorities[which];
-    const { key, certificate } = view.spec.names.authority(which);
+export function* maintainCas(view: ClusterView): Phase {
+  for (const which of CA_NAMES) {
+    const { state, given } = view.observed.certificateAuthorities[which];
+    const { isGenerated, renewalMs } = view.spec.certificateAuthorities[which];
+    const { key, certificate } = view.spec.names.ca(which);
     if (given === undefined && !isGenerated)
       yield wait(
         'MissingAuthority',
         `The ${which} CA needs ca.key in the Secret ${key}, and the certificate of that key as ca.crt in the Secret ${certificate}.`,
       );
-    yield* relabel(view, secretMetadata(view, which, view.spec.names.authority(which).state));
+    yield* relabel(view, secretMetadata(view, which, view.spec.names.ca(which).state));
     if (state === undefined) {
       const generation = (name: string, part: string) =>
         Number(annotationOf(find(view.observed, SECRET, name), `strimzi.io/ca-${part}-generation`) ?? 0);
@@ -77,13 +77,14 @@ export function* maintainAuthorities(view: View): Phase {
         certificateGeneration: generation(certificate, 'cert'),
         keyGeneration: generation(key, 'key'),
       };
-      if (given !== undefined) yield changing(view, which, 'Adopt the CA', { current: given, old: [], ...generations });
-      else if (isGenerated) yield changing(view, which, 'Create the CA', undefined, 'first');
+      if (given !== undefined)
+        yield changeCaStep(view, which, 'Adopt the CA', { current: given, old: [], ...generations });
+      else if (isGenerated) yield changeCaStep(view, which, 'Create the CA', undefined, 'first');
     } else if (isGenerated) {
       yield* publish(view, which, state);
       yield* renew(view, which, state);
     } else if (given !== undefined && given.pem !== (state.next ?? state.current).pem) {
-      yield changing(view, which, 'Trust the new CA', { ...state, next: given });
+      yield changeCaStep(view, which, 'Trust the new CA', { ...state, next: given });
     } else if (state.current.notAfterMs - view.observed.nowMs < renewalMs) {
       yield warn(
         'AuthorityExpires',
@@ -93,9 +94,9 @@ export function* maintainAuthorities(view: View): Phase {
   }
 }
 
-function* publish(view: View, which: AuthorityName, state: Authority): Phase {
+function* publish(view: ClusterView, which: CaName, state: CertificateAuthority): Phase {
   const { names, kafka, resource } = view.spec;
-  const { key, certificate } = names.authority(which);
+  const { key, certificate } = names.ca(which);
   const bundle = trustBundleOf(state);
   const annotations = { 'strimzi.io/ca-cert-generation': String(state.certificateGeneration) };
   const metadata = secretMetadata(
@@ -107,20 +108,20 @@ function* publish(view: View, which: AuthorityName, state: Authority): Phase {
   );
   const existing = find(view.observed, SECRET, certificate);
   // The PKCS #12 truststore differs on every write because of its random salt, so only the PEM is compared.
-  const wanted = owned(rendered(SECRET, metadata, { data: existing?.data }).object, resource);
+  const wanted = withOwnership(rendered(SECRET, metadata, { data: existing?.data }).object, resource);
   if (existing === undefined || secretText(existing, 'ca.crt') !== bundle || !isUpToDate(existing, wanted))
     yield step(`Write the Secret ${certificate}`, { type: 'publish', metadata, bundle });
   const ofKey = secretMetadata(view, which, key, { 'strimzi.io/ca-key-generation': String(state.keyGeneration) });
-  yield* applying(view, [rendered(SECRET, ofKey, { data: secretData({ 'ca.key': state.current.key }) })]);
+  yield* applySteps(view, [rendered(SECRET, ofKey, { data: secretData({ 'ca.key': state.current.key }) })]);
 }
 
-function* renew(view: View, which: AuthorityName, state: Authority): Phase {
-  const { key, certificate } = view.spec.names.authority(which);
-  const { renewalMs, replacesKey } = view.spec.authorities[which];
-  const begin = (isReplaced: boolean, authority: Authority) =>
+function* renew(view: ClusterView, which: CaName, state: CertificateAuthority): Phase {
+  const { key, certificate } = view.spec.names.ca(which);
+  const { renewalMs, replacesKey } = view.spec.certificateAuthorities[which];
+  const begin = (isReplaced: boolean, ca: CertificateAuthority) =>
     isReplaced
-      ? changing(view, which, 'Trust a new key of the CA', authority, 'next')
-      : changing(view, which, 'Renew the certificate of the CA', authority, 'renewed');
+      ? changeCaStep(view, which, 'Trust a new key of the CA', ca, 'next')
+      : changeCaStep(view, which, 'Renew the certificate of the CA', ca, 'renewed');
   for (const [name, annotation] of [
     [key, FORCE_REPLACE],
     [certificate, FORCE_RENEW],
@@ -140,16 +141,17 @@ function* renew(view: View, which: AuthorityName, state: Authority): Phase {
   }
   if (state.forcedBy !== undefined)
     yield {
-      ...changing(view, which, 'Finish the forced change of the CA', { ...state, forcedBy: undefined }),
+      ...changeCaStep(view, which, 'Finish the forced change of the CA', { ...state, forcedBy: undefined }),
       reason: undefined,
     };
-  if (state.next === undefined && isDue(view, state.current.notAfterMs, renewalMs)) yield begin(replacesKey, state);
+  if (state.next === undefined && isRenewalDue(view, state.current.notAfterMs, renewalMs))
+    yield begin(replacesKey, state);
 }
 
 /** Takes the second and third step of a CA key replacement, each only after all nodes have loaded the result of the step before. */
-export function* advanceAuthorities(view: View): Phase {
-  const { spec, ledger, observed } = view;
-  const late = ledger.nodes.filter((node) => node.roles.length > 0 && !usesNewestCertificate(view, node));
+export function* advanceCaReplacement(view: ClusterView): Phase {
+  const { spec, clusterState, observed } = view;
+  const late = clusterState.nodes.filter((node) => node.roles.length > 0 && !usesNewestCertificate(view, node));
   // Pods that are not ready are left out here, because `roll` already reports them.
   const ready = late.filter((node) => isReady(podOf(view, node)));
   // A pod can be Ready and still not respond: Kubernetes needs most of a minute to notice that its host is gone.
@@ -158,14 +160,14 @@ export function* advanceAuthorities(view: View): Phase {
   const named = ready.filter((node) => !silent.includes(node)).map((node) => spec.names.pod(node));
   if (named.length > 0) yield wait('Certificates', `Waiting for ${named.join(', ')} to use the newest certificates.`);
   if (late.length > 0) return;
-  for (const which of AUTHORITIES) {
-    const { state } = observed.authorities[which];
+  for (const which of CA_NAMES) {
+    const { state } = observed.certificateAuthorities[which];
     if (state === undefined) continue;
     const { current, next, old, keyGeneration, certificateGeneration } = state;
     if (next !== undefined) {
       const replaced = { pem: current.pem, notAfterMs: current.notAfterMs, replacedMs: observed.nowMs };
       const generations = { keyGeneration: keyGeneration + 1, certificateGeneration: certificateGeneration + 1 };
-      yield changing(view, which, 'Use the new key of the CA', {
+      yield changeCaStep(view, which, 'Use the new key of the CA', {
         ...state,
         ...generations,
         current: next,
@@ -178,9 +180,10 @@ export function* advanceAuthorities(view: View): Phase {
     const hasGrace = which === 'clients' && !isAnnotated(spec.resource, DROP_OLD);
     const kept = old.filter(
       (one) =>
-        hasGrace && observed.nowMs < Math.min(one.notAfterMs, one.replacedMs + spec.authorities[which].renewalMs),
+        hasGrace &&
+        observed.nowMs < Math.min(one.notAfterMs, one.replacedMs + spec.certificateAuthorities[which].renewalMs),
     );
     if (kept.length < old.length)
-      yield changing(view, which, 'Stop trusting the old key of the CA', { ...state, old: kept });
+      yield changeCaStep(view, which, 'Stop trusting the old key of the CA', { ...state, old: kept });
   }
 }

@@ -3,25 +3,28 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { SERVED_KINDS } from '../src/chart.ts';
-import { FateTable, ignored, refused, works } from '../src/core/fates.ts';
+import { FieldValidator, ignored, rejected, supported } from '../src/core/field-support.ts';
 
-for (const { kind, fates } of SERVED_KINDS) {
+for (const { kind, fieldSupport } of SERVED_KINDS) {
   test(`every field of ${kind.kind} has a fate, and every fate a field`, () => {
     const { spec } = parse(readFileSync(new URL(`../crds/${kind.kind.toLowerCase()}.yaml`, import.meta.url), 'utf8'), {
       maxAliasCount: -1,
     });
     assert.deepEqual([`${spec.group}/${spec.versions[0].name}`, spec.names.plural], [kind.apiVersion, kind.plural]);
-    assert.deepEqual(new FateTable(fates).problemsWith(spec.versions[0].schema.openAPIV3Schema.properties.spec), []);
+    assert.deepEqual(
+      new FieldValidator(fieldSupport).compareWithSchema(spec.versions[0].schema.openAPIV3Schema.properties.spec),
+      [],
+    );
   });
 }
 
-const table = new FateTable({ 'list.{a,b}': works(), 'list.c': ignored('Why.'), d: refused('Because.') });
+const table = new FieldValidator({ 'list.{a,b}': supported(), 'list.c': ignored('Why.'), d: rejected('Because.') });
 
 test('a field without a fate and a fate without a field are found', () => {
   const schema = {
     properties: { list: { items: { properties: { a: {}, c: {}, new: {} } } }, d: { properties: { inner: {} } } },
   };
-  assert.deepEqual(table.problemsWith(schema), ['list.new has no fate', 'list.b is no field']);
+  assert.deepEqual(table.compareWithSchema(schema), ['list.new has no fate', 'list.b is no field']);
 });
 
 test('an ignored field warns once, and a refused or unknown one refuses', () => {
@@ -32,7 +35,7 @@ test('an ignored field warns once, and a refused or unknown one refuses', () => 
     ],
     d: {},
   };
-  const { warnings, refusals } = table.judge({ apiVersion: '', kind: '', metadata: { name: '' }, spec });
+  const { warnings, errors } = table.validate({ apiVersion: '', kind: '', metadata: { name: '' }, spec });
   assert.deepEqual(warnings, [{ reason: 'IgnoredField', message: 'spec.list.c has no effect. Why.' }]);
-  assert.match(refusals.join('\n'), /^spec\.list\.new is unknown.*\nspec\.d is not supported\. Because\.$/);
+  assert.match(errors.join('\n'), /^spec\.list\.new is unknown.*\nspec\.d is not supported\. Because\.$/);
 });

@@ -1,41 +1,41 @@
 /** Runs one reconciliation of one resource: the field validation, pausing, error handling and status update that all controllers share. */
-import { notReady, PAUSED, Refusal, warning, withTimes } from '../core/conditions.ts';
-import type { FateTable } from '../core/fates.ts';
+import { InvalidResourceError, notReady, PAUSED, warning, withTimes } from '../core/conditions.ts';
+import type { FieldValidator } from '../core/field-support.ts';
 import { isAnnotated, isSame, type Kind, type Resource } from '../core/objects.ts';
-import type { Context, Controller, Outcome } from './controller.ts';
+import type { Controller, ReconcileContext, ReconcileResult } from './controller.ts';
 import { hasStatus } from './kubernetes-api.ts';
 
 const RESYNC_MS = 120_000;
 /** How soon an invalid resource is checked again. It may only lack an object that is not watched, such as a user's Secret. */
-const REFUSED_MS = 30_000;
+const INVALID_REQUEUE_MS = 30_000;
 export const PAUSE = 'strimzi.io/pause-reconciliation';
 
-export interface PassResult {
-  readonly againMs: number;
+export interface ReconciliationSummary {
+  readonly requeueAfterMs: number;
   /** Whether the reconciliation has failed. It is then retried with backoff. */
   readonly hasFailed: boolean;
 }
 
 /** Reconciles one resource and writes its status. It never rejects. */
-export async function runPass(
+export async function runReconciliation(
   controller: Controller,
-  fates: FateTable,
+  fieldSupport: FieldValidator,
   resource: Resource,
-  context: Context,
-): Promise<PassResult> {
-  const { warnings, refusals } = fates.judge(resource);
-  const report = async (outcome: Outcome | undefined): Promise<void> => {
-    if (outcome?.conditions === undefined) return;
-    const conditions = [...outcome.conditions, ...warnings.map(warning)];
-    const added = await writeStatus(controller.kind, resource, { ...outcome, conditions }, context);
+  context: ReconcileContext,
+): Promise<ReconciliationSummary> {
+  const { warnings, errors } = fieldSupport.validate(resource);
+  const report = async (result: ReconcileResult | undefined): Promise<void> => {
+    if (result?.conditions === undefined) return;
+    const conditions = [...result.conditions, ...warnings.map(warning)];
+    const added = await writeStatus(controller.kind, resource, { ...result, conditions }, context);
     for (const { type, reason = type, message } of added)
       if (message !== undefined)
-        await context.event({ reason, message }, outcome.isProgress && type !== 'Warning' ? 'Normal' : 'Warning');
+        await context.event({ reason, message }, result.isInProgress && type !== 'Warning' ? 'Normal' : 'Warning');
   };
   try {
-    const outcome = await outcomeOf(controller, resource, refusals, context);
-    await report(outcome);
-    return { againMs: outcome?.againMs ?? RESYNC_MS, hasFailed: false };
+    const result = await callController(controller, resource, errors, context);
+    await report(result);
+    return { requeueAfterMs: result?.requeueAfterMs ?? RESYNC_MS, hasFailed: false };
   } catch (error) {
     // A 409 conflict only means that the cache was stale, so it is retried without being reported.
     if (!hasStatus(error, 409) && !context.signal.aborted) {
@@ -43,40 +43,45 @@ export async function runPass(
       context.logger.warn({ kind: resource.kind, name: resource.metadata.name, error: message }, 'A pass has failed');
       await report({ conditions: [notReady({ reason: 'ReconciliationFailed', message })] }).catch(() => {});
     }
-    return { againMs: RESYNC_MS, hasFailed: true };
+    return { requeueAfterMs: RESYNC_MS, hasFailed: true };
   }
 }
 
-async function outcomeOf(
+async function callController(
   controller: Controller,
   resource: Resource,
-  refusals: readonly string[],
-  context: Context,
-): Promise<Outcome | undefined> {
+  errors: readonly string[],
+  context: ReconcileContext,
+): Promise<ReconcileResult | undefined> {
   try {
     if (resource.metadata.deletionTimestamp !== undefined) return await controller.finalize?.(resource, context);
     if (isAnnotated(resource, PAUSE)) {
       await controller.maintain?.(resource, context);
       return { conditions: [PAUSED] };
     }
-    if (refusals.length > 0) throw new Refusal(refusals.join(' '), 'UnsupportedField');
+    if (errors.length > 0) throw new InvalidResourceError(errors.join(' '), 'UnsupportedField');
     return await controller.reconcile(resource, context);
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof InvalidResourceError)) throw error;
     if (resource.metadata.deletionTimestamp === undefined) await controller.maintain?.(resource, context);
-    return { conditions: [notReady(error)], againMs: REFUSED_MS };
+    return { conditions: [notReady(error)], requeueAfterMs: INVALID_REQUEUE_MS };
   }
 }
 
 /** Writes a resource's status if it has changed. Resolves with the conditions that are new. */
-export async function writeStatus(kind: Kind<Resource>, resource: Resource, outcome: Outcome, context: Context) {
+export async function writeStatus(
+  kind: Kind<Resource>,
+  resource: Resource,
+  result: ReconcileResult,
+  context: ReconcileContext,
+) {
   // Read the resource again: the reconciliation may have changed it, or removed its last finalizer and so deleted it.
   const latest = context.objects.get(kind, context.namespace, resource.metadata.name);
   if (latest === undefined || latest.metadata.uid !== resource.metadata.uid) return [];
   const previous = latest.status?.conditions ?? [];
-  const conditions = withTimes(outcome.conditions ?? previous, previous, context.clock.nowMs());
+  const conditions = withTimes(result.conditions ?? previous, previous, context.clock.nowMs());
   const status = {
-    ...(outcome.status ?? latest.status),
+    ...(result.status ?? latest.status),
     conditions,
     observedGeneration: resource.metadata.generation ?? 0,
   };

@@ -1,48 +1,48 @@
 /** Watches the kinds that the controllers need, and queues a resource for reconciliation whenever a change concerns it. */
 import { backoffMs, type Random, sleep } from '@skarab/base';
 import type { Notice } from '../core/conditions.ts';
-import { FateTable } from '../core/fates.ts';
+import { FieldValidator } from '../core/field-support.ts';
 import type { Installation } from '../core/installation.ts';
 import { EVENT, POD, POD_SET } from '../core/kinds.ts';
-import { isSame, type Kind, type KubeObject, labelOf, type Resource, timestampOf } from '../core/objects.ts';
+import { formatTimestamp, isSame, type Kind, type KubeObject, labelOf, type Resource } from '../core/objects.ts';
 import { CLUSTER_LABEL, ownerOf, SERVED_LABEL } from '../core/ownership.ts';
+import type { CachedClient } from './cached-client.ts';
 import type { ClusterConnections } from './cluster-connection.ts';
-import type { Context, Controller } from './controller.ts';
-import { EndingNamespaces } from './ending-namespaces.ts';
+import type { Controller, ReconcileContext } from './controller.ts';
 import type { InformerContext, OnChange } from './informer.ts';
-import type { Objects } from './objects.ts';
-import { runPass } from './pass.ts';
 import type { Pki } from './pki.ts';
+import { runReconciliation } from './reconciliation.ts';
+import { TerminatingNamespaces } from './terminating-namespaces.ts';
 import { WorkQueue } from './work-queue.ts';
 
-export interface DispatcherContext extends InformerContext {
-  readonly objects: Objects;
+export interface ManagerContext extends InformerContext {
+  readonly objects: CachedClient;
   readonly connections: ClusterConnections;
   readonly installation: Installation;
   readonly pki: Pki;
-  readonly request: Context['request'];
+  readonly request: ReconcileContext['request'];
   readonly random: Random;
-  onPass(kind: string, hasFailed: boolean): void;
+  onReconciled(kind: string, hasFailed: boolean): void;
 }
 
 const BACKOFF = { initialMs: 250, maxMs: 30_000 };
 const STRIMZI_CHECK_MS = 10_000;
 
 /** The metadata whose change triggers a reconciliation. It includes `generation`, and so covers the spec, but not the status or the finalizers. */
-const intentOf = (object: KubeObject | undefined) =>
+const triggeringMetadata = (object: KubeObject | undefined) =>
   object && { ...object.metadata, resourceVersion: undefined, finalizers: undefined };
 const stateOf = (resource: Resource | undefined) => resource?.status?.conditions?.map(({ type }) => type);
 
-export class Dispatcher {
-  readonly #context: DispatcherContext;
+export class ControllerManager {
+  readonly #context: ManagerContext;
   readonly #queues: ReadonlyMap<Controller, WorkQueue>;
-  readonly #ending: EndingNamespaces;
+  readonly #terminating: TerminatingNamespaces;
   #hasStrimzi = true;
 
-  constructor(controllers: readonly Controller[], context: DispatcherContext) {
+  constructor(controllers: readonly Controller[], context: ManagerContext) {
     this.#context = context;
-    this.#queues = new Map(controllers.map((controller) => [controller, this.#queueOf(controller)]));
-    this.#ending = new EndingNamespaces(context, (namespace) =>
+    this.#queues = new Map(controllers.map((controller) => [controller, this.#createQueue(controller)]));
+    this.#terminating = new TerminatingNamespaces(context, (namespace) =>
       controllers.flatMap((controller) =>
         context.objects
           .list(controller.kind, namespace)
@@ -78,7 +78,7 @@ export class Dispatcher {
 
   /** Removes the finalizers in the operator's own namespace if that is being deleted, which may be why this pod is stopping. Call it after `close`, and only on the leader. */
   leave(): Promise<void> {
-    return this.#ending.check(this.#context.installation.namespace);
+    return this.#terminating.check(this.#context.installation.namespace);
   }
 
   #changed(before: KubeObject | undefined, after: KubeObject | undefined): void {
@@ -86,7 +86,7 @@ export class Dispatcher {
     const object = (after ?? before)!;
     const { namespace, name } = object.metadata;
     const owner = ownerOf(object);
-    const hasNewIntent = !isSame(intentOf(before), intentOf(after));
+    const hasNewIntent = !isSame(triggeringMetadata(before), triggeringMetadata(after));
     for (const [controller, queue] of this.#queues) {
       const add = (target: string): void => queue.add(`${namespace}/${target}`);
       if (object.kind === controller.kind.kind && hasNewIntent) add(name);
@@ -101,8 +101,8 @@ export class Dispatcher {
       }
     }
     if (object.kind === POD.kind && after?.metadata.deletionTimestamp && !before?.metadata.deletionTimestamp)
-      void this.#ending.check(namespace!);
-    if (after === undefined) this.#ending.released.delete(object.metadata.uid);
+      void this.#terminating.check(namespace!);
+    if (after === undefined) this.#terminating.released.delete(object.metadata.uid);
     if (after === undefined && object.kind === 'Kafka') this.#context.connections.forget(namespace!, name);
   }
 
@@ -136,8 +136,8 @@ export class Dispatcher {
     );
   }
 
-  #queueOf(controller: Controller): WorkQueue {
-    const fates = new FateTable(controller.fates);
+  #createQueue(controller: Controller): WorkQueue {
+    const fieldSupport = new FieldValidator(controller.fieldSupport);
     const failures = new Map<string, number>();
     return new WorkQueue(this.#context.clock, controller.concurrency ?? 8, async (key) => {
       const [namespace, name] = key.split('/') as [string, string];
@@ -145,18 +145,24 @@ export class Dispatcher {
       const count = (failures.get(key) ?? 0) + 1;
       failures.delete(key);
       if (resource === undefined) return undefined;
-      if (this.#ending.released.has(resource.metadata.uid) && !resource.metadata.deletionTimestamp) return undefined;
+      if (this.#terminating.released.has(resource.metadata.uid) && !resource.metadata.deletionTimestamp)
+        return undefined;
       // Check an unmanaged resource again later: it becomes ours if Strimzi is uninstalled.
       if (!this.#isServed(resource, controller)) return BACKOFF.maxMs;
-      const { againMs, hasFailed } = await runPass(controller, fates, resource, this.#contextOf(resource));
-      this.#context.onPass(resource.kind, hasFailed);
-      if (!hasFailed) return againMs;
+      const { requeueAfterMs, hasFailed } = await runReconciliation(
+        controller,
+        fieldSupport,
+        resource,
+        this.#createContext(resource),
+      );
+      this.#context.onReconciled(resource.kind, hasFailed);
+      if (!hasFailed) return requeueAfterMs;
       failures.set(key, count);
       return backoffMs(BACKOFF, count);
     });
   }
 
-  #contextOf(resource: KubeObject): Context {
+  #createContext(resource: KubeObject): ReconcileContext {
     const { objects, installation, pki, clock, random, logger, signal, connections, request } = this.#context;
     const namespace = resource.metadata.namespace!;
     const cluster = (name: string) => connections.to(namespace, name);
@@ -169,7 +175,7 @@ export class Dispatcher {
     const { objects, clock, random, logger } = this.#context;
     const { namespace = '', name, uid } = metadata;
     logger.info({ kind, namespace, name, reason }, message);
-    const time = timestampOf(clock.nowMs());
+    const time = formatTimestamp(clock.nowMs());
     const event = {
       apiVersion: 'v1',
       kind: 'Event',

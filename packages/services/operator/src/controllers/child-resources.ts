@@ -1,41 +1,46 @@
 /** Helpers for child resources, such as a KafkaTopic, that name their parent resource in the label `strimzi.io/cluster`. */
 import { KAFKA, type KafkaResource } from '../core/cluster/resources.ts';
-import { Refusal } from '../core/conditions.ts';
+import { InvalidResourceError } from '../core/conditions.ts';
 import { type Kind, type KubeObject, labelOf } from '../core/objects.ts';
 import { CLUSTER_LABEL } from '../core/ownership.ts';
 import type { ClusterConnection } from '../host/cluster-connection.ts';
-import type { Context } from '../host/controller.ts';
+import type { ReconcileContext } from '../host/controller.ts';
 
 /** Returns the parent resource, or undefined if it does not exist or is being deleted. */
 export function parentOf<Type extends KubeObject>(
   kind: Kind<Type>,
   resource: KubeObject,
-  { objects, namespace }: Context,
+  { objects, namespace }: ReconcileContext,
 ): Type | undefined {
   const parent = objects.get(kind, namespace, labelOf(resource, CLUSTER_LABEL) ?? '');
   return parent?.metadata.deletionTimestamp === undefined ? parent : undefined;
 }
 
 /** Returns the parent resource. Errors: InvalidResourceError if it does not exist or is being deleted. */
-export function requireParent<Type extends KubeObject>(kind: Kind<Type>, resource: KubeObject, context: Context): Type {
+export function requireParent<Type extends KubeObject>(
+  kind: Kind<Type>,
+  resource: KubeObject,
+  context: ReconcileContext,
+): Type {
   const parent = parentOf(kind, resource, context);
   if (parent !== undefined) return parent;
   const name = labelOf(resource, CLUSTER_LABEL);
   const problem = name === undefined ? 'The label is missing' : `There is none named ${name}`;
-  throw new Refusal(
+  throw new InvalidResourceError(
     `The label ${CLUSTER_LABEL} must name a ${kind.kind} of this namespace. ${problem}.`,
     'NoSuchResourceException',
   );
 }
 
 /** Returns the parent Kafka resource and a connection to its cluster. Errors: InvalidResourceError if there is no such Kafka, or it has not started yet. */
-export async function clusterOf(
+export async function requireCluster(
   resource: KubeObject,
-  context: Context,
+  context: ReconcileContext,
 ): Promise<{ kafka: KafkaResource; connection: ClusterConnection }> {
   const kafka = requireParent(KAFKA, resource, context);
   const connection = await context.cluster(kafka.metadata.name);
-  if (connection === undefined) throw new Refusal(`Waiting for the Kafka ${kafka.metadata.name} to start.`, 'Waiting');
+  if (connection === undefined)
+    throw new InvalidResourceError(`Waiting for the Kafka ${kafka.metadata.name} to start.`, 'Waiting');
   return { kafka, connection };
 }
 
@@ -54,7 +59,7 @@ export class Finalizer {
   }
 
   /** Adds or removes the finalizer. Errors: ApiError 409 if the resource has changed since it was read. */
-  async set(resource: KubeObject, isWanted: boolean, { objects }: Context): Promise<void> {
+  async set(resource: KubeObject, isWanted: boolean, { objects }: ReconcileContext): Promise<void> {
     if (this.isOn(resource) === isWanted) return;
     const { finalizers = [], resourceVersion } = resource.metadata;
     const next = isWanted ? [...finalizers, this.#name] : finalizers.filter((name) => name !== this.#name);
@@ -62,17 +67,17 @@ export class Finalizer {
   }
 
   /** Removes the finalizer if the parent resource is gone. There is nothing left to clean up then, and the finalizer would only block the deletion of the namespace. */
-  async dropIfOrphan(parent: Kind, resource: KubeObject, context: Context): Promise<void> {
+  async dropIfOrphan(parent: Kind, resource: KubeObject, context: ReconcileContext): Promise<void> {
     if (parentOf(parent, resource, context) === undefined) await this.set(resource, false, context);
   }
 }
 
 /** Removes command annotations that the operator has acted on, unless a user has changed their values in the meantime. */
-export async function consume(
+export async function removeAnnotations(
   kind: Kind,
   object: KubeObject,
   names: readonly string[],
-  { objects, namespace }: Context,
+  { objects, namespace }: ReconcileContext,
 ): Promise<void> {
   const { name, annotations: seen = {} } = object.metadata;
   const latest = objects.get(kind, namespace, name)?.metadata.annotations ?? {};

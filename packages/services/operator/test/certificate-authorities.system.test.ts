@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
 import { certificatesIn } from '@skarab/security';
-import { CLAIM, SECRET } from '../src/core/kinds.ts';
+import { PVC, SECRET } from '../src/core/kinds.ts';
 import { secretData, secretText } from '../src/core/secrets.ts';
 import { Pki } from '../src/host/pki.ts';
 import { World } from './simulator/world.ts';
@@ -41,18 +41,18 @@ test('a new key of the cluster CA fails neither a client that follows the Secret
   );
   assert.equal(textOf(world, 'c-cluster-ca-cert', 'ca.password'), password);
   assert.equal(world.find(SECRET, 'c-cluster-ca')!.metadata.annotations?.['strimzi.io/ca-key-generation'], '1');
-  assert.deepEqual(world.machines.rounds, []);
+  assert.deepEqual(world.kubelets.rounds, []);
 });
 
 test('a new key of the clients CA signs only after all nodes trust it, and the old one is trusted for the days of a renewal', async (t) => {
   const world = await World.withCluster(t);
   const key = textOf(world, 'c-clients-ca', 'ca.key');
-  world.machines.crashing.add(2);
-  world.machines.end(world.pods[2]!, true);
+  world.kubelets.crashing.add(2);
+  world.kubelets.end(world.pods[2]!, true);
   world.annotate(SECRET, 'c-clients-ca', 'strimzi.io/force-replace');
   await world.run(10);
   assert.equal(textOf(world, 'c-clients-ca', 'ca.key'), key);
-  world.machines.crashing.clear();
+  world.kubelets.crashing.clear();
   await world.untilReady();
   assert.notEqual(textOf(world, 'c-clients-ca', 'ca.key'), key);
   for (const [days, count] of [
@@ -109,7 +109,7 @@ test("a stranger's object is neither changed nor used", async (t) => {
   for (const [kind, name] of [
     [SECRET, 'c-cluster-ca'],
     [SECRET, 'c-a-1'],
-    [CLAIM, 'data-c-a-1'],
+    [PVC, 'data-c-a-1'],
   ] as const) {
     const world = new World(t, { killsOperator: false });
     world.put(kind, name, { data: { a: 'Yg==' } }, { labels: { 'strimzi.io/cluster': 'c' } });
@@ -133,11 +133,11 @@ test('labels are passed on, except those by which GitOps tools prune', async (t)
   world.applyPool('a');
   await world.untilReady();
   const labels = () =>
-    [...world.api.all(SECRET), ...world.api.all(CLAIM), ...world.pods].map(({ metadata }) => metadata.labels!);
+    [...world.api.all(SECRET), ...world.api.all(PVC), ...world.pods].map(({ metadata }) => metadata.labels!);
   assert.ok(labels().every((own) => own['team'] === 'shop' && !Object.values(own).includes('x')));
   world.applyKafka({}, { labels: { team: null } });
   await world.untilReady();
-  assert.deepEqual([labels().filter((own) => 'team' in own).length, world.machines.rounds], [0, []]);
+  assert.deepEqual([labels().filter((own) => 'team' in own).length, world.kubelets.rounds], [0, []]);
 });
 
 test('a ready pod that cannot be reached is not said to have an old certificate', async (t) => {

@@ -1,6 +1,6 @@
 /** The ACLs and quotas of a KafkaUser, in Kafka's terms. */
 import type { AclBinding } from '@skarab/client';
-import { Refusal } from '../conditions.ts';
+import { InvalidResourceError } from '../conditions.ts';
 import { canonicalJson } from '../objects.ts';
 import type { AclRule, UserSpec } from './resource.ts';
 
@@ -9,10 +9,11 @@ const QUOTAS = ['producerByteRate', 'consumerByteRate', 'requestPercentage', 'co
 const snakeCase = (name: string): string => name.replace(/(?<=[a-z])[A-Z]/g, '_$&').toLowerCase();
 
 /** Converts a KafkaUser's ACL rules into one ACL binding per operation. Errors: InvalidResourceError. */
-export function aclsOf(username: string, rules: readonly AclRule[] = []): AclBinding[] {
+export function buildAclBindings(username: string, rules: readonly AclRule[] = []): AclBinding[] {
   return rules.flatMap(({ type = 'allow', resource, host = '*', operations }) => {
     const isCluster = resource.type === 'cluster';
-    if (!isCluster && !resource.name) throw new Refusal(`An ACL for a ${resource.type} needs a name. Use "*" for all.`);
+    if (!isCluster && !resource.name)
+      throw new InvalidResourceError(`An ACL for a ${resource.type} needs a name. Use "*" for all.`);
     return operations.map((operation) => ({
       resourceType: snakeCase(resource.type).toUpperCase() as AclBinding['resourceType'],
       resourceName: isCluster ? 'kafka-cluster' : resource.name!,
@@ -51,5 +52,5 @@ export function aclSteps(wanted: readonly AclBinding[], existing: readonly AclBi
 }
 
 /** Returns all quotas by Kafka's names, with null for those that are not set. */
-export const quotasOf = (quotas: UserSpec['quotas'] = {}): Record<string, number | null> =>
+export const toKafkaQuotas = (quotas: UserSpec['quotas'] = {}): Record<string, number | null> =>
   Object.fromEntries(QUOTAS.map((name) => [snakeCase(name), quotas[name] ?? null]));
