@@ -6,7 +6,7 @@
 #   Connect           http://localhost:8083
 #   rebalancer        http://localhost:9090/kafkacruisecontrol/state
 #
-# Nothing has a login, so the ports are open only to this machine, and the services refuse foreign host names.
+# Authentication is off, so the ports are published on loopback only, and the services reject unknown host names.
 # SKARAB_IMAGE names another image. See docs/deploy/images.md.
 name: skarab
 

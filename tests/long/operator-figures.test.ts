@@ -56,7 +56,7 @@ async function usageOf(cluster: OperatedCluster) {
   };
 }
 
-test('the figures of the operator', { timeout: 3_000_000 }, async (t) => {
+test('measurements of the operator', { timeout: 3_000_000 }, async (t) => {
   const cluster = await OperatedCluster.start(t, 1);
   if (cluster === undefined) return;
   const readyMs = await millisecondsOf(() => createCluster(cluster, 'shop'));
@@ -66,7 +66,7 @@ test('the figures of the operator', { timeout: 3_000_000 }, async (t) => {
   const topicsMs = await millisecondsOf(() => createTopics(cluster.kubernetes));
   const after = await usageOf(cluster);
   t.diagnostic(`Until ${TOPICS} KafkaTopics are Ready: ${(topicsMs / 1000).toFixed(1)} s (goal: 30)`);
-  t.diagnostic(`The operator's processor time for them: ${(after.seconds - before.seconds).toFixed(1)} s`);
+  t.diagnostic(`The operator's CPU time for them: ${(after.seconds - before.seconds).toFixed(1)} s`);
   await simulateDelay(20_000);
   t.diagnostic(`The operator 20 s later, with three clusters: ${(await usageOf(cluster)).memory} (goal: 100)`);
   assert.equal((await cluster.kubernetes.kubectl('get', 'kafkas')).match(/True/g)?.length, 3);

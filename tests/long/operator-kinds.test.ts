@@ -206,10 +206,10 @@ test('the kinds beside a Kafka on Kubernetes', { timeout: 3_000_000 }, async (t)
   await t.test('a topic and users that came before their cluster are served, and a user exports the topic', () =>
     topicsAndUsers(cluster),
   );
-  await t.test('the gateway, the registry, a connector and a mirror work with the logins of those users', () =>
+  await t.test('the gateway, the registry, a connector and a mirror work with the credentials of those users', () =>
     services(cluster),
   );
-  await t.test('their pods have no rights in Kubernetes', () => noRights(cluster));
+  await t.test('their pods have no RBAC permissions', () => noRights(cluster));
   await t.test('a new password restarts the services, and a fix reaches a broken pod', () =>
     newPasswordAndFix(cluster),
   );
@@ -245,7 +245,10 @@ test('the Job of the benchmark writes its report, and leaves no cluster', { time
   const { figures } = JSON.parse(await cluster.read('configmap/bench-report', '.data.report\\.json'));
   assert.ok(figures['Fetch batches of 64 KiB, MB/s'] > 0);
   assert.deepEqual(
-    [figures['Writes of the roll that are failed'], figures['Writes of the roll that are missing']],
+    [
+      figures['Writes during the rolling update that are failed'],
+      figures['Writes during the rolling update that are missing'],
+    ],
     [0, 0],
   );
   await kubernetes.untilNo(

@@ -170,16 +170,16 @@ async function restartApiServer(cluster: OperatedCluster): Promise<void> {
 }
 
 const LIVES: readonly Life[] = [
-  ['a wrong image is mended, and the image, the metadata and the volumes are upgraded', upgrade],
+  ['a wrong image is corrected, and the image, the metadata and the volumes are upgraded', upgrade],
   ['a volume is emptied, and removed in a roll that ends with the active controller', removeVolume],
   ['the volumes grow without a restart, and cannot shrink', growVolumes],
   ['the API server is killed twice in a roll', restartApiServer],
   ['the controllers go from three to five and back, and one loses its volume', changeControllers],
-  ['two machines are drained in a row', drain],
-  ['a machine loses its power', cutPower, false],
+  ['two Kubernetes nodes are drained in a row', drain],
+  ['a Kubernetes node loses power', cutPower, false],
 ];
 
-test('the long lives of the operator', { timeout: 3_400_000 }, async (t) => {
+test('long end-to-end scenarios of the operator', { timeout: 3_400_000 }, async (t) => {
   const cluster = await OperatedCluster.start(t);
   if (cluster === undefined) return;
   const { kubernetes } = cluster;
@@ -191,7 +191,7 @@ test('the long lives of the operator', { timeout: 3_400_000 }, async (t) => {
   };
 
   await t.test(
-    'the brokers have the racks of their machines, and a client reaches them at their node ports',
+    'the brokers have the racks of their Kubernetes nodes, and a client reaches them at their node ports',
     async () => {
       const startMs = performance.now();
       await apply();
@@ -218,7 +218,7 @@ test('the long lives of the operator', { timeout: 3_400_000 }, async (t) => {
     });
   }
 
-  await t.test('an idle operator writes nothing but its lease, although every resource gets a pass', async (idle) => {
+  await t.test('an idle operator writes nothing but its lease, although every resource is reconciled', async (idle) => {
     await applyMember(cluster, 'KafkaUser', 'billing', { authentication: { type: 'tls' } });
     await simulateDelay(5000);
     const { length } = await requestsOf(cluster);

@@ -1,14 +1,14 @@
-{{/* The domain of the pods. Each is NAME-INDEX below it. */}}
+{{/* The DNS domain of the headless Service. Each pod's host name is NAME-INDEX in this domain. */}}
 {{- define "skarab.domain" -}}
 {{ include "skarab.name" . }}-nodes.{{ .Release.Namespace }}.svc
 {{- end }}
 
-{{/* The default is the same at each installation, so that a release finds its volumes again, and GitOps tools see no change. */}}
+{{/* The default cluster ID is deterministic, so that a reinstalled release finds its volumes again, and GitOps tools see no change. */}}
 {{- define "skarab.clusterId" -}}
 {{ .Values.clusterId | default (printf "%s/%s" .Release.Namespace (include "skarab.name" .) | sha256sum | trunc 21 | printf "%sA") }}
 {{- end }}
 
-{{/* The number of controllers is in every default, and the number of pods in none, so that adding a broker restarts no pod. */}}
+{{/* The defaults depend on the number of controllers, never on the number of pods, so that adding a broker restarts no pod. */}}
 {{- define "skarab.commonProperties" -}}
 {{- $controllers := int .Values.controllers }}
 {{- $voters := list }}
@@ -47,7 +47,7 @@ log.dirs=/var/lib/kafka/data/log
 {{- toJson $files }}
 {{- end }}
 
-{{/* Refuses what the schema cannot: values that contradict each other or the running cluster. */}}
+{{/* Validates what the values schema cannot. It rejects values that contradict each other or the running cluster. */}}
 {{- define "skarab.check" -}}
 {{- include "skarab.refuse" (list .Values.config (dict
   "node.id" "" "broker.id" "" "listeners" "" "advertised.listeners" "" "inter.broker.listener.name" "" "controller.listener.names" ""
@@ -62,7 +62,7 @@ log.dirs=/var/lib/kafka/data/log
 {{- fail (printf "config.%s (%d) must be at most replicas (%d)" $name (int $value) $replicas) }}
 {{- end }}
 {{- end }}
-{{- /* After `helm uninstall`, only the volumes remember. New controllers could outvote the one that has the metadata. */}}
+{{- /* After `helm uninstall`, only the PVCs show how the cluster was set up. New, empty controllers could outvote the one that has the metadata. */}}
 {{- with lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" (include "skarab.name" .)) }}
 {{- $was := .metadata.annotations | default dict }}
 {{- range $name, $now := include "skarab.formatted" $ | fromYaml }}
@@ -90,7 +90,7 @@ skarab/clusterId: {{ include "skarab.clusterId" . | quote }}
 skarab/controllers: {{ int .Values.controllers | quote }}
 {{- end }}
 
-{{/* The other values whose change would split the cluster, or that a StatefulSet refuses. */}}
+{{/* The other values whose change would split the cluster, or that are immutable in a StatefulSet. */}}
 {{- define "skarab.fixed" -}}
 skarab/storage.size: {{ quote .Values.storage.size }}
 skarab/storage.className: {{ quote .Values.storage.className }}
@@ -109,7 +109,7 @@ ports:
   - {name: tcp-clients, containerPort: 9092}
   - {name: tcp-internal, containerPort: 9091}
   - {name: tcp-controller, containerPort: 9090}
-{{- /* /healthz also responds while logs are recovered, so no probe ends a recovery. */}}
+{{- /* /healthz also responds during log recovery, so the probes never kill a node that is recovering. */}}
 startupProbe: {httpGet: {path: /healthz, port: http}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150}
 livenessProbe: {httpGet: {path: /healthz, port: http}, periodSeconds: 10, timeoutSeconds: 10, failureThreshold: 6}
 readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 2, timeoutSeconds: 5}

@@ -18,7 +18,7 @@ spec:
       kind: PersistentVolumeClaim
       metadata:
         name: data
-        {{- /* Kubernetes refuses a change of these, also if `helm template` has not seen the cluster. */}}
+        {{- /* These fields are immutable, so Kubernetes rejects a change even if `helm template` has not seen the cluster. */}}
         annotations: {{- include "skarab.formatted" . | nindent 10 }}
       spec:
         accessModes: [ReadWriteOnce]

@@ -36,7 +36,7 @@ labels: {{- include "skarab.labels" . | nindent 2 }}
 {{- end }}
 {{- end }}
 
-{{/* Refuses properties that the chart sets. It takes the value `config`, and a map from such a property to the value to use instead. */}}
+{{/* Rejects properties that the chart sets itself. It takes the value `config`, and a map from such a property to the value to use instead. */}}
 {{- define "skarab.refuse" -}}
 {{- $config := first . }}
 {{- range $name, $instead := last . }}

@@ -1,4 +1,4 @@
-{{- /* Deleting a definition deletes every cluster made from it, and Strimzi may own it. So it is only created, and then kept. Helm 4 would overwrite those in crds/. */}}
+{{- /* Deleting a CRD deletes all its resources, and Strimzi may own it. So a CRD is only created if it is missing, and never deleted. Helm 4 would overwrite CRDs in crds/. */}}
 {{- range $path, $_ := .Files.Glob "definitions/*.yaml" }}
 {{- $crd := $.Files.Get $path | fromYaml }}
 {{- $kind := printf "%s/%s/%s" $crd.spec.group (first $crd.spec.versions).name $crd.spec.names.kind }}

@@ -1,4 +1,4 @@
-{{- /* rules.json is derived from the controllers. A name with the namespace lets several releases coexist. */}}
+{{- /* rules.json is derived from the controllers. The names include the namespace, so that several releases can coexist. */}}
 {{- $rules := .Files.Get "rules.json" | fromJson }}
 {{- $name := printf "%s-%s" (include "skarab.name" .) .Release.Namespace }}
 {{- $grants := list (dict "name" (print $name "-lease") "namespace" .Release.Namespace "rules" $rules.lease) }}

@@ -4,7 +4,7 @@
 {{ ternary "https" "http" .Values.https }}
 {{- end }}
 
-{{/* Empty unless callers must authenticate. */}}
+{{/* Renders as empty unless the service's API requires authentication. */}}
 {{- define "skarab.service.hasLogin" -}}
 {{- range $name := list "authentication.method" "login.method" }}
 {{- if not (has (get $.Values.config $name | default "" | toString | trim | upper) (list "" "NONE")) }}true{{ end }}
@@ -12,7 +12,7 @@
 {{- if get .Values.config "ssl.client.authentication" | toString | upper | eq "REQUIRED" }}true{{ end }}
 {{- end }}
 
-{{/* The mounts that connectors may read. Those that the worker's own settings name may have its credentials. */}}
+{{/* The mounts that connectors may read. Mounts that the worker's own configuration names are left out, because they may hold its credentials. */}}
 {{- define "skarab.service.connectorPaths" -}}
 {{- $own := list .Values.config .Values.env | toJson }}
 {{- $mounts := list }}
@@ -49,7 +49,7 @@ connector.allowed.paths={{ . }}
 {{- $scheme := include "skarab.service.scheme" . | upper }}
 {{- $healthy := dict "httpGet" (dict "path" "/healthz" "port" "http" "scheme" $scheme) }}
 {{- $ready := dict "httpGet" (dict "path" "/readyz" "port" "http" "scheme" $scheme) }}
-{{- /* The kubelet has no client certificate. */}}
+{{- /* With mTLS, the probes can only check the TCP port, because the kubelet has no client certificate. */}}
 {{- $config := .Values.config }}
 {{- if or (get $config "ssl.client.authentication" | toString | upper | eq "REQUIRED") (get $config "ssl.client.auth" | toString | lower | eq "true") }}
 {{- $healthy = dict "tcpSocket" (dict "port" "http") }}
@@ -63,6 +63,6 @@ ports:
 startupProbe: {{ merge (dict "periodSeconds" 2 "timeoutSeconds" 5 "failureThreshold" 300) $healthy | toJson }}
 livenessProbe: {{ merge (dict "periodSeconds" 10 "timeoutSeconds" 10 "failureThreshold" 6) $healthy | toJson }}
 readinessProbe: {{ merge (dict "periodSeconds" 2 "timeoutSeconds" 5) $ready | toJson }}
-{{- /* Requests still arrive until every node has removed the pod from the Service. */}}
+{{- /* Requests still arrive until every Kubernetes node has removed the pod from the Service. */}}
 lifecycle: {preStop: {sleep: {seconds: 5}}}
 {{- end }}

@@ -11,7 +11,7 @@ test('the operator on Kubernetes', { timeout: 1_700_000 }, async (t) => {
   const replicasOfOrders = async () =>
     (await cluster.tool('topics', '--describe --topic orders')).match(/Replicas: \S+/g)!.join();
 
-  await t.test('a Kafka and a pool become three ready pods, which have no rights in Kubernetes', async () => {
+  await t.test('a Kafka and a pool become three ready pods, which have no RBAC permissions', async () => {
     await Promise.all([cluster.applyKafka(), cluster.applyPool('nodes', 3, ['controller', 'broker'])]);
     await cluster.untilReady();
     assert.deepEqual(await cluster.pods('.metadata.name'), ['shop-nodes-0', 'shop-nodes-1', 'shop-nodes-2']);
@@ -30,28 +30,25 @@ test('the operator on Kubernetes', { timeout: 1_700_000 }, async (t) => {
   });
 
   const { failures, pauseMs } = await cluster.underLoad(async () => {
-    await t.test(
-      'a new configuration and new keys of both authorities restart no pod, and fail no client',
-      async () => {
-        const before = await uids();
-        const authority = await cluster.secret('shop-cluster-ca-cert', 'ca.crt');
-        await cluster.change({ config: { 'log.retention.ms': 86_400_000 } });
-        await kubernetes.kubectl(
-          'annotate',
-          'secret',
-          'shop-cluster-ca',
-          'shop-clients-ca',
-          'strimzi.io/force-replace=true',
-        );
-        await cluster.untilReady(
-          async () => !(await cluster.secret('shop-cluster-ca-cert', 'ca.crt')).includes(authority),
-        );
-        // This client has its old certificate, and only trusts the old authority.
-        assert.match(await cluster.tool('configs', '--describe --broker-defaults'), /log\.retention\.ms=86400000/);
-        assert.deepEqual(await uids(), before);
-        assert.deepEqual(await cluster.pods('.status.containerStatuses[0].restartCount'), ['0', '0', '0']);
-      },
-    );
+    await t.test('a new configuration and new keys of both CAs restart no pod, and fail no client', async () => {
+      const before = await uids();
+      const authority = await cluster.secret('shop-cluster-ca-cert', 'ca.crt');
+      await cluster.change({ config: { 'log.retention.ms': 86_400_000 } });
+      await kubernetes.kubectl(
+        'annotate',
+        'secret',
+        'shop-cluster-ca',
+        'shop-clients-ca',
+        'strimzi.io/force-replace=true',
+      );
+      await cluster.untilReady(
+        async () => !(await cluster.secret('shop-cluster-ca-cert', 'ca.crt')).includes(authority),
+      );
+      // This client has its old certificate, and only trusts the old authority.
+      assert.match(await cluster.tool('configs', '--describe --broker-defaults'), /log\.retention\.ms=86400000/);
+      assert.deepEqual(await uids(), before);
+      assert.deepEqual(await cluster.pods('.status.containerStatuses[0].restartCount'), ['0', '0', '0']);
+    });
 
     await t.test(
       'a pod is restarted, and a new node gets a vote and replicas, although the operator is replaced',

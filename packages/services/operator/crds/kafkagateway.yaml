@@ -39,7 +39,7 @@ spec:
                   { type: string, description: "The Kafka cluster, such as my-cluster-kafka-bootstrap:9093." }
                 tls:
                   type: object
-                  description: Turns on TLS towards Kafka.
+                  description: Enables TLS for the connection to Kafka.
                   properties:
                     trustedCertificates:
                       type: array
@@ -51,7 +51,7 @@ spec:
                         }
                 authentication:
                   type: object
-                  description: The login to Kafka, as in a KafkaConnect.
+                  description: The credentials for Kafka, as in a KafkaConnect.
                   required: [type]
                   properties:
                     type: { type: string, enum: [tls, scram-sha-256, scram-sha-512, plain, custom] }

@@ -70,12 +70,12 @@ export class Operator implements AsyncDisposable {
       pki: new Pki(clock, random, options.keyType),
     };
     const metrics = new MetricsRegistry();
-    metrics.gauge('skarab_operator_leader', 'Whether this process holds the lease.', () =>
+    metrics.gauge('skarab_operator_leader', 'Whether this replica is the elected leader.', () =>
       Number(this.#state !== 'waiting'),
     );
     const onReconciled = (kind: string, hasFailed: boolean): void =>
       metrics
-        .counter('skarab_operator_passes_total', 'Passes over resources.', {
+        .counter('skarab_operator_reconciliations_total', 'Reconciliations of custom resources, by kind and result.', {
           kind,
           result: hasFailed ? 'failure' : 'success',
         })
@@ -89,7 +89,7 @@ export class Operator implements AsyncDisposable {
     );
     this.#http = address && new HttpServer({ ...address, routes, metrics, clock, logger });
     const work = (): void => {
-      logger.info({}, 'This operator serves the resources now');
+      logger.info({}, 'Elected as leader; starting to reconcile resources');
       this.#state = 'listing';
       void this.#manager.start().then(() => {
         this.#state = 'working';
@@ -97,7 +97,7 @@ export class Operator implements AsyncDisposable {
     };
     const lose = (): void => {
       this.#stop.abort();
-      reject(new Error('The lease could not be renewed, so another operator may be working'));
+      reject(new Error('The leader election Lease could not be renewed, so another replica may have taken over'));
     };
     const identity = `${name}_${Buffer.from(random.bytes(4)).toString('hex')}`;
     this.#lease =

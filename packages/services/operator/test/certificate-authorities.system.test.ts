@@ -13,7 +13,7 @@ const textOf = (world: World, name: string, key: string): string => secretText(w
 const bundleOf = (world: World, which = 'cluster'): X509Certificate[] =>
   certificatesIn(textOf(world, `c-${which}-ca-cert`, 'ca.crt'));
 
-/** Whether a client that trusts these authorities accepts the chain. */
+/** Whether a client that trusts these CAs accepts the chain. */
 function accepts(trusted: readonly X509Certificate[], pem: string): boolean {
   const chain = certificatesIn(pem);
   const end = chain.findIndex((one) => trusted.some(({ publicKey }) => one.verify(publicKey)));
@@ -66,7 +66,7 @@ test('a new key of the clients CA signs only after all nodes trust it, and the o
 });
 
 test('certificates are renewed with the same key, in a maintenance window or on their last day', async (t) => {
-  // The world begins on a Tuesday, and Quartz counts from Sunday.
+  // The simulated clock starts on a Tuesday, and Quartz counts from Sunday.
   const world = await World.withCluster(t, {
     maintenanceTimeWindows: ['* * 0-1 ? * 2'],
     clientsCa: { validityDays: 340 },
@@ -91,7 +91,7 @@ test("a user's own CA is used and replaced, and its Secrets are never written", 
   const pki = new Pki(world.clock, seededRandom(2), 'ec');
   world.applyKafka({ clusterCa: { generateCertificateAuthority: false } });
   world.applyPool('a');
-  await world.untilState(/MissingAuthority/);
+  await world.untilState(/MissingCertificateAuthority/);
   for (const commonName of ['first', 'second']) {
     const signer = await pki.newSigner({ commonName, organization: 'us' }, YEAR_MS);
     world.put(SECRET, 'c-cluster-ca', { data: secretData({ 'ca.key': signer.key }) });
@@ -105,7 +105,7 @@ test("a user's own CA is used and replaced, and its Secrets are never written", 
   );
 });
 
-test("a stranger's object is neither changed nor used", async (t) => {
+test('an object of another owner is neither changed nor used', async (t) => {
   for (const [kind, name] of [
     [SECRET, 'c-cluster-ca'],
     [SECRET, 'c-a-1'],

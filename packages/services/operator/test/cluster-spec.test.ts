@@ -50,7 +50,7 @@ test('what is wrong, or would weaken security if it were dropped, is refused wit
     ],
     [/needs authorizerClass/, { authorization: { type: 'custom' } }],
     [/my\.Store/, { tieredStorage: { remoteStorageManager: { className: 'my.Store' } } }],
-    [/plugin for quotas/, { quotas: { type: 'strimzi' } }],
+    [/quotas plugin/, { quotas: { type: 'strimzi' } }],
     [/port of its own/, { listeners: [PLAIN, { ...PLAIN, name: 'other' }] }],
     [/needs tls: true/, withListener({ authentication: { type: 'tls' } })],
     [/loadBalancerSourceRanges/, withListener({ type: 'nodeport', configuration: { loadBalancerSourceRanges: [] } })],
@@ -133,7 +133,7 @@ test('what has no effect causes a warning', () => {
   );
   assert.match(
     warnings.map(({ message }) => message).join('\n'),
-    /webserver\.http\.port.*\n.*no image of Skarab.*\nIn the pool a, spec\.jvmOptions.*\n.*not 4\.1\.0.*\n.*log\.dirs/,
+    /webserver\.http\.port.*\n.*not a Skarab image.*\nIn the pool a, spec\.jvmOptions.*\n.*not 4\.1\.0.*\n.*log\.dirs/,
   );
   assert.deepEqual([image, metadataLevel, configuration.fixed['log.dirs']], [INSTALLATION.image, 27, undefined]);
 });

@@ -6,7 +6,7 @@ import { SERVED_KINDS } from '../src/chart.ts';
 import { FieldValidator, ignored, rejected, supported } from '../src/core/field-support.ts';
 
 for (const { kind, fieldSupport } of SERVED_KINDS) {
-  test(`every field of ${kind.kind} has a fate, and every fate a field`, () => {
+  test(`every field of ${kind.kind} has a support level, and every entry names a field`, () => {
     const { spec } = parse(readFileSync(new URL(`../crds/${kind.kind.toLowerCase()}.yaml`, import.meta.url), 'utf8'), {
       maxAliasCount: -1,
     });
@@ -20,11 +20,11 @@ for (const { kind, fieldSupport } of SERVED_KINDS) {
 
 const table = new FieldValidator({ 'list.{a,b}': supported(), 'list.c': ignored('Why.'), d: rejected('Because.') });
 
-test('a field without a fate and a fate without a field are found', () => {
+test('a field without a support level and an entry without a field are found', () => {
   const schema = {
     properties: { list: { items: { properties: { a: {}, c: {}, new: {} } } }, d: { properties: { inner: {} } } },
   };
-  assert.deepEqual(table.compareWithSchema(schema), ['list.new has no fate', 'list.b is no field']);
+  assert.deepEqual(table.compareWithSchema(schema), ['list.new has no support level', 'list.b is not a field']);
 });
 
 test('an ignored field warns once, and a refused or unknown one refuses', () => {

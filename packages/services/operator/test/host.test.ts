@@ -111,7 +111,7 @@ test('only the holder of the lease works, and it stops before the other begins',
     if (kind === LEASE && verb === 'update') throw new ApiError(500, 'unavailable');
   };
   await run(11);
-  await assert.rejects(first.failed, /lease/);
+  await assert.rejects(first.failed, /Lease/);
   api.onRequest = () => {};
   put(2);
   await run(1);
@@ -157,7 +157,7 @@ test('beside Strimzi, only resources with the label are served, and never those 
   assert.deepEqual([seen, api.writes], [['b 2'], ['update Thing/status b']]);
 });
 
-test('a finalizer, which most first passes add, causes no second pass', async (t) => {
+test('adding a finalizer, as most first reconciliations do, causes no second one', async (t) => {
   const { seen, start, run, put } = setUp(t);
   put(1);
   await start();
@@ -167,7 +167,7 @@ test('a finalizer, which most first passes add, causes no second pass', async (t
   assert.deepEqual(seen, ['a 1']);
 });
 
-test('the adapter logs in, reads all pages, and turns the errors of requests and watches into statuses', async (t) => {
+test('the adapter authenticates, reads all pages, and turns the errors of requests and watches into statuses', async (t) => {
   const pod = (name: string) => ({ metadata: { name, managedFields: [] } });
   const server = createServer((request, response) => {
     const query = new URL(request.url!, 'http://a').searchParams;
@@ -221,10 +221,7 @@ test('the adapter logs in, reads all pages, and turns the errors of requests and
   assert.deepEqual(names, ['c']);
   assert.ok(connections <= 2, `six requests have made ${connections} connections`);
   server.close().closeAllConnections();
-  await assert.rejects(
-    api.get(POD, 'mine', 'c'),
-    /^Error: Cannot reach the API server of Kubernetes: (?!fetch failed)/,
-  );
+  await assert.rejects(api.get(POD, 'mine', 'c'), /^Error: Cannot reach the Kubernetes API server: (?!fetch failed)/);
 });
 
 test('without a cluster in its kubeconfig, the adapter says how to choose one', async () => {

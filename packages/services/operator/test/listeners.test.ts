@@ -126,7 +126,7 @@ test("a listener's own certificate is replaced without a restart", async (t) => 
   assert.deepEqual(world.kubelets.rounds, []);
 });
 
-test('a broker on a machine without the label of the rack does not start', async (t) => {
+test('a broker on a Kubernetes node without the rack label does not start', async (t) => {
   const world = new World(t, { killsOperator: false });
   world.applyKafka({ kafka: { rack: { topologyKey: 'row' } } });
   world.applyPool('a', ONE);
@@ -134,7 +134,7 @@ test('a broker on a machine without the label of the rack does not start', async
   assert.equal(world.kafka.processes.size, 0);
 });
 
-test('a certificate has the machines of all brokers, and an old name for as long as its node advertises it', async (t) => {
+test('a certificate has the Kubernetes nodes of all brokers, and an old name for as long as its node advertises it', async (t) => {
   const named = (host: string) => ({
     kafka: {
       listeners: [

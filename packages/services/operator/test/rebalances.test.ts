@@ -49,7 +49,7 @@ test('a wrong request is NotReady with the reason, and a template does nothing',
     { annotations: { 'strimzi.io/rebalance-template': 'true' } },
   );
   view.put(REBALANCE, 'r', { goals: ['Nonsense'] });
-  await view.reaches(REBALANCE, 'r', /^NotReady RebalanceRefused.*Nonsense/);
+  await view.reaches(REBALANCE, 'r', /^NotReady RebalanceRejected.*Nonsense/);
   const writes = view.api.writes.filter((write) => !write.includes('Event')).length;
   await view.reconcile(REBALANCE, 'r');
   await view.reconcile(REBALANCE, 'r');

@@ -50,7 +50,7 @@ test('plan says what a change restarts, what it does not, and what is refused', 
     'Restart c-a-0, because its image has changed.\nRemove c-a-1, once it has no replicas and no vote.',
   ]);
   const [code, text] = await planned(world, pool({ storage: { type: 'persistent-claim', size: '1Mi' } }));
-  assert.match(`${code} ${text}`, /^1 Refused: The claim data-c-a-0 cannot shrink/);
+  assert.match(`${code} ${text}`, /^1 Rejected: The PVC data-c-a-0 cannot shrink/);
 });
 
 test('plan says what to do about files that the API server has not checked', async (t) => {
@@ -78,7 +78,7 @@ test('plan says what to do about files that the API server has not checked', asy
     assert.match((await planned(world, ...resources)).join(' '), expected);
 });
 
-/** Writes a running cluster of the nodes 3 to 5, and returns the certificate of its authorities. */
+/** Writes a running cluster of the nodes 3 to 5, and returns the certificate of its CAs. */
 async function runUnderStrimzi(world: World): Promise<string> {
   const names = new Names('ns', 'c');
   const labels = {
@@ -124,7 +124,7 @@ async function runUnderStrimzi(world: World): Promise<string> {
   return signer.pem;
 }
 
-test('a cluster of Strimzi is left alone until it has the label, and then keeps its ID, volumes, quorum and authorities', async (t) => {
+test('a cluster of Strimzi is left alone until it has the label, and then keeps its ID, volumes, quorum and CAs', async (t) => {
   const world = new World(t);
   const ca = await runUnderStrimzi(world);
   const pvcs = () => world.api.all(PVC).map(({ metadata }) => metadata.uid);

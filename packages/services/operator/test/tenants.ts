@@ -112,11 +112,11 @@ export class Tenants {
     );
   }
 
-  /** Causes a pass, and waits for its end. */
+  /** Triggers a reconciliation, and waits for its end. */
   async reconcile(kind: Kind, name: string): Promise<void> {
     const poke = String(this.#passes.size);
     this.annotate(kind, name, { poke });
-    await until(() => this.#passes.has(`${kind.kind}/${name}/${poke}`), `a pass over ${name}`);
+    await until(() => this.#passes.has(`${kind.kind}/${name}/${poke}`), `a reconciliation of ${name}`);
   }
 
   async remove(kind: Kind, name: string): Promise<void> {

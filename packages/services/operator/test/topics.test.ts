@@ -18,7 +18,7 @@ const read = async ({ admin }: Tenants, name: string) => readTopic(admin, await 
 const exists = async ({ admin }: Tenants, topic: string) =>
   (await admin.listTopics()).some(({ name }) => name === topic);
 
-test('a topic follows its resource from creation to deletion, and a pass without a change writes nothing', async (t) => {
+test('a topic follows its resource from creation to deletion, and a reconciliation without a change writes nothing', async (t) => {
   const view = await start(t);
   view.put(TOPIC, 'life', {
     partitions: 1,

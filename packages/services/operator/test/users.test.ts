@@ -93,7 +93,7 @@ test('a user gets a password, ACLs and quotas, loses what is no longer listed, a
   await becomes(() => rightsOf(view, 'ann'), NOTHING);
 });
 
-test('each pass sets the same credential, so that no login in flight fails', async (t) => {
+test('each reconciliation sets the same credential, so that no authentication in flight fails', async (t) => {
   const view = await start(t);
   const { mock } = t.mock.method(view.admin, 'alterScramCredentials');
   view.put(USER, 'amy', { authentication: SCRAM });
@@ -104,7 +104,7 @@ test('each pass sets the same credential, so that no login in flight fails', asy
   assert.deepEqual(second, first);
 });
 
-test('a change of the authentication takes all rights from the former principal', async (t) => {
+test('a change of the authentication removes all permissions from the former principal', async (t) => {
   const view = await start(t);
   view.put(USER, 'bob', {
     authentication: SCRAM,
@@ -119,7 +119,7 @@ test('a change of the authentication takes all rights from the former principal'
   await becomes(async () => (await rightsOf(view, 'CN=bob')).acls.length, 1);
 });
 
-test('a certificate stays until the authority changes, a renewal is forced, or it is about to expire', async (t) => {
+test('a certificate stays until the CA changes, a renewal is forced, or it is about to expire', async (t) => {
   const view = await start(t);
   view.put(
     USER,
@@ -162,7 +162,7 @@ test('a certificate stays until the authority changes, a renewal is forced, or i
   assert.equal(secret().metadata.annotations?.['strimzi.io/force-renew'], undefined);
 });
 
-test("a user named like the authority's Secret or a stranger's is NotReady, and the Secret stays as it is", async (t) => {
+test("a user named like the CA's Secret or another owner's is NotReady, and the Secret stays as it is", async (t) => {
   const view = await start(t);
   const ofKafka = { labels: { 'strimzi.io/cluster': 'c' }, annotations: { 'skarab.io/owner': 'Kafka/c' } };
   for (const secret of [
@@ -171,7 +171,7 @@ test("a user named like the authority's Secret or a stranger's is NotReady, and 
   ]) {
     const { name } = secret.metadata;
     view.put(USER, name, { authentication: SCRAM });
-    await view.reaches(USER, name, /ForeignObject/);
+    await view.reaches(USER, name, /ObjectNotOwned/);
     await becomes(() => rightsOf(view, name), NOTHING);
     view.put(USER, name, { authentication: null });
     await view.reaches(USER, name);

@@ -201,7 +201,7 @@ test('a bridge points to the gateway, and a Java plugin is refused by its name',
   assert.deepEqual(view.api.all(STATEFUL_SET), []);
 });
 
-test("Strimzi's login with OAuth becomes Kafka's, unless it has an option that would be dropped", () => {
+test("Strimzi's OAuth client configuration becomes Kafka's, unless it has an option that would be dropped", () => {
   const login = (more: string) => {
     const config = {
       'sasl.login.callback.handler.class': 'io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler',

@@ -11,7 +11,7 @@ interface OperatorCommand {
 export const OPERATOR_COMMANDS: Readonly<Record<string, OperatorCommand>> = {
   plan: {
     operands: 'FILE…',
-    help: 'Shows what the resources in these files would change and restart, and what would be refused. It changes nothing.',
+    help: 'Shows what the resources in these files would change and restart, and what would be rejected. It changes nothing.',
     example: 'skarab operator plan kafka.yaml --namespace kafka',
     load: async () => (await import('./plan.ts')).plan,
   },

@@ -36,14 +36,14 @@ const CHECKS: Readonly<Record<string, (resource: never) => readonly Notice[] | u
   },
 };
 
-export const isRejection = (line: string): boolean => line.startsWith('Refused: ');
+export const isRejection = (line: string): boolean => line.startsWith('Rejected: ');
 
 /** Formats a validation error for the report, and rethrows any other error. A TypeError counts as a validation error: the operator's code assumes that a resource matches its CRD, but the API server has not validated a local file. */
 export function formatRejection(error: unknown): string[] {
-  if (error instanceof InvalidResourceError) return [`Refused: ${error.message}`];
+  if (error instanceof InvalidResourceError) return [`Rejected: ${error.message}`];
   if (!(error instanceof TypeError)) throw error;
   return [
-    `Refused: A field is missing or has a wrong type (${error.message}). kubectl apply --dry-run=server names it.`,
+    `Rejected: A field is missing or has a wrong type (${error.message}). kubectl apply --dry-run=server names it.`,
   ];
 }
 
@@ -51,11 +51,13 @@ export function formatRejection(error: unknown): string[] {
 export function validateResource(resource: Resource): string[] {
   const served = SERVED_KINDS.find(({ kind }) => kind.kind === resource.kind);
   if (served === undefined)
-    return [`Refused: There is no kind ${resource.kind}. Use ${SERVED_KINDS.map(({ kind }) => kind.kind).join(', ')}.`];
+    return [
+      `Rejected: There is no kind ${resource.kind}. Use ${SERVED_KINDS.map(({ kind }) => kind.kind).join(', ')}.`,
+    ];
   const { apiVersion } = served.kind;
   if (apiVersion !== resource.apiVersion)
     return [
-      `Refused: The operator serves ${apiVersion}, and not ${resource.apiVersion}. Some fields differ, so convert the resource, such as with Strimzi's API conversion tool.`,
+      `Rejected: The operator serves ${apiVersion}, and not ${resource.apiVersion}. Some fields differ, so convert the resource, such as with Strimzi's API conversion tool.`,
     ];
   const { warnings, errors } = new FieldValidator(served.fieldSupport).validate(resource);
   try {
@@ -63,5 +65,5 @@ export function validateResource(resource: Resource): string[] {
   } catch (error) {
     return formatRejection(error);
   }
-  return [...errors.map((text) => `Refused: ${text}`), ...warnings.map(({ message }) => `Warning: ${message}`)];
+  return [...errors.map((text) => `Rejected: ${text}`), ...warnings.map(({ message }) => `Warning: ${message}`)];
 }

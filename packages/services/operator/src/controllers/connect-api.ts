@@ -145,7 +145,7 @@ export class ConnectApi {
     if (response.status === 404 || response.status === absent) return undefined;
     const [, message = ''] = /"message":\s*("(?:[^"\\]|\\.)*")/.exec(response.text()) ?? [];
     throw new Error(
-      `The worker has refused ${method} ${path} with status ${response.status}: ${message && JSON.parse(message).slice(0, 1000)}`,
+      `The Kafka Connect worker rejected ${method} ${path} with status ${response.status}: ${message && JSON.parse(message).slice(0, 1000)}`,
     );
   }
 }

@@ -24,7 +24,7 @@ export async function followExecution(
 export async function computeProposal(connection: ClusterConnection, request: RebalanceRequest, limits?: Limits) {
   return (await connection.rebalancer()).propose(request, limits).catch((error: Error & { code?: string }) => {
     throw error.name === 'RebalanceError' && error.code !== 'BUSY'
-      ? new InvalidResourceError(error.message, 'RebalanceRefused')
+      ? new InvalidResourceError(error.message, 'RebalanceRejected')
       : error;
   });
 }

@@ -127,14 +127,18 @@ async function start(resource: RebalanceResource, connection: ClusterConnection)
     limitsOf(spec),
   );
   if (started === 'needless') return { ...inState('Ready'), requeueAfterMs: 0 };
-  const notice = started === 'busy' ? { reason: 'Waiting', message: 'Waiting for the end of other moves.' } : undefined;
+  const notice =
+    started === 'busy' ? { reason: 'Waiting', message: 'Waiting for another rebalance to finish.' } : undefined;
   return { ...inState('Rebalancing', notice), requeueAfterMs: CHECK_MS };
 }
 
 async function stop(connection: ClusterConnection): Promise<ReconcileResult> {
   await (await connection.rebalancer()).executions.stop();
   return {
-    ...inState('Rebalancing', { reason: 'Stopping', message: 'Waiting for the moves in flight to be taken back.' }),
+    ...inState('Rebalancing', {
+      reason: 'Stopping',
+      message: 'Waiting for the reassignments in progress to be cancelled.',
+    }),
     requeueAfterMs: CHECK_MS,
   };
 }

@@ -35,7 +35,7 @@ const UNDELETABLE =
   'The Kafka has delete.topic.enable=false. Change that, or keep the topic: annotate this resource with strimzi.io/managed=false.';
 const THROTTLES = warning({
   reason: 'IgnoredField',
-  message: 'Throttled replicas have no effect in spec.config. Whoever moves replicas sets them.',
+  message: 'Throttled replicas have no effect in spec.config. The tool that reassigns the replicas manages them.',
 });
 
 export const topicController: Controller<TopicResource> = {
@@ -151,5 +151,5 @@ async function changeReplicas(
   });
   if (started === 'needless') return undefined;
   if (started === 'started') return { state: 'ongoing', targetReplicas, sessionId };
-  return { state: 'pending', targetReplicas, message: 'Waiting for the end of other moves.' };
+  return { state: 'pending', targetReplicas, message: 'Waiting for another rebalance to finish.' };
 }

@@ -80,7 +80,7 @@ export async function runWorkload(workload: Workload, context: ReconcileContext)
     await objects.delete(NETWORK_POLICY, policy);
   const message = describeRolloutWait(workload, objects.get(STATEFUL_SET, namespace, name), context);
   const image = isStrimziImage(spec.image)
-    ? [{ reason: 'Image', message: `${spec.image} is no image of Skarab, so the pods run ${installation.image}.` }]
+    ? [{ reason: 'Image', message: `${spec.image} is not a Skarab image, so the pods run ${installation.image}.` }]
     : [];
   const labelSelector = Object.entries(selectorOf(workload))
     .map((pair) => pair.join('='))

@@ -12,7 +12,7 @@ export function toConfigStrings(values: ConfigValues = {}): Record<string, strin
   const textOf = (name: string, value: unknown): string => {
     if (Array.isArray(value)) return value.map((item) => textOf(name, item)).join();
     if (value === null || isRecord(value))
-      throw new InvalidResourceError(`The configuration ${name} must be a text, a number or a boolean.`);
+      throw new InvalidResourceError(`The configuration ${name} must be a string, a number or a boolean.`);
     if (value === 2 ** 63) return MAX_LONG;
     if (Number.isInteger(value) && !Number.isSafeInteger(value))
       throw new InvalidResourceError(

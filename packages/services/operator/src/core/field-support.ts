@@ -3,7 +3,7 @@ import type { Notice } from './conditions.ts';
 import { isRecord, type Resource } from './objects.ts';
 
 export interface FieldSupport {
-  readonly kind: 'works' | 'ignored' | 'refused';
+  readonly kind: 'supported' | 'ignored' | 'rejected';
   /** An explanation in whole sentences, which appears in the status condition and in the manual. */
   readonly text: string;
 }
@@ -11,11 +11,11 @@ export interface FieldSupport {
 /** The support levels of a kind's fields, keyed by path below `spec`, such as `kafka.listeners.{name,port}`. Paths leave out list indexes. An entry also covers all nested fields that have no entry of their own. The empty path stands for the whole resource. */
 export type FieldSupportMap = Readonly<Record<string, FieldSupport>>;
 
-export const supported = (text = ''): FieldSupport => ({ kind: 'works', text });
+export const supported = (text = ''): FieldSupport => ({ kind: 'supported', text });
 /** Declares a field that has no effect. Setting it adds a Warning condition. */
 export const ignored = (text: string): FieldSupport => ({ kind: 'ignored', text });
 /** Declares an unsupported field. Setting it makes the resource NotReady, and the operator changes nothing. */
-export const rejected = (text: string): FieldSupport => ({ kind: 'refused', text });
+export const rejected = (text: string): FieldSupport => ({ kind: 'rejected', text });
 
 /** Returns the same entries with `path` as a prefix. */
 export const nestedIn = (path: string, fieldSupport: FieldSupportMap): FieldSupportMap =>
@@ -43,7 +43,7 @@ export class FieldValidator {
   /** Returns the warnings and errors for the fields that a resource sets. An unknown field is an error, because it might be meant to restrict access. */
   validate(resource: Resource): { warnings: Notice[]; errors: string[] } {
     const whole = this.#byPath.get('');
-    if (whole?.kind === 'refused') return { warnings: [], errors: [whole.text] };
+    if (whole?.kind === 'rejected') return { warnings: [], errors: [whole.text] };
     const [warnings, errors] = [new Set<string>(), new Set<string>()];
     const visit = (value: unknown, path: string, inherited: FieldSupport | undefined): void => {
       const support = this.#byPath.get(path) ?? inherited;
@@ -53,7 +53,7 @@ export class FieldValidator {
       } else if (support === undefined)
         errors.add(`spec.${path} is unknown to this version of the operator; remove it.`);
       else if (support.kind === 'ignored') warnings.add(`spec.${path} has no effect. ${support.text}`);
-      else if (support.kind === 'refused') errors.add(`spec.${path} is not supported. ${support.text}`);
+      else if (support.kind === 'rejected') errors.add(`spec.${path} is not supported. ${support.text}`);
     };
     visit(resource.spec, '', undefined);
     return { warnings: [...warnings].map((message) => ({ reason: 'IgnoredField', message })), errors: [...errors] };
@@ -64,10 +64,10 @@ export class FieldValidator {
     const unused = new Set(this.#byPath.keys());
     const visit = ({ items, properties = items?.properties }: Schema, path: string, hasEntry: boolean): string[] => {
       const isCovered = unused.delete(path) || hasEntry;
-      if (properties === undefined) return isCovered ? [] : [`${path} has no fate`];
+      if (properties === undefined) return isCovered ? [] : [`${path} has no support level`];
       return Object.entries(properties).flatMap(([name, field]) => visit(field, join(path, name), isCovered));
     };
-    return [...visit(schema, '', false), ...[...unused].map((path) => `${path} is no field`)];
+    return [...visit(schema, '', false), ...[...unused].map((path) => `${path} is not a field`)];
   }
 }
 
@@ -79,7 +79,7 @@ export interface Schema {
 
 const join = (path: string, name: string): string => (path === '' ? name : `${path}.${name}`);
 
-const WORDS = { works: 'works', ignored: 'no effect', refused: 'refused' } as const;
+const WORDS = { supported: 'supported', ignored: 'ignored', rejected: 'rejected' } as const;
 
 /** Returns the lines of the Markdown table that documents these fields. */
 export function formatFieldTable(fieldSupport: FieldSupportMap): string[] {
@@ -87,5 +87,5 @@ export function formatFieldTable(fieldSupport: FieldSupportMap): string[] {
     ([path, { kind, text }]) =>
       `| ${path === '' ? 'all' : `\`${path.replaceAll(',', ', ')}\``} | ${WORDS[kind]} | ${text} |`,
   );
-  return ['| Field below `spec` | Fate | Notes |', '| --- | --- | --- |', ...rows];
+  return ['| Field below `spec` | Support | Notes |', '| --- | --- | --- |', ...rows];
 }

@@ -64,7 +64,7 @@ export function belongingTo(owner: KubeObject, objects: readonly KubeObject[]): 
 export function checkOwner(object: KubeObject, owner: KubeObject): void {
   if (isOwnedBy(object, owner) || isFromStrimzi(object, owner)) return;
   const message = `The ${object.kind} ${object.metadata.name} exists and does not belong to this ${owner.kind}. Delete it, or choose another name.`;
-  throw new InvalidResourceError(message, 'ForeignObject');
+  throw new InvalidResourceError(message, 'ObjectNotOwned');
 }
 
 /** Adds the namespace, labels, annotations and owner reference that every owned object has. An object that sets `ownerReferences: []` is not garbage-collected with its owner. */

@@ -153,7 +153,7 @@ export class HttpApi implements KubernetesApi {
   async #send(method: `${HttpMethod}`, path: string, signal: AbortSignal, content?: object): Promise<ResponseBody> {
     const { server = NO_SERVER, skipTLSVerify } = this.#config.getCurrentCluster() ?? {};
     if (server === NO_SERVER && !skipTLSVerify)
-      throw new StateError('no Kubernetes is chosen; set KUBECONFIG, or name a file with --kubeconfig');
+      throw new StateError('no Kubernetes cluster is configured; set KUBECONFIG, or name a file with --kubeconfig');
     const { baseServer, httpApi } = this.#config.makeApiClient(GenericApi).configuration;
     const request = baseServer.makeRequestContext(path, method as HttpMethod);
     await this.#config.applySecurityAuthentication(request);
@@ -168,7 +168,7 @@ export class HttpApi implements KubernetesApi {
       .send(request)
       .toPromise()
       .catch((cause: Error) => {
-        throw new Error(`Cannot reach the API server of Kubernetes: ${((cause.cause ?? cause) as Error).message}`, {
+        throw new Error(`Cannot reach the Kubernetes API server: ${((cause.cause ?? cause) as Error).message}`, {
           cause,
         });
       });

@@ -40,7 +40,8 @@ export class LeaderElector {
     while (!signal.aborted) {
       const startMs = clock.monotonicMs();
       const isHeld = await this.#tryAcquire().catch((error: Error) => {
-        if (!hasStatus(error, 409)) logger.warn({ error: error.message }, 'Cannot write the lease');
+        if (!hasStatus(error, 409))
+          logger.warn({ error: error.message }, 'Cannot acquire or renew the leader election Lease');
         return false;
       });
       if (isHeld && !signal.aborted) {

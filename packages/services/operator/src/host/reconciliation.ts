@@ -40,7 +40,10 @@ export async function runReconciliation(
     // A 409 conflict only means that the cache was stale, so it is retried without being reported.
     if (!hasStatus(error, 409) && !context.signal.aborted) {
       const { message } = error as Error;
-      context.logger.warn({ kind: resource.kind, name: resource.metadata.name, error: message }, 'A pass has failed');
+      context.logger.warn(
+        { kind: resource.kind, name: resource.metadata.name, error: message },
+        'Reconciliation failed',
+      );
       await report({ conditions: [notReady({ reason: 'ReconciliationFailed', message })] }).catch(() => {});
     }
     return { requeueAfterMs: RESYNC_MS, hasFailed: true };

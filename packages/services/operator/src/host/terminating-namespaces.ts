@@ -32,7 +32,7 @@ export class TerminatingNamespaces {
   async check(namespace: string): Promise<void> {
     const { api, logger } = this.#context;
     const warn = ({ message }: Error): undefined =>
-      void logger.warn({ namespace, error: message }, 'Cannot prepare for the deletion of a namespace');
+      void logger.warn({ namespace, error: message }, 'Cannot remove the finalizers in a terminating namespace');
     if ((await api.get(NAMESPACE, undefined, namespace).catch(warn))?.metadata.deletionTimestamp === undefined) return;
     const pending = this.#servedIn(namespace).filter(({ resource }) => !this.released.has(resource.metadata.uid));
     for (const { resource } of pending) this.released.add(resource.metadata.uid);

@@ -1,4 +1,4 @@
-/** A model of Kafka that is harder on an operator than the real one: its pods are ready long before their replicas are in sync. It notes every harm. */
+/** A model of Kafka that is harder on an operator than the real one: its pods are ready long before their replicas are in sync. It records every loss of data or availability. */
 import type { KafkaAction } from '../../src/core/cluster/decide/step.ts';
 import type { KafkaState, LiveState, QuorumState } from '../../src/core/cluster/observed.ts';
 import type { NodeClient } from '../../src/host/cluster-connection.ts';
@@ -25,7 +25,7 @@ const has = (process: Process | undefined, role: string): boolean =>
   process?.config.get('process.roles')?.includes(role) === true;
 
 export class KafkaModel implements NodeClient {
-  /** What an operator must never cause. */
+  /** The losses of data or availability so far. An operator must never cause one. */
   readonly harms: string[] = [];
   readonly processes = new Map<number, Process>();
   readonly partitions: Partition[] = [];

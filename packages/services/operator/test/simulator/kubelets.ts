@@ -1,4 +1,4 @@
-/** The scheduler and the kubelets of the simulator. They run each pod's node in the model of Kafka, from its ConfigMap, Secret and claim. */
+/** The scheduler and the kubelets of the simulator. They run each pod's node in the model of Kafka, from its ConfigMap, Secret and PVC. */
 import { X509Certificate } from 'node:crypto';
 import { getOrInsert } from '@skarab/base';
 import { parseProperties } from '@skarab/config';
@@ -26,7 +26,7 @@ export class Kubelets {
   readonly crashing = new Set<number>();
   readonly #api: MemoryApi;
   readonly #kafka: KafkaModel;
-  /** The directory ID of each formatted volume, by the UID of its claim or pod. */
+  /** The directory ID of each formatted volume, by the UID of its PVC or pod. */
   readonly #volumes = new Map<string, string>();
   readonly #trusted = new Map<string, boolean>();
 
@@ -51,7 +51,7 @@ export class Kubelets {
     for (const pvc of this.#api.all(PVC)) this.#protect(pvc);
   }
 
-  /** A claim stays while a pod uses it. */
+  /** A PVC is not deleted while a pod uses it. */
   #protect(pvc: KubeObject): void {
     const isUsed = this.#api
       .all(POD)

@@ -41,7 +41,7 @@ export class World {
   #operator: Operator | undefined;
   #isOff = false;
 
-  /** When the test ends, it checks that no harm was done. */
+  /** When the test ends, it checks that no data or availability was lost. */
   constructor(t: TestContext, { killsOperator = true } = {}) {
     this.killsOperator = killsOperator;
     this.api.onRequest = (verb, kind) =>

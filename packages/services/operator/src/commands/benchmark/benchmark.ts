@@ -44,7 +44,7 @@ export const benchmark: RunCommand = async (context) => {
   const lines = [
     settingsText(settings),
     '',
-    '| Figure | Value |',
+    '| Measurement | Value |',
     '| --- | ---: |',
     ...Object.entries(run.results).map((row) => `| ${row.join(' | ')} |`),
   ];
@@ -84,11 +84,11 @@ class Run {
     const bootstrapServers = `${this.#cluster}-kafka-bootstrap.${namespace}.svc:9092`;
     for (const size of BATCH_BYTES) await this.#load(bootstrapServers, size);
     const writes = await produceDuring(new Kafka({ bootstrapServers }), clock, () =>
-      this.#time('Seconds for a roll', () => this.#roll(kafka)),
+      this.#time('Seconds for a rolling update', () => this.#roll(kafka)),
     );
-    this.#note('Longest write during the roll, ms', writes.longestMs);
+    this.#note('Longest write during the rolling update, ms', writes.longestMs);
     for (const name of ['acknowledged', 'failed', 'missing'] as const)
-      this.#note(`Writes of the roll that are ${name}`, writes[name]);
+      this.#note(`Writes during the rolling update that are ${name}`, writes[name]);
     const length = Number(this.#settings.topics);
     await this.#time(`Seconds until ${length} KafkaTopics are Ready`, async () => {
       const limit = new ConcurrencyLimit(8);

@@ -136,7 +136,7 @@ export function isInWindow(windows: readonly string[], nowMs: number): boolean {
       return next !== null && next.getTime() < minuteMs + 60_000;
     } catch (error) {
       throw new InvalidResourceError(
-        `The maintenance window ${window} is no expression of Quartz: ${(error as Error).message}`,
+        `The maintenance window ${window} is not a valid Quartz cron expression: ${(error as Error).message}`,
       );
     }
   });

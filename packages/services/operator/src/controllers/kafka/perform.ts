@@ -35,7 +35,7 @@ export async function perform(action: Action, resource: KafkaResource, context: 
         metadata: { uid: action.object.metadata.uid, annotations: action.annotations },
       });
       return false;
-    case 'authority':
+    case 'ca':
     case 'publish':
     case 'certify': {
       const { metadata, values } = await buildSecret(action, resource, context);
@@ -55,7 +55,7 @@ async function buildSecret(
 ): Promise<{ metadata: ObjectMeta; values: Record<string, string | Uint8Array> }> {
   const { pki, objects, namespace } = context;
   const { metadata } = action;
-  if (action.type === 'authority')
+  if (action.type === 'ca')
     return { metadata, values: { [CA_STATE_KEY]: JSON.stringify(await generateCaChange(action, resource, context)) } };
   if (action.type === 'publish') {
     // Keep the truststore password, because clients may have it in their configuration.
@@ -84,7 +84,7 @@ async function buildSecret(
 }
 
 async function generateCaChange(
-  { which, ca, make }: CertificateAction & { type: 'authority' },
+  { which, ca, make }: CertificateAction & { type: 'ca' },
   resource: KafkaResource,
   { pki }: ReconcileContext,
 ): Promise<CertificateAuthority> {

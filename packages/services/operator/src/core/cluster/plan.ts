@@ -27,7 +27,7 @@ export function planChanges(
   const isRaised = before !== undefined && spec.metadataLevel > before.metadataLevel;
   return [
     ...(stored === undefined && known.isTakingOver
-      ? [`Take the cluster ${known.clusterId} over from Strimzi, with its volumes and authorities.`]
+      ? [`Take the cluster ${known.clusterId} over from Strimzi, with its volumes and CAs.`]
       : []),
     ...changed.map((name) => `${name in now ? `Set ${name} to ${now[name]}` : `Remove ${name}`}, without a restart.`),
     ...view.clusterState.nodes.flatMap((node) => nodePlan(view, node)),
@@ -61,7 +61,7 @@ function nodePlan(view: ClusterView, node: NodeState): string[] {
     );
   });
   return [
-    ...grown.map((volume) => `Grow the claim ${spec.names.pvc(node, volume.name)} to ${volume.storage.size}.`),
+    ...grown.map((volume) => `Grow the PVC ${spec.names.pvc(node, volume.name)} to ${volume.storage.size}.`),
     ...unwanted.map((volume) => `Remove the volume ${volume.name} from ${name}, once it is empty.`),
     ...(reasons.length > 0 ? [`Restart ${name}, because ${reasons.join(' and ')}.`] : []),
   ];

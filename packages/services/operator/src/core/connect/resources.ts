@@ -68,7 +68,7 @@ const NO_BUILD = ignored('No image is built.');
 const WORKERS: FieldSupportMap = {
   ...WORKLOAD_FIELDS,
   version: supported('Every image is Kafka 4.3.1. Another version causes a warning.'),
-  jvmOptions: ignored('There is no JVM. A worker sizes its memory by the limit of its container.'),
+  jvmOptions: ignored("There is no JVM. A worker sizes its memory from the container's memory limit."),
   '{jmxOptions,template.jmxSecret}': ignored('There is no JMX.'),
   metricsConfig: ignored("Skarab's metrics are always at /metrics of port 8083."),
   tracing: supported(
@@ -76,7 +76,7 @@ const WORKERS: FieldSupportMap = {
   ),
   'rack.{type,envVarName}': supported(),
   '{rack.topologyKey,clientRackInitImage,template.initContainer,template.clusterRoleBinding}': ignored(
-    'Workers do not read the labels of their machines. Use a rack of the type environment-variable.',
+    'Workers do not read Kubernetes node labels. Use a rack of the type environment-variable.',
   ),
   ...nestedIn('template.connectContainer', CONTAINER_FIELDS),
   'template.{buildPod,buildContainer,buildConfig,buildServiceAccount}': NO_BUILD,
@@ -99,7 +99,7 @@ export const CONNECT_FIELDS: FieldSupportMap = {
   ...WORKERS,
   ...GROUP,
   'build.plugins': supported(
-    "Kafka's file connectors, Debezium for PostgreSQL, the sinks for JDBC and S3, and Confluent's converters are built in. Others are refused.",
+    "Kafka's file connectors, Debezium for PostgreSQL, the sinks for JDBC and S3, and Confluent's converters are built in. Others are rejected.",
   ),
   'build.{output,resources}': NO_BUILD,
   plugins: rejected('Java plugins cannot be loaded. Mount npm packages below /mnt, and name them in plugin.path.'),

@@ -31,7 +31,7 @@ export function allowedConfig({ config }: Pick<GroupSpec, 'config'>, warnings: N
   );
   if (authenticationKey !== undefined)
     throw new InvalidResourceError(
-      `The API of the workers cannot have a login. Its network policy protects it. Remove ${authenticationKey}.`,
+      `The workers' REST API cannot require authentication. A NetworkPolicy protects it. Remove ${authenticationKey}.`,
     );
   if (reserved.length > 0)
     warnings.push({

@@ -32,7 +32,7 @@ export const TOPIC_FIELDS: FieldSupportMap = {
   topicName: supported('It cannot change later.'),
   partitions: supported('It can only grow.'),
   replicas: supported('A change needs spec.cruiseControl in the Kafka. The built-in rebalancer makes it.'),
-  config: supported('Configurations that are not listed are removed from the topic, except the throttles of moves.'),
+  config: supported('Configurations that are not listed are removed from the topic, except replication throttles.'),
 };
 
 export const topicNameOf = ({ spec, metadata }: TopicResource): string => spec?.topicName ?? metadata.name;

@@ -106,7 +106,7 @@ function oauthClientConfig(jaas: string): Texts {
   const url = options.get('oauth.token.endpoint.uri');
   if (unknown.length > 0 || url === undefined)
     throw new InvalidResourceError(
-      `The OAuth of a client needs oauth.token.endpoint.uri, oauth.client.id and oauth.client.secret. It cannot use: ${unknown.join(', ')}.`,
+      `OAuth client authentication needs oauth.token.endpoint.uri, oauth.client.id and oauth.client.secret. It cannot use: ${unknown.join(', ')}.`,
     );
   options.delete('oauth.token.endpoint.uri');
   const renamed = [...options].map(

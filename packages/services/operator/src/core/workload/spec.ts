@@ -69,17 +69,15 @@ export const CLIENT_FIELDS: FieldSupportMap = {
     'A changed Secret restarts the pods.',
   ),
   'authentication.config': supported(
-    "Strimzi's handler for OAuth with a client's secret is mapped to the built-in one. Other Java classes are refused.",
+    "Strimzi's OAuth callback handler with a client secret is mapped to the built-in one. Other Java classes are rejected.",
   ),
 };
 
 export const WORKLOAD_FIELDS: FieldSupportMap = {
   '{replicas,resources,livenessProbe,readinessProbe}': supported(),
-  image: supported(
-    "It must be an image of Skarab. One of Strimzi's is replaced by the operator's own, with a warning.",
-  ),
+  image: supported("It must be a Skarab image. A Strimzi image is replaced by the operator's own, with a warning."),
   'logging.{type,loggers}': supported('Only rootLogger.level is read.'),
-  'logging.valueFrom': ignored('Files of Log4j are not read. Use the type inline.'),
+  'logging.valueFrom': ignored('Log4j configuration files are not read. Use the type inline.'),
   ...nestedIn('template.pod', {
     ...POD_FIELDS,
     templatedVolumes: rejected('All pods have the same volumes. Use volumes.'),

@@ -49,8 +49,8 @@ function changeCaStep(
   make?: 'first' | 'renewed' | 'next',
 ): Step {
   const metadata = secretMetadata(view, which, view.spec.names.ca(which).state);
-  return stepWithEvent('Authority', text.replace('CA', `${which} CA`), {
-    type: 'authority',
+  return stepWithEvent('CertificateAuthority', text.replace('CA', `${which} CA`), {
+    type: 'ca',
     which,
     metadata,
     ca,
@@ -66,7 +66,7 @@ export function* maintainCas(view: ClusterView): Phase {
     const { key, certificate } = view.spec.names.ca(which);
     if (given === undefined && !isGenerated)
       yield wait(
-        'MissingAuthority',
+        'MissingCertificateAuthority',
         `The ${which} CA needs ca.key in the Secret ${key}, and the certificate of that key as ca.crt in the Secret ${certificate}.`,
       );
     yield* relabel(view, secretMetadata(view, which, view.spec.names.ca(which).state));
@@ -87,7 +87,7 @@ export function* maintainCas(view: ClusterView): Phase {
       yield changeCaStep(view, which, 'Trust the new CA', { ...state, next: given });
     } else if (state.current.notAfterMs - view.observed.nowMs < renewalMs) {
       yield warn(
-        'AuthorityExpires',
+        'CertificateAuthorityExpiring',
         `Your ${which} CA expires at ${new Date(state.current.notAfterMs).toISOString()}. Put a new one into ${key} and ${certificate}.`,
       );
     }

@@ -37,7 +37,10 @@ export function decide(
   const view = { spec, clusterState: clusterState ?? initialClusterState(spec, observed), observed };
   const wanted = desiredClusterState(view);
   const isCurrent = clusterState !== undefined && isSame(wanted, clusterState);
-  return pickFirstStep(isCurrent ? phases(view) : [step('Note the nodes', saveAction(view, wanted))], attempts);
+  return pickFirstStep(
+    isCurrent ? phases(view) : [step('Record the nodes in the cluster state', saveAction(view, wanted))],
+    attempts,
+  );
 }
 
 function* phases(view: ClusterView): Phase {

@@ -87,17 +87,17 @@ function checkPvcs({ spec, clusterState, observed }: ClusterView, node: NodeStat
     const clusterId = clusterStateOnPvc(pvc)?.clusterId ?? clusterState.clusterId;
     if (clusterId !== clusterState.clusterId)
       throw dangerousChange(
-        `The claim ${name} belongs to the cluster ${clusterId}, and not to ${clusterState.clusterId}. Delete it, or give the node another ID with strimzi.io/next-node-ids.`,
+        `The PVC ${name} belongs to the cluster ${clusterId}, and not to ${clusterState.clusterId}. Delete it, or give the node another ID with strimzi.io/next-node-ids.`,
       );
     const size = pvc.spec?.resources?.requests?.['storage'];
     if (parseQuantity(storage.size) < parseQuantity(size))
       throw dangerousChange(
-        `The claim ${name} cannot shrink from ${size} to ${storage.size}. Restore the size, or move to a new pool.`,
+        `The PVC ${name} cannot shrink from ${size} to ${storage.size}. Restore the size, or move to a new pool.`,
       );
     const className = pvc.spec?.storageClassName;
     if (storage.class !== undefined && storage.class !== className && pvc.status?.phase === 'Bound')
       throw dangerousChange(
-        `The claim ${name} cannot change its class from ${className} to ${storage.class}. Restore the class, or move to a new pool.`,
+        `The PVC ${name} cannot change its class from ${className} to ${storage.class}. Restore the class, or move to a new pool.`,
       );
   }
 }

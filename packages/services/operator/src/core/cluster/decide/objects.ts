@@ -88,7 +88,7 @@ export function* deleteUnused(view: ClusterView): Phase {
   for (const node of view.clusterState.nodes) {
     const used = node.volumes.map(({ name }) => view.spec.names.pvc(node, name));
     for (const pvc of deletablePvcs(view, node).filter(({ metadata }) => !used.includes(metadata.name)))
-      yield stepWithEvent('Scale', `Delete the claim ${pvc.metadata.name}`, deleteAction(PVC, pvc));
+      yield stepWithEvent('Scale', `Delete the PVC ${pvc.metadata.name}`, deleteAction(PVC, pvc));
   }
   const wanted = new Set(renderNetwork(view).map(({ object }) => `${object.kind}/${object.metadata.name}`));
   for (const kind of [INGRESS, ROUTE, TLS_ROUTE, SERVICE]) {

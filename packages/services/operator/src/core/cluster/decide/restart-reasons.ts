@@ -38,12 +38,12 @@ export function reasonsToRestart(
   for (const annotation of [MANUAL_ROLL, DELETE_POD_AND_PVC])
     if (isAnnotated(pod, annotation)) reasons.push(`it has the annotation ${annotation}`);
   for (const { metadata, status } of pvcsOf(view, node)) {
-    if (metadata.deletionTimestamp !== undefined) reasons.push(`its claim ${metadata.name} is being deleted`);
+    if (metadata.deletionTimestamp !== undefined) reasons.push(`its PVC ${metadata.name} is being deleted`);
     const sinceMs = Date.parse(
       status?.conditions?.find(({ type }) => type === 'FileSystemResizePending')?.lastTransitionTime ?? '',
     );
     if (sinceMs > Date.parse(pod.metadata.creationTimestamp ?? '') && view.observed.nowMs > sinceMs + RESIZE_MS)
-      reasons.push(`its claim ${metadata.name} has grown`);
+      reasons.push(`its PVC ${metadata.name} has grown`);
   }
   return reasons;
 }

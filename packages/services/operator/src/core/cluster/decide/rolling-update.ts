@@ -137,7 +137,7 @@ function* restorePreferredLeaders(view: ClusterView, nodes: readonly NodeState[]
     if (partitions.length > 0)
       yield step(`Make ${pod.metadata.name} the leader of its partitions`, { type: 'elect', partitions });
     else
-      yield step(`Note that ${pod.metadata.name} leads`, {
+      yield step(`Record that ${pod.metadata.name} leads its partitions again`, {
         type: 'annotate',
         kind: POD,
         object: pod,

@@ -21,7 +21,7 @@ export function* configure(view: ClusterView): Phase {
   const { dynamic } = spec.configuration;
   const keys = [...new Set([...clusterState.configKeys, ...Object.keys(dynamic)])].sort();
   if (keys.length > clusterState.configKeys.length)
-    return yield step('Note the new configurations', saveAction(view, { ...clusterState, configKeys: keys }));
+    return yield step('Record the new dynamic configurations', saveAction(view, { ...clusterState, configKeys: keys }));
   // These keys were removed from the resource, or now contain a `${…}` variable. A value with a variable goes into the configuration files, and takes effect after a restart.
   const gone = keys.filter((name) => !(name in dynamic));
   const restored = gone.flatMap((name) => (name in UNDELETABLE ? [[name, UNDELETABLE[name]!] as const] : []));
@@ -38,7 +38,7 @@ export function* configure(view: ClusterView): Phase {
   for (const { id, config = {} } of kafka.brokers) {
     const overrides = keys.filter((name) => name in config);
     if (overrides.length > 0)
-      yield step(`Remove the own ${overrides.join(', ')} of broker ${id}`, {
+      yield step(`Remove the per-broker ${overrides.join(', ')} of broker ${id}`, {
         type: 'configure',
         broker: id,
         set: {},
@@ -59,7 +59,11 @@ function* setQuotas(view: ClusterView, { defaultQuotas }: KafkaState): Phase {
   const { clusterState } = view;
   const { quotas } = view.spec.kafka;
   if (!clusterState.hasQuotas) {
-    if (quotas !== undefined) yield step('Note the quotas', saveAction(view, { ...clusterState, hasQuotas: true }));
+    if (quotas !== undefined)
+      yield step(
+        'Record that the operator manages the default quotas',
+        saveAction(view, { ...clusterState, hasQuotas: true }),
+      );
     return;
   }
   const all = {

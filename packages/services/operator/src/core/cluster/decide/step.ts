@@ -24,7 +24,7 @@ export type KubernetesAction =
 /** Actions that generate keys or certificates, which the pure core cannot do. Each writes one Secret. */
 export type CertificateAction =
   | {
-      readonly type: 'authority';
+      readonly type: 'ca';
       readonly which: CaName;
       readonly metadata: ObjectMeta;
       readonly ca: CertificateAuthority | undefined;

@@ -19,7 +19,10 @@ export function* changeVoters(view: ClusterView): Phase {
   const { quorum } = view.observed;
   if (quorum === undefined || clusterState.voters !== undefined) return;
   if (clusterState.initialVoters !== undefined)
-    return yield step('Note that the quorum exists', saveAction(view, { ...clusterState, initialVoters: undefined }));
+    return yield step(
+      'Record that the quorum has formed',
+      saveAction(view, { ...clusterState, initialVoters: undefined }),
+    );
   const voters = quorum.members.filter(({ isVoter }) => isVoter);
   const removal = ({ id, directoryId }: QuorumMember) => ({ type: 'removeVoter', id, directoryId }) as const;
   const wanted = clusterState.nodes.filter((node) => isController({ roles: desiredRoles(view, node) }));

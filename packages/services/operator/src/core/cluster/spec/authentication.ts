@@ -62,7 +62,8 @@ function oauthConfig(listener: string, jaas: string, warnings: Notice[]): Texts 
       quoted ?? bare!,
     ]),
   );
-  const invalid = (problem: string) => new InvalidResourceError(`The OAuth of the listener ${listener} ${problem}.`);
+  const invalid = (problem: string) =>
+    new InvalidResourceError(`The OAuth configuration of the listener ${listener} ${problem}.`);
   const unknown = [...options.keys()].filter((key) => !(key in OAUTH_OPTIONS) && !OTHER_ACCEPTED_OPTIONS.test(key));
   if (unknown.length > 0)
     throw invalid(

@@ -53,7 +53,7 @@ export function buildClusterSpec(
   checkListeners(kafka.listeners);
   parseRebalancerSettings(resource, warnings);
   if (kafka.quotas?.type === 'strimzi')
-    throw new InvalidResourceError("Strimzi's plugin for quotas is missing. Use the type kafka.");
+    throw new InvalidResourceError("Strimzi's quotas plugin is not available. Use the type kafka.");
   if (
     kafka.rack !== undefined &&
     !(kafka.rack.type === 'environment-variable' ? kafka.rack.envVarName : kafka.rack.topologyKey)
@@ -63,7 +63,7 @@ export function buildClusterSpec(
   if (isStrimziImage)
     warnings.push({
       reason: 'Image',
-      message: `${kafka.image} is no image of Skarab, so the nodes run ${installation.image}.`,
+      message: `${kafka.image} is not a Skarab image, so the nodes run ${installation.image}.`,
     });
   const pools = poolResources
     .toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))
@@ -108,7 +108,7 @@ function checkPools(pools: readonly Pool[], names: Names): void {
   const wrong = longest.find((name) => !/^[a-z][-a-z0-9]{0,62}$/.test(name));
   if (wrong !== undefined)
     throw new InvalidResourceError(
-      `${wrong} cannot be the name of a host. Choose shorter names, without dots, that begin with a letter.`,
+      `${wrong} is not a valid host name. Choose shorter names, without dots, that begin with a letter.`,
     );
 }
 
@@ -117,7 +117,7 @@ export function buildCaPolicy(section: CaSection = {}): CaPolicy {
   const { validityDays = 365, renewalDays = 30 } = section;
   if (renewalDays >= validityDays)
     throw new InvalidResourceError(
-      `The renewalDays of an authority (${renewalDays}) must be fewer than its validityDays (${validityDays}).`,
+      `The renewalDays of a CA (${renewalDays}) must be fewer than its validityDays (${validityDays}).`,
     );
   return {
     isGenerated: section.generateCertificateAuthority ?? true,

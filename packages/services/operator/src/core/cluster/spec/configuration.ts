@@ -82,7 +82,7 @@ function check(config: Texts): void {
     // Values with variables were left out above, because only a node can resolve them. So ignore an error that is about one of them.
     if (Object.entries(config).some(([name, value]) => hasVariable(value) && error.message.includes(name))) return;
     throw new InvalidResourceError(
-      `Kafka would refuse the configuration: ${error.message}`,
+      `Kafka would reject the configuration: ${error.message}`,
       'InvalidConfigurationException',
     );
   }

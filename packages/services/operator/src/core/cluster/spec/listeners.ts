@@ -91,6 +91,6 @@ function evaluatePortTemplate(formula: string): number {
   const port = terms.reduce((sum, term) => sum + term, 0);
   if (/^\d+([-+*]\d+)*$/.test(text) && port > 0 && port < 65_536) return port;
   throw new InvalidResourceError(
-    `The advertisedPortTemplate gives ${formula}, which is no port. Use numbers, {nodeId}, +, - and *.`,
+    `The advertisedPortTemplate gives ${formula}, which is not a valid port. Use numbers, {nodeId}, +, - and *.`,
   );
 }

@@ -44,7 +44,7 @@ export function buildPool(resource: PoolResource, kafka: KafkaSection): Pool {
   if (storage.type === 'jbod' && new Set(parts.flatMap(({ id }) => id ?? [])).size < parts.length)
     throw invalid('needs an id of its own for each volume');
   if (volumes.some((volume) => volume.isPersistent && !(parseQuantity(volume.storage.size) > 0)))
-    throw invalid('needs a size for each claim, such as 100Gi');
+    throw invalid('needs a size for each PVC, such as 100Gi');
   const marked = volumes.filter((volume) => volume.storage.kraftMetadata !== undefined);
   if (marked.length > 1) throw invalid('can have kraftMetadata on one volume only');
   const template = { ...kafka.template, ...resource.spec.template };

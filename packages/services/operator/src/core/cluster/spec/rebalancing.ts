@@ -18,7 +18,7 @@ export function parseRebalancerSettings(resource: KafkaResource | undefined, war
   if (unknown.length > 0)
     warnings.push({
       reason: 'IgnoredConfiguration',
-      message: `The rebalancer has no use for ${unknown.join(', ')} of spec.cruiseControl.config.`,
+      message: `The rebalancer ignores ${unknown.join(', ')} of spec.cruiseControl.config.`,
     });
   try {
     checkIgnoredSettings(new Map(given));
