@@ -62,7 +62,7 @@ async function build(name: string, entry: string, directory: string): Promise<Bu
     codeSplitting: {
       groups: [
         // Every command loads this chunk, and few need dates or Java patterns.
-        { name: 'base', test: /packages[\\/]shared[\\/]base[\\/](?!src[\\/](dates|java-regex))/ },
+        { name: 'base', test: /packages[\\/]shared[\\/]base[\\/](?!src[\\/](json|java[\\/](dates|regex)))/ },
         {
           name: 'shared',
           test: /packages[\\/]shared[\\/]protocol[\\/]/,

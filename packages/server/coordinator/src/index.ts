@@ -5,8 +5,8 @@ export { errorResponse } from './group/front/error-response.ts';
 export type { ConsumerGroupConfig, GroupConfigs } from './group/group-configs.ts';
 export { type CommittedOffset, GroupCoordinator, type GroupEffect } from './group/group-coordinator.ts';
 export { type GroupCoordinatorConfig, groupCoordinatorConfigFrom } from './group/group-coordinator-config.ts';
+export { partitionForGroup } from './group/group-partition.ts';
 export type { GroupRequest, GroupRequestKind, GroupResponse } from './group/group-requests.ts';
-export { partitionForGroup } from './group/java-string.ts';
 export type {
   ClusterChange,
   ClusterImage,

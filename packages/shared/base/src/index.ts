@@ -15,7 +15,6 @@ export { type Clock, foregroundClock, systemClock, type Timer } from './clock.ts
 export { ConcurrencyLimit, ConcurrencyLimits } from './concurrency-limit.ts';
 export { copyBytes } from './copy-bytes.ts';
 export { addDecodedItems, addDecodedSize, boundedJson, decodedSizeOf, withDecodingBudget } from './decoded-size.ts';
-export { doubleToText } from './double-to-text.ts';
 export { type Duration, durationMs } from './duration.ts';
 export {
   ConfigError,

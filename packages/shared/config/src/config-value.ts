@@ -3,9 +3,9 @@
  *
  * Values are not validated here (`validator.ts`). Source: ConfigDef.parseType and convertToString.
  */
-import { ConfigError, doubleToText } from '@skarab/base';
+import { ConfigError } from '@skarab/base';
+import { doubleToText, listToText, parseDouble, parseInteger, trimJava } from '@skarab/base/java';
 import type { ConfigKey, ConfigType } from './config-key.ts';
-import { listToText, parseDouble, parseInteger, trimJava } from './java-text.ts';
 import { isKnownClass } from './known-classes.ts';
 
 /** A parsed value: a LONG is a bigint, a LIST an array, a CLASS or PASSWORD a string. Null if the default is null. */

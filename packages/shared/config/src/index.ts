@@ -43,7 +43,6 @@ export { validateGroupConfigs } from './group/validate-group.ts';
 export { allowedPath } from './host/allowed-paths.ts';
 export { kafkaProviders } from './host/kafka-providers.ts';
 export { readNamedFile } from './host/named-file.ts';
-export { inHashSetOrder } from './java-hash-order.ts';
 export { misspelledName } from './misspelled-name.ts';
 export { formatProperties, parseProperties } from './properties.ts';
 export { brokerConfigDef, groupConfigDef, topicConfigDef } from './resource-defs.ts';

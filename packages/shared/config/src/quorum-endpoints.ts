@@ -3,9 +3,10 @@
  *
  * Source: QuorumConfig.
  */
+
+import { parseInteger } from '@skarab/base/java';
 import { ruleError } from './broker/requirement.ts';
 import { type HostPort, parseHostPort } from './host-port.ts';
-import { parseInteger } from './java-text.ts';
 
 const voters = 'controller.quorum.voters';
 const servers = 'controller.quorum.bootstrap.servers';

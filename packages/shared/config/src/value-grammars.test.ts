@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { hashSetToText } from '@skarab/base/java';
 import { isValidHost, parseHostPort } from './host-port.ts';
-import { hashSetToText } from './java-hash-order.ts';
 import { parseQuorumBootstrapServers, parseQuorumVoters } from './quorum-endpoints.ts';
 import { parseDurationMs, parseShareAutoOffsetReset } from './share-auto-offset-reset.ts';
 import { parseThrottledReplicas } from './throttled-replicas.ts';

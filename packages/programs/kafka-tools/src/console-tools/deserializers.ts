@@ -1,6 +1,7 @@
 /** Kafka's Java deserializers, which turn bytes into the texts that Java prints. Source: org.apache.kafka.common.serialization. */
 
-import { doubleToText, StateError } from '@skarab/base';
+import { StateError } from '@skarab/base';
+import { doubleToText } from '@skarab/base/java';
 import { UsageError } from '@skarab/command-line';
 
 type ToText = (bytes: Buffer) => string | Buffer;

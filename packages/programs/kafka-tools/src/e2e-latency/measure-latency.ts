@@ -1,6 +1,7 @@
 /** Times records on their way from a producer to a consumer. Source: org.apache.kafka.tools.EndToEndLatency. */
 
-import { doubleToText, StateError } from '@skarab/base';
+import { StateError } from '@skarab/base';
+import { doubleToText } from '@skarab/base/java';
 import { type ConsumerRecord, Kafka, type TopicPartition } from '@skarab/client';
 import { createTopics, onlyResult } from '@skarab/client/admin';
 import type { Output } from '@skarab/command-line';

@@ -1,5 +1,5 @@
 /** The metadata as a tree of directories and files. Pure. Source: org.apache.kafka.image.node. */
-import { doubleToText } from '@skarab/base';
+import { doubleToText } from '@skarab/base/java';
 import { ConfigResourceType } from '@skarab/config';
 import {
   type ClientQuotasImage,

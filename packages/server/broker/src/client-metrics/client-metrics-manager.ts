@@ -10,8 +10,9 @@
  */
 
 import { METADATA_TOPIC_ID, type Uuid, ZERO_UUID } from '@skarab/base';
+import { inHashSetOrder } from '@skarab/base/java';
 import { JavaPattern, PatternLimitError } from '@skarab/base/java-regex';
-import { type ClientMetricsSubscription, inHashSetOrder } from '@skarab/config';
+import type { ClientMetricsSubscription } from '@skarab/config';
 import { ErrorCode, type PushTelemetryRequest } from '@skarab/protocol';
 import { compressionTypes } from '@skarab/records';
 import { subscriptionId } from './subscription-id.ts';

@@ -4,7 +4,9 @@
  * A partition belongs to at most one fetcher. Fetchers without partitions are stopped. Source: kafka.server.ReplicaFetcherManager,
  * AbstractFetcherManager.
  */
+
 import { getOrInsert } from '@skarab/base';
+import { javaHashCode } from '@skarab/base/java';
 import type { Partition } from '../replica/partition.ts';
 import type { FollowerFetchers } from '../replica/replica-manager.ts';
 import type { FetcherHost } from './fetcher-host.ts';
@@ -79,7 +81,5 @@ export class FetcherManager implements FollowerFetchers {
 
 /** Spreads the partitions of a topic over the fetchers as Kafka does. */
 function fetcherIdOf({ topic, index }: Partition, fetcherCount: number): number {
-  let hash = 0;
-  for (let i = 0; i < topic.length; i++) hash = (Math.imul(hash, 31) + topic.charCodeAt(i)) | 0;
-  return Math.abs((Math.imul(31, hash) + index) | 0) % fetcherCount;
+  return Math.abs((Math.imul(31, javaHashCode(topic)) + index) | 0) % fetcherCount;
 }

@@ -5,7 +5,8 @@
  * Source: org.apache.kafka.server.share.SharePartitionKey.
  */
 import { isUuid, type Uuid } from '@skarab/base';
-import { javaHashCode, partitionForHash } from '../group/java-string.ts';
+import { javaHashCode } from '@skarab/base/java';
+import { partitionForHash } from '../group/group-partition.ts';
 
 export interface SharePartitionKey {
   readonly groupId: string;

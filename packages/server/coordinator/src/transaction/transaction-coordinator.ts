@@ -7,7 +7,7 @@
  */
 import type { Logger } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
-import { partitionForGroup } from '../group/java-string.ts';
+import { partitionForGroup } from '../group/group-partition.ts';
 import { Coordinator } from '../runtime/coordinator.ts';
 import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts';
 import { onMarkersWritten } from './complete-transaction.ts';

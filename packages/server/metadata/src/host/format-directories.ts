@@ -4,7 +4,9 @@
  * `meta.properties` is written last, so a directory with this file is completely formatted. Source: org.apache.kafka.metadata.storage.Formatter,
  * org.apache.kafka.metadata.properties.MetaPropertiesEnsemble.
  */
+
 import { type Clock, crypto, type Random, randomUuid, StateError, type Uuid } from '@skarab/base';
+import { dateToText } from '@skarab/base/java';
 import { decodeMetaProperties, encodeMetaProperties, META_PROPERTIES, type MetaProperties } from '@skarab/log';
 import {
   BOOTSTRAP_SNAPSHOT_ID,
@@ -86,7 +88,7 @@ async function formatDirectory(
     await writeFirstSnapshot(storage, request, directory, levels.get(KRAFT_VERSION_FEATURE) ?? 0, clock.nowMs());
   }
   const properties = { version: 1, clusterId: request.clusterId, nodeId: request.nodeId, directoryId };
-  const bytes = encodeMetaProperties(properties, javaDate(clock.nowMs()));
+  const bytes = encodeMetaProperties(properties, dateToText(clock.nowMs()));
   await storage.replaceFileDurably(`${directory}/${META_PROPERTIES}`, bytes);
 }
 
@@ -211,10 +213,4 @@ function newId(random: Random, taken: ReadonlySet<Uuid | null>): Uuid {
     const id = randomUuid(random.bytes);
     if (!isReservedDirectory(id) && !taken.has(id)) return id;
   }
-}
-
-/** Formats a date like Java in properties files: `Sat Nov 21 11:15:48 UTC 2026`. */
-function javaDate(nowMs: number): string {
-  const [weekday = '', day, month, year, time] = new Date(nowMs).toUTCString().split(' ');
-  return `${weekday.replace(',', '')} ${month} ${day} ${time} UTC ${year}`;
 }

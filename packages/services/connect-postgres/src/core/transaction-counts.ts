@@ -1,5 +1,5 @@
 /** Counts the changes of one transaction, for `provide.transaction.metadata`. */
-import { inHashSetOrder } from '@skarab/config/java-hash-order';
+import { inHashSetOrder } from '@skarab/base/java';
 import type { SourceKey } from '@skarab/connector';
 import type { Lsn } from './lsn.ts';
 import type { Row } from './row-decoder.ts';

@@ -1,6 +1,6 @@
 /** The stored offsets of sources, in the JVM's format: the key is `["CONNECTOR",{PARTITION}]`, and the value is the offset, both as JSON. */
 import { getOrInsert } from '@skarab/base';
-import { inHashSetOrder } from '@skarab/config';
+import { inHashSetOrder } from '@skarab/base/java';
 import {
   parseJson,
   type SourceKey,

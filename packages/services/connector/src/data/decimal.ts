@@ -1,5 +1,7 @@
 /** An exact decimal number. Source: java.math.BigDecimal. */
+
 import { Buffer } from 'node:buffer';
+import { bigDecimalToText } from '@skarab/base/java';
 import { DataError } from '../contract/errors.ts';
 
 const DECIMAL = /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d{1,9}))?$/;
@@ -78,11 +80,7 @@ export class Decimal {
 
   /** Prints the number as Java does, which uses an exponent for a negative scale and for very small numbers, such as `1E-8`. */
   toString(): string {
-    const [sign, digits] = this.#parts();
-    const exponent = digits.length - 1 - this.scale;
-    if (this.scale >= 0 && exponent >= -6) return this.toPlainString();
-    const mantissa = digits.length === 1 ? digits : `${digits[0]}.${digits.slice(1)}`;
-    return `${sign}${mantissa}E${exponent > 0 ? '+' : ''}${exponent}`;
+    return bigDecimalToText(this.unscaled, BigInt(this.scale));
   }
 
   #parts(): [sign: string, digits: string] {

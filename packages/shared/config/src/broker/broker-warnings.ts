@@ -3,8 +3,7 @@
  *
  * Source: KafkaConfig's warnings, AbstractConfig.logUnused. Only those about configurations without effect are our own.
  */
-import { hashSetToText } from '../java-hash-order.ts';
-import { listToText } from '../java-text.ts';
+import { hashSetToText, listToText } from '@skarab/base/java';
 import { inertConfigsIn, inertWarning } from './inert-broker-configs.ts';
 import type { ParsedBrokerConfig } from './parsed-broker-config.ts';
 

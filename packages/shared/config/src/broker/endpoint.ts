@@ -4,7 +4,7 @@
  * Source: SocketServerConfigs.listenerListToEndPoints, AbstractKafkaConfig.validate.
  */
 import { ConfigError } from '@skarab/base';
-import { listToText } from '../java-text.ts';
+import { listToText } from '@skarab/base/java';
 import { isIpv4, isIpv6 } from './ip-address.ts';
 import { ruleError } from './requirement.ts';
 

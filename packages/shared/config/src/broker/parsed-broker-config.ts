@@ -5,11 +5,11 @@
  * Source: KafkaConfig, AbstractKafkaConfig.
  */
 
+import { parseInteger } from '@skarab/base/java';
 import type { ConfigValue } from '../config-value.ts';
 import { ConfigValues } from '../config-values.ts';
 import type { BrokerConfigValues } from '../generated/broker-configs.ts';
 import type { HostPort } from '../host-port.ts';
-import { parseInteger } from '../java-text.ts';
 import { parseQuorumBootstrapServers, parseQuorumVoters, type QuorumVoter } from '../quorum-endpoints.ts';
 import { brokerConfigDef, brokerQuotaConfigDef } from '../resource-defs.ts';
 import { nameWithoutListener } from './broker-synonyms.ts';

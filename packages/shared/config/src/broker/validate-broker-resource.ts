@@ -3,8 +3,9 @@
  *
  * Source: ControllerConfigurationValidator.validateBrokerName.
  */
+
+import { parseInteger } from '@skarab/base/java';
 import { type ConfigProblem, invalidRequest } from '../config-problem.ts';
-import { parseInteger } from '../java-text.ts';
 
 /** Returns the problem with a resource name; undefined if it is valid. */
 export function validateBrokerResource(name: string): ConfigProblem | undefined {

@@ -4,6 +4,7 @@
  * Source: DynamicBrokerConfig.validateConfigs and fromPersistentProps, DynamicConfig.Broker.
  */
 import { ConfigError } from '@skarab/base';
+import { hashSetToText } from '@skarab/base/java';
 import { parseConfigValue } from '../config-def.ts';
 import type { ConfigKey } from '../config-key.ts';
 import {
@@ -13,7 +14,6 @@ import {
   dynamicSecurityConfigs,
   perBrokerConfigs,
 } from '../generated/broker-configs.ts';
-import { hashSetToText } from '../java-hash-order.ts';
 import { brokerConfigDef, brokerQuotaConfigDef } from '../resource-defs.ts';
 import { nameWithoutListener } from './broker-synonyms.ts';
 import { ruleError } from './requirement.ts';

@@ -3,6 +3,8 @@
  *
  * Source: ConfigHelper.createTopicConfigEntry; KafkaConfigSchema.resolveEffectiveTopicConfigs.
  */
+
+import { parseInteger, trimJava } from '@skarab/base/java';
 import { brokerSynonymEntries } from '../broker/describe-broker.ts';
 import type { DynamicBrokerConfig } from '../broker/dynamic-broker-config.ts';
 import type { ConfigKey } from '../config-key.ts';
@@ -14,7 +16,6 @@ import {
   describedConfig,
   isRequested,
 } from '../described-config.ts';
-import { parseInteger, trimJava } from '../java-text.ts';
 import { topicConfigDef } from '../resource-defs.ts';
 import { topicValues } from './topic-config.ts';
 

@@ -4,7 +4,7 @@
  * Fields have the order of the schema, and only those of the given version appear. Source: the generated classes *JsonConverter.
  */
 import { Buffer } from 'node:buffer';
-import { doubleToText } from '@skarab/base';
+import { doubleToText } from '@skarab/base/java';
 import { recordFields } from '../generated/record-fields.ts';
 
 /** Returns the JSON of a record, or of one of its structs. `type` is the name of its type, such as `OffsetCommitValue`. */

@@ -3,7 +3,7 @@
  *
  * `JSON.parse` moves members with numeric names to the front and drops the fraction of `1.0`, either of which changes the identity of a schema.
  */
-import { doubleToText } from '@skarab/base';
+import { bigDecimalToText, doubleToText } from '@skarab/base/java';
 import { SchemaError } from '../schema.ts';
 
 /** A JSON value that keeps the order of members and the spelling of numbers. */
@@ -178,15 +178,7 @@ export function formatJson(
 /** Formats a number as Java's BigDecimal.toString does. */
 function decimalText(text: string): string {
   const [, minus = '', whole = '', fraction = '', power = '0'] = /^(-?)(\d+)(?:\.(\d+))?(?:e(.+))?$/i.exec(text)!;
-  const digits = String(BigInt(whole + fraction));
-  const sign = digits === '0' ? '' : minus;
-  const scale = BigInt(fraction.length) - BigInt(power);
-  const exponent = BigInt(digits.length - 1) - scale;
-  if (scale < 0n || exponent < -6n)
-    return `${sign}${digits.replace(/^(.)(?=.)/, '$1.')}E${exponent < 0n ? '' : '+'}${exponent}`;
-  const places = Number(scale);
-  const padded = digits.padStart(places + 1, '0');
-  return places === 0 ? sign + digits : `${sign}${padded.slice(0, -places)}.${padded.slice(-places)}`;
+  return bigDecimalToText(BigInt(minus + whole + fraction), BigInt(fraction.length) - BigInt(power));
 }
 
 /** Returns whether `formatJson` with `isSorted` would write the same text for both values. Stops at the first difference. */

@@ -4,8 +4,8 @@
  * Source: org.apache.kafka.coordinator.group.assignor.AssignorHelpers.deepCopyAssignment.
  */
 import type { Uuid } from '@skarab/base';
+import { copiedSetCapacity, intHashCode, JavaHashMap, tableSizeFor, uuidHashCode } from '@skarab/base/java';
 import type { Assignment } from '../consumer/assignment.ts';
-import { copiedSetCapacity, intHashCode, JavaHashMap, tableSizeFor, uuidHashCode } from '../java-hash-order.ts';
 
 type PartitionSet = JavaHashMap<number, true>;
 

@@ -5,8 +5,8 @@
  * Source: org.apache.kafka.coordinator.group.assignor.RangeAssignor.
  */
 import type { Uuid } from '@skarab/base';
+import { grownCapacity, hashOrder, tableSizeFor, uuidHashCode } from '@skarab/base/java';
 import type { Assignment } from '../consumer/assignment.ts';
-import { grownCapacity, hashOrder, tableSizeFor, uuidHashCode } from '../java-hash-order.ts';
 import type { GroupAssignment, GroupSpec, MemberSpec } from './assignor.ts';
 
 /** The progress of one topic. */

@@ -7,8 +7,8 @@
  */
 import { Buffer } from 'node:buffer';
 import { type Uuid, uuidToBytes } from '@skarab/base';
+import { tableSizeFor } from '@skarab/base/java';
 import type { Assignment } from '../consumer/assignment.ts';
-import { tableSizeFor } from '../java-hash-order.ts';
 import type { GroupAssignment, GroupSpec } from './assignor.ts';
 import { MemberBalancer } from './member-balancer.ts';
 import { MutableAssignment } from './mutable-assignment.ts';

@@ -5,8 +5,8 @@
  * Source: org.apache.kafka.coordinator.group.assignor.UniformHomogeneousAssignmentBuilder.
  */
 import type { Uuid } from '@skarab/base';
+import { copiedSetCapacity, hashOrder, uuidHashCode } from '@skarab/base/java';
 import type { Assignment } from '../consumer/assignment.ts';
-import { copiedSetCapacity, hashOrder, uuidHashCode } from '../java-hash-order.ts';
 import type { GroupAssignment, GroupSpec } from './assignor.ts';
 import { MutableAssignment } from './mutable-assignment.ts';
 

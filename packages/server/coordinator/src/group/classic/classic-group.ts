@@ -6,6 +6,7 @@
  * timeline. The deciders are in the other files of this directory. Source: org.apache.kafka.coordinator.group.classic.ClassicGroup.
  */
 import { assert } from '@skarab/base';
+import { inHashOrder } from '@skarab/base/java';
 import {
   ErrorCode,
   type GroupMetadataValue,
@@ -19,7 +20,6 @@ import {
   type SyncGroupResponse,
 } from '@skarab/protocol';
 import type { CommitOrigin, Group, RetentionBase } from '../group.ts';
-import { inHashOrder } from '../java-hash-order.ts';
 import { type GroupRecord, groupMetadataRecord, groupMetadataTombstone } from '../records/group-record.ts';
 import type { Reply } from '../reply.ts';
 import { type ClassicGroupState, canTransition, type StableGeneration } from './classic-group-state.ts';

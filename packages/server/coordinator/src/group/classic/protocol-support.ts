@@ -2,8 +2,8 @@
  * Counts how many members of a group support each protocol, and holds the vote for the one they use.
  */
 import { assert } from '@skarab/base';
+import { inHashOrder } from '@skarab/base/java';
 import { decrement, increment } from '../consumer/subscription-counts.ts';
-import { inHashOrder } from '../java-hash-order.ts';
 import type { ClassicMember } from './classic-member.ts';
 import type { MemberProtocol } from './member-protocol.ts';
 

@@ -4,7 +4,7 @@
  * Source: org.apache.kafka.coordinator.group.modern.Assignment, org.apache.kafka.coordinator.group.Utils.
  */
 import type { Uuid } from '@skarab/base';
-import { grownCapacity, hashOrder, intSetOrder, uuidHashCode } from '../java-hash-order.ts';
+import { grownCapacity, hashOrder, intSetOrder, uuidHashCode } from '@skarab/base/java';
 
 /** Partitions by topic, both in the iteration order of a JVM coordinator. Topics without partitions are left out. */
 export type Assignment = ReadonlyMap<Uuid, readonly number[]>;

@@ -5,6 +5,7 @@
  * Source: GroupMetadataManager.classicGroupJoinToConsumerGroup.
  */
 import { randomUuid } from '@skarab/base';
+import { stringSetOrder } from '@skarab/base/java';
 import {
   type ConsumerProtocolSubscription,
   ErrorCode,
@@ -22,7 +23,6 @@ import {
 import { type Joining, MEMBER_ID_REQUIRED_MIN_VERSION } from '../classic/joining.ts';
 import { copyProtocols } from '../classic/member-protocol.ts';
 import { CONSUMER_PROTOCOL_TYPE } from '../classic/subscribed-topics.ts';
-import { stringSetOrder } from '../java-hash-order.ts';
 import { memberRecord } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import type { ConsumerGroup } from './consumer-group.ts';

@@ -4,13 +4,14 @@
  * Immutable. A member that uses the classic protocol has `classic`.
  * Source: org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroupMember.
  */
+
+import { stringSetOrder } from '@skarab/base/java';
 import type {
   ConsumerGroupCurrentMemberAssignmentValue,
   ConsumerGroupMemberMetadataValue,
   ConsumerGroupCurrentMemberAssignmentValueTopicPartitions as StoredTopicPartitions,
 } from '@skarab/protocol';
 import { areSameProtocols, copyProtocols, type MemberProtocol } from '../classic/member-protocol.ts';
-import { stringSetOrder } from '../java-hash-order.ts';
 import { epochsByPartition, hasSameFields, type ReconcilingMember } from '../reconciling-member.ts';
 import { type EpochAssignment, isSameEpochAssignment, NO_PARTITIONS } from './assignment.ts';
 

@@ -6,6 +6,7 @@
  * group is restored. Source: GroupMetadataManager (validateOnlineDowngrade…, convertToClassicGroup), ClassicGroup.fromConsumerGroup.
  */
 import { assert } from '@skarab/base';
+import { inHashOrder } from '@skarab/base/java';
 import { ErrorCode } from '@skarab/protocol';
 import { checkpointed, type Decision, type Refusal, refused } from '../../runtime/decision.ts';
 import { ClassicGroup } from '../classic/classic-group.ts';
@@ -13,7 +14,6 @@ import { ClassicMember } from '../classic/classic-member.ts';
 import { prepareRebalance, type RebalanceParts } from '../classic/rebalance.ts';
 import { renewSession } from '../classic/session.ts';
 import { CONSUMER_PROTOCOL_TYPE } from '../classic/subscribed-topics.ts';
-import { inHashOrder } from '../java-hash-order.ts';
 import { consumerGroupTombstones } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import type { ShardParts } from '../shard-parts.ts';

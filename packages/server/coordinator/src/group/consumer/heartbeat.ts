@@ -5,6 +5,7 @@
  * of a new epoch, and takes the member one step towards its target. Source: GroupMetadataManager.consumerGroupHeartbeat.
  */
 import { randomUuid } from '@skarab/base';
+import { stringSetOrder } from '@skarab/base/java';
 import {
   type ConsumerGroupHeartbeatRequest,
   type ConsumerGroupHeartbeatResponse,
@@ -13,7 +14,6 @@ import {
 } from '@skarab/protocol';
 import { decided, type Verdict } from '../../runtime/decision.ts';
 import type { GroupRequestContext } from '../group-requests.ts';
-import { stringSetOrder } from '../java-hash-order.ts';
 import { memberRecord } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import type { ShardParts } from '../shard-parts.ts';

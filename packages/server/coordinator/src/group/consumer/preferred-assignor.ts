@@ -3,8 +3,7 @@
  *
  * Source: ConsumerGroup.preferredServerAssignor, computePreferredServerAssignor.
  */
-import { JavaHashMap, tableSizeFor } from '../java-hash-order.ts';
-import { javaHashCode } from '../java-string.ts';
+import { JavaHashMap, javaHashCode, tableSizeFor } from '@skarab/base/java';
 import type { ConsumerGroup } from './consumer-group.ts';
 import type { ConsumerMember } from './consumer-member.ts';
 import { decrement, increment } from './subscription-counts.ts';

@@ -4,7 +4,7 @@
  * Each record sets its own part of the state and asks nothing of the rest, because compaction may have removed any earlier record.
  * Source: GroupMetadataManager.replay.
  */
-import { stringSetOrder } from '../java-hash-order.ts';
+import { stringSetOrder } from '@skarab/base/java';
 import { LEAVE_EPOCH } from '../member-epoch.ts';
 import type { ConsumerGroupRecord } from '../records/consumer-group-records.ts';
 import type { RecordOf } from '../records/group-record.ts';

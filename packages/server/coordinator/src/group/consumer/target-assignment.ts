@@ -4,12 +4,11 @@
  * Source: GroupMetadataManager.maybeUpdateTargetAssignment, org.apache.kafka.coordinator.group.modern.TargetAssignmentBuilder.
  */
 import { getOrInsert } from '@skarab/base';
+import { grownCapacity, hashOrder, inHashOrder, javaHashCode } from '@skarab/base/java';
 import { ErrorCode } from '@skarab/protocol';
 import { type Refusal, refused } from '../../runtime/decision.ts';
 import type { GroupSpec, MemberSpec } from '../assignor/assignor.ts';
 import { SubscribedTopicIds, unionInOrder } from '../assignor/subscribed-topic-ids.ts';
-import { grownCapacity, hashOrder, inHashOrder } from '../java-hash-order.ts';
-import { javaHashCode } from '../java-string.ts';
 import { targetEpochRecord, targetRecord } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import type { ShardParts } from '../shard-parts.ts';

@@ -4,11 +4,12 @@
  *
  * Source: GroupMetadataManager (validateOnlineUpgrade, convertToConsumerGroup), ConsumerGroup.fromClassicGroup, createConsumerGroupRecords.
  */
+
+import { inHashOrder, stringSetOrder } from '@skarab/base/java';
 import { ErrorCode, newJoinGroupResponse, newSyncGroupResponse } from '@skarab/protocol';
 import { type Refusal, refused } from '../../runtime/decision.ts';
 import type { ClassicGroup } from '../classic/classic-group.ts';
 import type { ClassicMember } from '../classic/classic-member.ts';
-import { inHashOrder, stringSetOrder } from '../java-hash-order.ts';
 import type { ClusterImage } from '../metadata/cluster-image.ts';
 import {
   currentAssignmentRecord,

@@ -4,6 +4,8 @@
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService (consumerGroupHeartbeat, consumerGroupDescribe,
  * throwIfConsumerGroupHeartbeatRequestIsInvalid).
  */
+
+import { inHashOrder } from '@skarab/base/java';
 import {
   type ConsumerGroupHeartbeatRequest,
   ErrorCode,
@@ -14,7 +16,6 @@ import {
 import { type Refusal, refused } from '../../runtime/decision.ts';
 import { describeConsumerGroup } from '../consumer/describe.ts';
 import { consumerGroupHeartbeat as decideHeartbeat } from '../consumer/heartbeat.ts';
-import { inHashOrder } from '../java-hash-order.ts';
 import { LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from '../member-epoch.ts';
 import { type Call, type Front, whenWritten } from './call.ts';
 import { describeEach } from './describe.ts';

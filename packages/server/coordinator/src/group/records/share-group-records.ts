@@ -3,6 +3,8 @@
  *
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorRecordHelpers.
  */
+
+import { intSetOrder } from '@skarab/base/java';
 import {
   newShareGroupCurrentMemberAssignmentValue,
   newShareGroupMemberMetadataValue,
@@ -24,7 +26,6 @@ import {
   type ShareGroupTargetAssignmentMetadataValue,
 } from '@skarab/protocol';
 import type { Assignment } from '../consumer/assignment.ts';
-import { intSetOrder } from '../java-hash-order.ts';
 import type { ClusterImage } from '../metadata/cluster-image.ts';
 import type { ShareMember } from '../share/share-member.ts';
 import type { ShareStatePartitions, StatePartitions } from '../share/state-partitions.ts';

@@ -3,10 +3,10 @@
  *
  * Source: org.apache.kafka.coordinator.group.streams.topics.InternalTopicManager, ConfiguredTopology.
  */
+
+import { inHashOrder, JavaHashMap, javaHashCode } from '@skarab/base/java';
 import { type CreatableTopic, ErrorCode, newCreatableTopic } from '@skarab/protocol';
 import { type Refusal, refused } from '../../runtime/decision.ts';
-import { inHashOrder, JavaHashMap } from '../java-hash-order.ts';
-import { javaHashCode } from '../java-string.ts';
 import type { ClusterImage } from '../metadata/cluster-image.ts';
 import { decidePartitionCounts, InvalidTopologyError, WrongTopicsError } from './partition-counts.ts';
 import { StreamsStatus, type TopologyStatus } from './status.ts';

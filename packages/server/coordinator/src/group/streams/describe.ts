@@ -3,6 +3,8 @@
  *
  * Source: StreamsGroup.asDescribedGroup, StreamsGroupMember.asStreamsGroupDescribeMember, ConfiguredTopology, StreamsTopology.
  */
+
+import { inHashOrder } from '@skarab/base/java';
 import {
   type StreamsGroupDescribeResponseDescribedGroup as DescribedGroup,
   type StreamsGroupDescribeResponseMember as DescribedMember,
@@ -17,7 +19,6 @@ import {
   newStreamsGroupDescribeResponseTaskIds as newTaskIds,
   newStreamsGroupDescribeResponseTopology as newTopology,
 } from '@skarab/protocol';
-import { inHashOrder } from '../java-hash-order.ts';
 import { wrongGroup } from '../refusals.ts';
 import type { ShardParts } from '../shard-parts.ts';
 import type { ConfiguredSubtopology } from './configured-topology.ts';

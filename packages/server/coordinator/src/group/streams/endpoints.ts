@@ -3,6 +3,8 @@
  *
  * Source: org.apache.kafka.coordinator.group.streams.topics.EndpointToPartitionsManager.
  */
+
+import { grownCapacity, hashOrder, inHashOrder, intHashCode } from '@skarab/base/java';
 import {
   type EndpointToPartitions,
   newEndpointToPartitions,
@@ -10,7 +12,6 @@ import {
   newStreamsGroupHeartbeatResponseTopicPartition,
   type StreamsGroupHeartbeatResponseTopicPartition,
 } from '@skarab/protocol';
-import { grownCapacity, hashOrder, inHashOrder, intHashCode } from '../java-hash-order.ts';
 import type { ClusterImage } from '../metadata/cluster-image.ts';
 import type { ConfiguredTopology } from './configured-topology.ts';
 import type { StreamsGroup } from './streams-group.ts';

@@ -4,8 +4,9 @@
  *
  * Source: org.apache.kafka.coordinator.group.streams.topics.RepartitionTopics, CopartitionedTopicsEnforcer, ChangelogTopics.
  */
+
+import { inHashOrder } from '@skarab/base/java';
 import { ErrorCode } from '@skarab/protocol';
-import { inHashOrder } from '../java-hash-order.ts';
 import { StreamsStatus, type TopologyStatus } from './status.ts';
 import { type Subtopology, sourcesOf, type Topology } from './topology.ts';
 

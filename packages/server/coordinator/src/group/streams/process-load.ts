@@ -4,8 +4,7 @@
  * Source: org.apache.kafka.coordinator.group.streams.assignor.ProcessState.
  */
 import { getOrInsert, PriorityQueue } from '@skarab/base';
-import { JavaHashMap } from '../java-hash-order.ts';
-import { javaHashCode } from '../java-string.ts';
+import { JavaHashMap, javaHashCode } from '@skarab/base/java';
 
 /** A task; `key` identifies it. */
 export interface Task {

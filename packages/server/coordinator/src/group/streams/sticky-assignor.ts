@@ -6,8 +6,7 @@
  * Source: org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor.
  */
 import { getOrInsert, PriorityQueue } from '@skarab/base';
-import { JavaHashMap, tableSizeFor } from '../java-hash-order.ts';
-import { javaHashCode } from '../java-string.ts';
+import { JavaHashMap, javaHashCode, tableSizeFor } from '@skarab/base/java';
 import { ProcessLoad, type Task } from './process-load.ts';
 import { NO_TASKS, type TaskSet, type Tasks } from './tasks.ts';
 

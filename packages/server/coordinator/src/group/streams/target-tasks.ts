@@ -4,9 +4,9 @@
  * Source: GroupMetadataManager (maybeUpdateStreamsTargetAssignment, computeDelayedTargetAssignment),
  * org.apache.kafka.coordinator.group.streams.TargetAssignmentBuilder.
  */
+
+import { JavaHashMap, javaHashCode } from '@skarab/base/java';
 import { type Decision, decided, nothing } from '../../runtime/decision.ts';
-import { JavaHashMap } from '../java-hash-order.ts';
-import { javaHashCode } from '../java-string.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { streamsTargetEpochRecord, streamsTargetRecord } from '../records/streams-group-records.ts';
 import type { ShardParts } from '../shard-parts.ts';

@@ -4,7 +4,7 @@
  *
  * Immutable. Source: org.apache.kafka.coordinator.group.streams.TasksTuple, TasksTupleWithEpochs.
  */
-import { inHashOrder } from '../java-hash-order.ts';
+import { inHashOrder } from '@skarab/base/java';
 
 /** Partitions by subtopology; subtopologies without partitions are left out. */
 export type TaskSet = ReadonlyMap<string, ReadonlySet<number>>;

@@ -3,6 +3,8 @@
  *
  * The topology of a group never changes. Source: org.apache.kafka.coordinator.group.streams.StreamsTopology.
  */
+
+import { inHashOrder } from '@skarab/base/java';
 import {
   newStreamsGroupTopologyValue,
   newStreamsGroupTopologyValueTopicInfo,
@@ -12,7 +14,6 @@ import {
   type StreamsGroupTopologyValueSubtopology as Subtopology,
   type StreamsGroupTopologyValueTopicInfo as TopicInfo,
 } from '@skarab/protocol';
-import { inHashOrder } from '../java-hash-order.ts';
 
 export type { Subtopology, TopicInfo };
 

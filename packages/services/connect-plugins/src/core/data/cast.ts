@@ -1,7 +1,9 @@
 /** Converts between the primitive types as Java's casts do, which also drop the digits that do not fit. */
+
+import { shortestFloat } from '@skarab/base/java';
 import { type Data, DataError, Decimal, WholeFloat } from '@skarab/connector';
 import { temporalText } from './header-text.ts';
-import { javaText, shortestFloat } from './java-text.ts';
+import { javaText } from './java-text.ts';
 import { kindOf, timeMsOf } from './values.ts';
 
 export const CAST_TYPES = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64', 'boolean', 'string'] as const;

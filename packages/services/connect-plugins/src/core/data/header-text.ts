@@ -1,6 +1,8 @@
 /** The texts of SimpleHeaderConverter, which resemble JSON. Source: org.apache.kafka.connect.data.Values. */
+
+import { shortestFloat } from '@skarab/base/java';
 import { type Data, Decimal, LogicalType, type Schema, schemaOf, WholeFloat } from '@skarab/connector';
-import { elementsOf, entriesOf, javaText, shortestFloat } from './java-text.ts';
+import { elementsOf, entriesOf, javaText } from './java-text.ts';
 import { DAY_MS, isFields, timeMsOf } from './values.ts';
 
 /** Returns the text of a header's value. */

@@ -1,37 +1,12 @@
 /** Values as Java's `toString` prints them. */
-import { doubleToText } from '@skarab/base';
+import { dateToText, doubleToText, shortestFloat } from '@skarab/base/java';
 import { type Data, type Schema, WholeFloat } from '@skarab/connector';
 import { asBuffer, type Fields, fieldOf, isFields, timeMsOf } from './values.ts';
-
-const SMALLEST_NORMAL_FLOAT = 2 ** -126;
-
-/** Unlike `toPrecision`, it rounds a half to the even digit. */
-function rounded(value: number, digits: number): number {
-  const longer = value.toExponential(digits);
-  const isHalf = /[02468]5e/.test(longer) && Number(longer) === value;
-  return Number(isHalf ? longer.replace('5e', 'e') : value.toPrecision(digits));
-}
-
-/** Returns the number with the fewest digits that has the same single-precision value, such as 0.1 for 0.10000000149011612. */
-export function shortestFloat(value: number): number {
-  const float = Math.fround(value);
-  if (float === 0 || !Number.isFinite(float)) return float;
-  for (let digits = Math.abs(float) < SMALLEST_NORMAL_FLOAT ? 2 : 6; ; digits++) {
-    const short = rounded(float, digits);
-    if (Math.fround(short) === float) return short;
-  }
-}
 
 /** Prints a number of the given type. Without a type, a safe integer has no point. */
 export function numberText(value: number, type?: Schema['type']): string {
   if (type === 'float32') return doubleToText(shortestFloat(value));
   return type !== 'float64' && Number.isSafeInteger(value) ? String(value) : doubleToText(value);
-}
-
-/** Prints a time as java.util.Date does in UTC. */
-function dateText(timeMs: number): string {
-  const [weekday, day, month, year, time] = new Date(timeMs).toUTCString().split(/,? /);
-  return time === undefined ? String(timeMs) : `${weekday} ${month} ${day} ${time} UTC ${Number(year)}`;
 }
 
 /**
@@ -44,7 +19,7 @@ export function javaText({ schema, value }: Data): string {
   if (typeof value === 'string') return value;
   if (value === null || value === undefined) return 'null';
   const timeMs = timeMsOf(schema, value);
-  if (timeMs !== undefined) return dateText(timeMs);
+  if (timeMs !== undefined) return dateToText(timeMs);
   if (typeof value === 'number') return numberText(value, schema?.type);
   if (value instanceof WholeFloat) return doubleToText(value.value);
   if (value instanceof Uint8Array) return asBuffer(value).toString('base64');

@@ -1,4 +1,6 @@
 /** Maps a Connect schema to the Avro schema that Confluent's converter registers for it. Source: io.confluent.connect.avro.AvroData. */
+
+import { shortestFloat } from '@skarab/base/java';
 import {
   Decimal,
   type Field,
@@ -9,7 +11,6 @@ import {
   stringifyJson,
   WholeFloat,
 } from '@skarab/connector';
-import { shortestFloat } from '../../core/data/java-text.ts';
 import { asBuffer, type Fields, fieldOf, scaleOf } from '../../core/data/values.ts';
 import { jsonText } from '../../core/json/json-writer.ts';
 import { PRECISION, scrubbed, symbolsOf } from '../connect-format.ts';

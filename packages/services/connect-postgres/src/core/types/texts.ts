@@ -1,6 +1,6 @@
 /** Texts, bytes and bits. */
 import { Buffer } from 'node:buffer';
-import { inHashSetOrder } from '@skarab/config/java-hash-order';
+import { inHashSetOrder } from '@skarab/base/java';
 import { type SchemaDetails, schemaOf } from '@skarab/connector';
 import type { SourceSettings } from '../settings.ts';
 import { type ColumnType, debezium, OPTIONAL, type TypeMapper } from './column-type.ts';

@@ -1,5 +1,5 @@
 /** The patterns of java.text.SimpleDateFormat. */
-import { StateError } from '../errors.ts';
+import { StateError } from '../../errors.ts';
 
 const LETTERS = 'GyYMLwWDdFEuaHkKhmsSzZX';
 /** Two quotes, text in quotes, a run of one letter, or a character that stands for itself. */

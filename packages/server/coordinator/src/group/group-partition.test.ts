@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { javaHashCode, partitionForGroup } from './java-string.ts';
+import { javaHashCode } from '@skarab/base/java';
+import { partitionForGroup } from './group-partition.ts';
 
 test('string hashes and group partitions match the JVM', () => {
   const known: [string, number, number][] = [

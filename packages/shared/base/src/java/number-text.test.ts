@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { doubleToText } from './double-to-text.ts';
+import { doubleToText } from './number-text.ts';
 
 test('prints doubles like java.lang.Double', () => {
   assert.deepEqual([0.5, 1, -0, 1e-3, 1e-4, 9999999, 1e7, 1.5e10, Number.NaN].map(doubleToText), [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listToText, parseDouble, parseInteger, trimJava } from './java-text.ts';
+import { listToText, parseDouble, parseInteger, trimJava } from './text.ts';
 
 test('trims control characters and spaces, but no other white space', () => {
   assert.equal(trimJava('\u0000\t a b \u001f'), 'a b');

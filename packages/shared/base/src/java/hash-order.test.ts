@@ -1,15 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  inHashOrder,
-  intHashCode,
-  intSetOrder,
-  JavaHashMap,
-  stringSetOrder,
-  TimelineTableOrder,
-  uuidHashCode,
-} from './java-hash-order.ts';
-import { javaHashCode } from './java-string.ts';
+import { intHashCode, uuidHashCode } from './hash-code.ts';
+import { inHashOrder, intSetOrder, JavaHashMap, stringSetOrder } from './hash-order.ts';
 
 test('integers iterate by their lowest bits', () => {
   assert.deepEqual(intSetOrder([3, 1, 2]), [1, 2, 3]);
@@ -48,12 +40,4 @@ test('put appends a new key to its bucket, compute prepends it', () => {
   map.delete(33);
   map.put(33, 'f');
   assert.deepEqual([map.keys(), map.size, map.get(33)], [[49, 1, 17, 33], 4, 'f']);
-});
-
-test("Kafka's timeline table iterates by bucket, newest key first", () => {
-  const order = new TimelineTableOrder();
-  const keys = ['uniform', 'range'];
-  for (const [size] of keys.entries()) order.onPut(size);
-  assert.deepEqual(order.sort(keys), ['uniform', 'range']);
-  assert.equal(javaHashCode('uniform'), -286926412);
 });

@@ -1,5 +1,5 @@
 /** Java's calendar, which is the Julian one before 15 October 1582, and time zones. Source: java.util.GregorianCalendar. */
-import { StateError } from '../errors.ts';
+import { StateError } from '../../errors.ts';
 
 export const [MINUTE_MS, HOUR_MS, DAY_MS] = [60_000, 3_600_000, 86_400_000];
 const FIRST_GREGORIAN_DAY = -141_427;

@@ -2,28 +2,13 @@
  * The iteration order of Java's hash tables. Kafka's assignments depend on it wherever Kafka iterates over a map or takes its first entry.
  *
  * A table of capacity c (a power of 2) keeps a key in bucket `spread(hash) & (c - 1)`, and the keys of a bucket in insertion order, also when it
- * grows. A stable sort by bucket therefore gives the iteration order. Source: java.util.HashMap, org.apache.kafka.timeline.BaseHashTable.
+ * grows. A stable sort by bucket therefore gives the iteration order. Source: java.util.HashMap.
  */
-import type { Uuid } from '@skarab/base';
-import { uuidToBytes } from '@skarab/base';
-import { javaHashCode } from './java-string.ts';
+import { intHashCode, javaHashCode } from './hash-code.ts';
+import { listToText } from './text.ts';
 
 /** Java's `hashCode` for one type of key. */
 type HashOf<K> = (key: K) => number;
-
-/** `Uuid.hashCode`: the exclusive or of the four 32-bit words. */
-export function uuidHashCode(uuid: Uuid): number {
-  uuidToBytes(uuid, uuidBytes);
-  return uuidView.getInt32(0) ^ uuidView.getInt32(4) ^ uuidView.getInt32(8) ^ uuidView.getInt32(12);
-}
-
-const uuidBytes = new Uint8Array(16);
-const uuidView = new DataView(uuidBytes.buffer);
-
-/** `Integer.hashCode`. */
-export function intHashCode(value: number): number {
-  return value;
-}
 
 /** Returns the smallest power of 2 that is at least `size`. */
 export function tableSizeFor(size: number): number {
@@ -44,20 +29,40 @@ export function copiedSetCapacity(size: number): number {
   return tableSizeFor(Math.max(Math.trunc(size / 0.75) + 1, 16));
 }
 
+/** Returns items with distinct keys in the iteration order of a `HashMap` with this capacity. */
+export function sortByBucket<Item>(items: readonly Item[], hashOf: HashOf<Item>, capacity: number): Item[] {
+  const buckets = new Array<Item[] | undefined>(capacity);
+  for (const item of items) {
+    const hash = hashOf(item);
+    const index = (hash ^ (hash >>> 16)) & (capacity - 1);
+    if (buckets[index] === undefined) buckets[index] = [item];
+    else buckets[index].push(item);
+  }
+
+  const ordered: Item[] = [];
+  for (const bucket of buckets) if (bucket !== undefined) for (const item of bucket) ordered.push(item);
+  return ordered;
+}
+
 /** Returns the distinct keys of a list in the iteration order of a `HashMap` with this capacity. */
 export function hashOrder<K>(keys: readonly K[], hashOf: HashOf<K>, capacity: number): K[] {
-  if (keys.length < 2) return [...keys];
-  const buckets = new Map<K, number>();
-  for (const key of keys) {
-    const hash = hashOf(key);
-    buckets.set(key, (hash ^ (hash >>> 16)) & (capacity - 1));
-  }
-  return [...buckets.keys()].sort((a, b) => buckets.get(a)! - buckets.get(b)!);
+  return keys.length < 2 ? [...keys] : sortByBucket([...new Set(keys)], hashOf, capacity);
 }
 
 /** Returns distinct strings in the iteration order of a `HashMap` or `HashSet` that has grown with them. */
 export function inHashOrder(keys: readonly string[]): string[] {
   return hashOrder(keys, javaHashCode, grownCapacity(keys.length));
+}
+
+/** Returns the distinct names in the order of a `HashSet` that was created for `sizedFor` elements, and grew as needed. */
+export function inHashSetOrder(names: Iterable<string>, sizedFor = 0): string[] {
+  const distinct = [...new Set(names)];
+  return sortByBucket(distinct, javaHashCode, grownCapacity(distinct.length, copiedSetCapacity(sizedFor)));
+}
+
+/** Prints `[a, b]` like a `HashSet`. See `inHashSetOrder` for `sizedFor`. */
+export function hashSetToText(names: Iterable<string>, sizedFor = 0): string {
+  return listToText(inHashSetOrder(names, sizedFor));
 }
 
 /** Returns the distinct strings of a list in the iteration order of `new HashSet(list)`. */
@@ -120,35 +125,3 @@ export class JavaHashMap<K, V> {
     return hashOrder([...[...this.#front.keys()].reverse(), ...this.#back.keys()], this.#hashOf, this.#capacity);
   }
 }
-
-/**
- * The iteration order of the hash table behind Kafka's timeline maps: by the highest bits of a Fibonacci hash, newest first within a bucket.
- *
- * Tracks only the capacity, which grows with the map and never shrinks.
- */
-export class TimelineTableOrder {
-  #capacity = 2;
-
-  /** Call before every put. */
-  onPut(sizeBefore: number): void {
-    if ((sizeBefore + 1) * 0.75 > this.#capacity) this.#capacity *= 2;
-  }
-
-  /** Returns keys, given in insertion order, in iteration order. */
-  sort(keys: readonly string[]): string[] {
-    if (keys.length < 2) return [...keys];
-    const shift = Math.clz32(this.#capacity) + 1;
-    const placed = keys.map((key) => ({ key, slot: fibonacciHigh32(javaHashCode(key)) >>> shift }));
-    return placed
-      .reverse()
-      .sort((a, b) => a.slot - b.slot)
-      .map(({ key }) => key);
-  }
-}
-
-/** The upper 32 bits of `hash * 0x9E3779B97F4A7C15` in 64-bit arithmetic. */
-function fibonacciHigh32(hash: number): number {
-  return Number(BigInt.asUintN(64, BigInt(hash) * FIBONACCI) >> 32n);
-}
-
-const FIBONACCI = -7046029254386353131n;

@@ -1,0 +1,31 @@
+/** Java's `hashCode` for the types that Kafka uses as keys. Each result is a signed 32-bit integer. */
+import { type Uuid, uuidToBytes } from '../uuid.ts';
+
+/** `String.hashCode`: 31-based over UTF-16 units, a signed 32-bit integer. `prefixHash` is the hash of text before `text`. */
+export function javaHashCode(text: string, prefixHash = 0): number {
+  let hash = prefixHash;
+  for (let i = 0; i < text.length; i++) hash = (Math.imul(hash, 31) + text.charCodeAt(i)) | 0;
+  return hash;
+}
+
+/** `Uuid.hashCode`: the exclusive or of the four 32-bit words. */
+export function uuidHashCode(uuid: Uuid): number {
+  uuidToBytes(uuid, uuidBytes);
+  return uuidView.getInt32(0) ^ uuidView.getInt32(4) ^ uuidView.getInt32(8) ^ uuidView.getInt32(12);
+}
+
+const uuidBytes = new Uint8Array(16);
+const uuidView = new DataView(uuidBytes.buffer);
+
+/** `Integer.hashCode`. */
+export function intHashCode(value: number): number {
+  return value;
+}
+
+/** `hashCode` of a String, Long (as a bigint), Boolean or Integer. Returns 0 for any other value. */
+export function valueHashCode(value: unknown): number {
+  if (typeof value === 'string') return javaHashCode(value);
+  if (typeof value === 'bigint') return Number(BigInt.asIntN(32, value ^ (value >> 32n)));
+  if (typeof value === 'boolean') return value ? 1231 : 1237;
+  return Number.isInteger(value) ? (value as number) | 0 : 0;
+}
