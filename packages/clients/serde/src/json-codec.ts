@@ -118,7 +118,7 @@ async function payloadWriter(schema: ParsedSchema, id: number, isReadable: boole
     const check = await limitedValidator(schema);
     return (value) => {
       const text = JSON.stringify(value);
-      // Parse the text again, because the validator cannot handle `RawNumber` objects.
+      // Parse the text again, because the validator cannot handle `RawJson` objects.
       check(JSON.parse(text));
       return Buffer.concat([prefix, Buffer.from(text)]);
     };

@@ -1,21 +1,8 @@
 /**
  * JSON whose long numbers keep all digits, which `JSON.parse` alone would round.
  */
+import { isIntegerLiteral, isRawJSON, parseLongNumbers, type RawJson, rawJSON, toBigintOrDouble } from '@skarab/base/json';
 import { boundedJson } from '@skarab/base';
-
-/** `rawJSON` is written by `JSON.stringify` as it is. Not in TypeScript's library yet. */
-const { rawJSON, isRawJSON } = JSON as unknown as {
-  readonly rawJSON: (text: string) => RawNumber;
-  readonly isRawJSON: (value: unknown) => value is RawNumber;
-};
-
-export interface RawNumber {
-  readonly rawJSON: string;
-}
-
-/** Matches numbers that may not fit into a double, because they have many digits or a large exponent. */
-const LONG_NUMBER = /\d[\d.]{15}|\d[eE][+-]?\d{3}/;
-const INTEGER = /^-?\d+$/;
 
 /** Like `JSON.parse`, but a number that a double would round becomes a `JSON.rawJSON` object, which keeps all its digits. Errors: SyntaxError. */
 export function parseExactJson(text: string): unknown {
@@ -30,29 +17,20 @@ export function parseJsonForProtobuf(text: string): unknown {
 /** Integers that would lose digits as a number become bigints. Errors: SyntaxError. */
 export function parseJsonWithBigints(text: string): unknown {
   return parseWith(text, (source) =>
-    INTEGER.test(source) && String(Number(source)) !== source ? BigInt(source) : Number(source),
+    isIntegerLiteral(source) && String(Number(source)) !== source ? BigInt(source) : Number(source),
   );
 }
 
 function parseWith(text: string, longNumber: (source: string) => unknown): unknown {
-  if (!LONG_NUMBER.test(boundedJson(text))) return JSON.parse(text);
-  const revive = (_name: string, value: unknown, { source }: { readonly source: string }): unknown => {
-    if (typeof value !== 'number') return value;
-    const fits = INTEGER.test(source)
-      ? Number.isSafeInteger(value)
-      : !LONG_NUMBER.test(source) || String(value) === source;
-    return fits ? value : longNumber(source);
-  };
-  return JSON.parse(text, revive as Parameters<typeof JSON.parse>[1]);
+  return parseLongNumbers(boundedJson(text), longNumber);
 }
 
-/** Converts a `RawNumber` to a bigint if it is an integer, or else to the nearest number. Returns any other value unchanged. */
+/** Converts a `RawJson` to a bigint if it is an integer, or else to the nearest number. Returns any other value unchanged. */
 export function integerOf(value: unknown): unknown {
-  if (!isRawJSON(value)) return value;
-  return INTEGER.test(value.rawJSON) ? BigInt(value.rawJSON) : Number(value.rawJSON);
+  return isRawJSON(value) ? toBigintOrDouble(value.rawJSON) : value;
 }
 
-/** Returns the text of a `RawNumber`, and anything else unchanged. */
+/** Returns the text of a `RawJson`, and anything else unchanged. */
 export function digitsOf(value: unknown): unknown {
   return isRawJSON(value) ? value.rawJSON : value;
 }
@@ -88,6 +66,6 @@ export function isPlainJson(value: unknown): boolean {
 }
 
 /** Returns a value that `JSON.stringify` writes as this integer. */
-export function exactInteger(value: number | bigint): number | RawNumber {
+export function exactInteger(value: number | bigint): number | RawJson {
   return typeof value === 'bigint' ? rawJSON(String(value)) : value;
 }

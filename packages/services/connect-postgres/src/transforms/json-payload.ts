@@ -1,4 +1,5 @@
 /** Infers a schema from the JSON text of an outbox event. */
+import { type JsonSyntax, parseJsonTree, toBigintOrDouble } from '@skarab/base/json';
 import { type Data, type Field, type Schema, schemaOf } from '@skarab/connector';
 import { type AdjustmentMode, adjustFieldName } from '../core/name-adjustment.ts';
 
@@ -11,21 +12,15 @@ export interface ExpansionOptions {
 }
 
 const OPTIONAL = { optional: true } as const;
-/** `JSON.parse` would move the names that are numbers to the front, so each name gets a first letter. */
-const STRING = /"[^"\\]*(?:\\.[^"\\]*)*"(\s*:)?/g;
+const SYNTAX: JsonSyntax = {
+  error: (expected, position) => new SyntaxError(`expected ${expected} at character ${position}`),
+};
 
 /** An integer becomes a bigint, so that `1` and `1.0` differ. */
-function parse(text: string): unknown {
-  const reviver = (_: string, value: unknown, context?: { source?: string }): unknown =>
-    typeof value === 'number' && /^-?\d+$/.test(context?.source ?? '') ? BigInt(context!.source!) : value;
-  return JSON.parse(
-    text.replace(STRING, (string, colon) => (colon === undefined ? string : `"_${string.slice(1)}`)),
-    reviver,
-  );
-}
+const parse = (text: string): unknown => parseJsonTree(text, SYNTAX, toBigintOrDouble);
 
 const entriesOf = (node: object, { names }: ExpansionOptions): [string, unknown][] =>
-  Object.entries(node).map(([name, value]) => [adjustFieldName(name.slice(1), names), value]);
+  Array.from(node as Map<string, unknown>, ([name, value]) => [adjustFieldName(name, names), value]);
 
 function schemaFor(node: unknown, name: string | undefined, options: ExpansionOptions): Schema | undefined {
   if (node === null) return options.keepsNulls ? schemaOf.bytes(OPTIONAL) : undefined;

@@ -3,6 +3,7 @@
  *
  * `JSON.parse` moves members with numeric names to the front and drops the fraction of `1.0`, either of which changes the identity of a schema.
  */
+import { isIntegerLiteral, parseJsonTree } from '@skarab/base/json';
 import { bigDecimalToText, doubleToText } from '@skarab/base/java';
 import { SchemaError } from '../schema.ts';
 
@@ -21,7 +22,7 @@ export class JsonNumber {
 
   /** True if the text has neither a fraction nor an exponent: `1`, but not `1.0`. */
   get isInteger(): boolean {
-    return /^-?\d+$/.test(this.text);
+    return isIntegerLiteral(this.text);
   }
 
   /** The numeric value. It is a bigint for integers outside the safe range of a number. */
@@ -47,113 +48,14 @@ export function membersOf(schema: JsonObject, keyword: string): JsonObject {
   return isJsonObject(members) ? members : NO_MEMBERS;
 }
 
-/** These are the limits of Jackson, the JSON parser of Confluent's registry. */
-const MAX_DEPTH = 1000;
-const MAX_DIGITS = 1000;
-
-const SPACE = /[ \t\r\n]*/y;
-const SPACE_AND_COMMENTS = /(?:[ \t\r\n]|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*/y;
-const TEXT = /"[^"\\]*(?:\\.[^"\\]*)*"/y;
-const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
-const WORD = /true|false|null/y;
-
 /** Parses JSON and keeps the order of members and the spelling of numbers. Errors: SchemaError if the text is invalid or exceeds a limit. */
 export function parseJson(text: string, { allowComments = false } = {}): JsonNode {
-  const parser = new JsonParser(text, allowComments ? SPACE_AND_COMMENTS : SPACE);
-  return parser.document();
+  return parseJsonTree(text, { allowsComments: allowComments, error: syntaxError }, (digits) => new JsonNumber(digits));
 }
 
-class JsonParser {
-  readonly #text: string;
-  readonly #space: RegExp;
-  #at = 0;
-
-  constructor(text: string, space: RegExp) {
-    this.#text = text;
-    this.#space = space;
-  }
-
-  document(): JsonNode {
-    const node = this.#value(0);
-    this.#skipSpace();
-    if (this.#at < this.#text.length) this.#fail();
-    return node;
-  }
-
-  #value(depth: number): JsonNode {
-    if (depth > MAX_DEPTH) throw new SchemaError(`Invalid JSON: nested deeper than ${MAX_DEPTH} levels`);
-    this.#skipSpace();
-    if (this.#skip('{')) return this.#object(depth);
-    if (this.#skip('[')) return this.#array(depth);
-    if (this.#text[this.#at] === '"') return this.#string();
-    const number = this.#match(NUMBER);
-    if (number !== undefined) {
-      if (number.length > MAX_DIGITS)
-        throw new SchemaError(`Invalid JSON: a number has more than ${MAX_DIGITS} digits`);
-      return new JsonNumber(number);
-    }
-    const word = this.#match(WORD) ?? this.#fail();
-    return word === 'null' ? null : word === 'true';
-  }
-
-  #object(depth: number): JsonObject {
-    const members = new Map<string, JsonNode>();
-    if (this.#skip('}')) return members;
-    do {
-      this.#skipSpace();
-      const name = this.#string();
-      if (!this.#skip(':')) this.#fail();
-      members.set(name, this.#value(depth + 1));
-    } while (this.#skip(','));
-    if (!this.#skip('}')) this.#fail();
-    return members;
-  }
-
-  #array(depth: number): JsonNode[] {
-    const elements: JsonNode[] = [];
-    if (this.#skip(']')) return elements;
-    do elements.push(this.#value(depth + 1));
-    while (this.#skip(','));
-    if (!this.#skip(']')) this.#fail();
-    return elements;
-  }
-
-  #string(): string {
-    const start = this.#at;
-    const literal = this.#match(TEXT) ?? this.#fail();
-    try {
-      return JSON.parse(literal) as string;
-    } catch {
-      this.#at = start;
-      return this.#fail();
-    }
-  }
-
-  #skip(character: string): boolean {
-    this.#skipSpace();
-    if (this.#text[this.#at] !== character) return false;
-    this.#at++;
-    return true;
-  }
-
-  #skipSpace(): void {
-    const next = this.#text[this.#at] ?? '';
-    if (next <= ' ' || next === '/') this.#match(this.#space);
-  }
-
-  #match(pattern: RegExp): string | undefined {
-    pattern.lastIndex = this.#at;
-    if (!pattern.test(this.#text)) return undefined;
-    const found = this.#text.slice(this.#at, pattern.lastIndex);
-    this.#at = pattern.lastIndex;
-    return found;
-  }
-
-  #fail(): never {
-    const lines = this.#text.slice(0, this.#at).split('\n');
-    const found = this.#at < this.#text.length ? JSON.stringify(this.#text[this.#at]) : 'end of text';
-    throw new SchemaError(`Invalid JSON: unexpected ${found} at line ${lines.length}:${lines.at(-1)!.length + 1}`);
-  }
+function syntaxError(expected: string, position: number, text: string): SchemaError {
+  const lines = text.slice(0, position).split('\n');
+  return new SchemaError(`Invalid JSON: expected ${expected} at line ${lines.length}:${lines.at(-1)!.length + 1}`);
 }
 
 /**

@@ -1,149 +1,17 @@
-/** A position in a JSON text. `JSON.parse` cannot do its job, because it rounds numbers and does not tell `1.0` from `1`. */
+/** Reads JSON with the syntax and the errors of Kafka's JsonConverter. */
 import { boundedJson } from '@skarab/base';
+import { type JsonSyntax, JsonTokenizer } from '@skarab/base/json';
 import { DataError } from '@skarab/connector';
-import { MAX_DEPTH } from '../data/values.ts';
 
-export type JsonKind = 'OBJECT' | 'ARRAY' | 'STRING' | 'NUMBER' | 'BOOLEAN' | 'NULL';
+const SYNTAX: JsonSyntax = {
+  allowsLeadingZeros: true,
+  error: (expected, position) => notJson(`expected ${expected} at character ${position}`),
+};
 
-const [SPACE, QUOTE, BACKSLASH] = [0x20, 0x22, 0x5c];
-/** Leading zeros are allowed, as on the JVM. */
-const NUMBER = /-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?(?![\w.+-])/y;
-const WORD = /(?:null|true|false)(?!\w)/y;
-/** Jackson's limit. The time to read a bigint grows faster than its length. */
-const MAX_NUMBER_LENGTH = 1000;
-
-const KINDS: (JsonKind | undefined)[] = Array.from({ length: 128 });
-for (const [kind, firsts] of Object.entries({
-  OBJECT: '{',
-  ARRAY: '[',
-  STRING: '"',
-  NUMBER: '-0123456789',
-  BOOLEAN: 'tf',
-  NULL: 'n',
-}))
-  for (const first of firsts) KINDS[first.charCodeAt(0)] = kind as JsonKind;
-
-/** Reads one value after the other. Call `peek`, and then the method for the kind that it has returned. Errors: `DataError`. */
-export class JsonCursor {
-  readonly #text: string;
-  #position = 0;
-  #depth = 0;
-
+/** Its methods throw a `DataError` for invalid JSON. */
+export class JsonCursor extends JsonTokenizer {
   constructor(text: string) {
-    this.#text = boundedJson(text);
-  }
-
-  /** The length of the whole text. */
-  get textLength(): number {
-    return this.#text.length;
-  }
-
-  /** Returns the kind of the next value. */
-  peek(): JsonKind {
-    return KINDS[this.#skipSpace()] ?? this.#fail('a value');
-  }
-
-  string(): string {
-    const text = this.#text;
-    const start = this.#position;
-    let isEscaped = false;
-    let end = start + 1;
-    for (let code = text.charCodeAt(end); code !== QUOTE; code = text.charCodeAt(++end)) {
-      if (!(code >= SPACE)) this.#fail('the end of the string');
-      if (code !== BACKSLASH) continue;
-      isEscaped = true;
-      end++;
-    }
-    this.#position = end + 1;
-    if (!isEscaped) return text.slice(start + 1, end);
-    try {
-      return JSON.parse(text.slice(start, end + 1));
-    } catch {
-      return this.#fail('valid escapes in the string that ends');
-    }
-  }
-
-  /** Returns the text of a number. */
-  number(): string {
-    const text = this.#match(NUMBER, 'a number');
-    return text.length <= MAX_NUMBER_LENGTH ? text : this.#fail(`at most ${MAX_NUMBER_LENGTH} digits`);
-  }
-
-  /** Reads null, true or false. */
-  word(): boolean | null {
-    const word = this.#match(WORD, 'a value');
-    return word === 'null' ? null : word === 'true';
-  }
-
-  /** Enters an array or an object, which ends with `end`. Returns whether it has a first part. */
-  enter(end: ']' | '}'): boolean {
-    if (++this.#depth > MAX_DEPTH) this.#fail(`at most ${MAX_DEPTH} levels of nesting`);
-    this.#position++;
-    return !this.#leaves(end);
-  }
-
-  /** Returns whether another part follows the one that has been read. */
-  hasMore(end: ']' | '}'): boolean {
-    if (this.takes(',')) return true;
-    return this.#leaves(end) ? false : this.#fail(`a comma or ${end}`);
-  }
-
-  /** Reads the name of a property, and its colon. */
-  name(): string {
-    if (this.#skipSpace() !== QUOTE) this.#fail('a name in quotes');
-    const name = this.string();
-    return this.takes(':') ? name : this.#fail('a colon');
-  }
-
-  /** Moves past `text` if it comes next. */
-  takes(text: string): boolean {
-    this.#skipSpace();
-    if (!this.#text.startsWith(text, this.#position)) return false;
-    this.#position += text.length;
-    return true;
-  }
-
-  /** Moves past a value, and returns its text. */
-  skip(): string {
-    const kind = this.peek();
-    const start = this.#position;
-    if (kind === 'STRING') this.string();
-    else if (kind === 'NUMBER') this.number();
-    else if (kind === 'ARRAY') for (let more = this.enter(']'); more; more = this.hasMore(']')) this.skip();
-    else if (kind !== 'OBJECT') this.word();
-    else
-      for (let more = this.enter('}'); more; more = this.hasMore('}')) {
-        this.name();
-        this.skip();
-      }
-    return this.#text.slice(start, this.#position);
-  }
-
-  #leaves(end: string): boolean {
-    if (!this.takes(end)) return false;
-    this.#depth--;
-    return true;
-  }
-
-  #match(pattern: RegExp, expected: string): string {
-    const start = this.#position;
-    pattern.lastIndex = start;
-    if (!pattern.test(this.#text)) this.#fail(expected);
-    this.#position = pattern.lastIndex;
-    return this.#text.slice(start, this.#position);
-  }
-
-  /** Returns the code of the next character, or 0 at the end. */
-  #skipSpace(): number {
-    for (; this.#position < this.#text.length; this.#position++) {
-      const code = this.#text.charCodeAt(this.#position);
-      if (code !== SPACE && code !== 0x0a && code !== 0x0d && code !== 0x09) return code;
-    }
-    return 0;
-  }
-
-  #fail(expected: string): never {
-    throw notJson(`expected ${expected} at character ${this.#position}`);
+    super(boundedJson(text), SYNTAX);
   }
 }
 

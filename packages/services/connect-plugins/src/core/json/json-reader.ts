@@ -13,7 +13,8 @@ import {
 } from '@skarab/connector';
 import { type Entry, hashedFields, inHashOrder } from '../data/hash-order.ts';
 import { type Fields, inField, scaleOf, setField, typeCheckOf } from '../data/values.ts';
-import { JsonCursor, type JsonKind } from './json-cursor.ts';
+import { JsonCursor } from './json-cursor.ts';
+import { type JsonKind } from '@skarab/base/json';
 import { type OnDefault, quoted } from './json-writer.ts';
 
 type Read = (cursor: JsonCursor) => unknown;

@@ -1,4 +1,5 @@
 /** Maps a Connect schema to a JSON Schema. Source: io.confluent.connect.json.JsonSchemaData. */
+import { parseWithSource, rawJSON } from '@skarab/base/json';
 import { LogicalType, type Schema } from '@skarab/connector';
 import { hashedFields } from '../../core/data/hash-order.ts';
 import type { Fields } from '../../core/data/values.ts';
@@ -7,7 +8,6 @@ import { symbolsOf } from '../connect-format.ts';
 import type { JsonSchemaSettings } from '../registry-settings.ts';
 import { ENUM, entriesSchema, isUnion, NAMESPACE } from './json-dialect.ts';
 
-const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown };
 const NULL = { type: 'null' };
 
 /** Returns a function that gives the text of the JSON Schema. `writer` writes the defaults. */
@@ -39,9 +39,7 @@ export function jsonSchemaMapper(settings: JsonSchemaSettings, writer: JsonWrite
 
   function defaultOf(schema: Schema): unknown {
     const text = writer.write({ schema, value: schema.defaultValue });
-    return JSON.parse(text, (_, value, context?: { source: string }) =>
-      typeof value === 'number' ? rawJSON(context!.source) : value,
-    );
+    return parseWithSource(text, (source, value) => (typeof value === 'number' ? rawJSON(source) : value));
   }
 
   function shapeOf(schema: Schema): Fields {
