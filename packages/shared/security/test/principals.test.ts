@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { ConfigError } from '@skarab/base';
 import { recordedOutput } from '../../../../tests/harness/recordings.ts';
-import { readDer } from '../src/tls/der.ts';
+import { readDer } from '../src/core/der/reader.ts';
 import { formatName } from '../src/tls/distinguished-name.ts';
 import { parsePrincipalMapper } from '../src/tls/principal-mapper.ts';
 

@@ -3,7 +3,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, crypto } from '@skarab/base';
-import { DerTag, type DerValue, elementsOf, integerOf, objectIdOf, octetsOf } from './der.ts';
+import { DerTag, type DerValue, elementsOf, integerOf, objectIdOf, octetsOf } from '../core/der/reader.ts';
 import { decryptRc2Cbc } from './rc2.ts';
 
 /** The password of a store is wrong. */

@@ -3,18 +3,9 @@
  */
 import { Buffer } from 'node:buffer';
 import { StateError } from '@skarab/base';
-import {
-  DerTag,
-  encodeDer,
-  encodeFields,
-  encodeInteger,
-  encodeText,
-  encodeTime,
-  integerOf,
-  readFields,
-  requiredField,
-  timeOf,
-} from './der.ts';
+import { encodeFields, encodeText, encodeTime, readFields, requiredField, timeOf } from './asn1-types.ts';
+import { encodeDer, encodeInteger } from '../der/writer.ts';
+import { DerTag, integerOf } from '../der/reader.ts';
 import { decrypt, encrypt, type KerberosKey } from './encryption.ts';
 import {
   Application,

@@ -2,7 +2,9 @@
  * Accepts the request with which a client authenticates to a service (AP-REQ, RFC 4120, section 3.2).
  */
 import { CorruptDataError } from '@skarab/base';
-import { type Der, encodeInteger, integerOf, readFields, requiredField, textOf, timeOf } from './der.ts';
+import { readFields, requiredField, textOf, timeOf } from './asn1-types.ts';
+import { encodeInteger } from '../der/writer.ts';
+import { type DerValue, integerOf } from '../der/reader.ts';
 import { decrypt, encrypt, type KerberosKey } from './encryption.ts';
 import type { KeytabEntry } from './keytab.ts';
 import {
@@ -72,7 +74,7 @@ export function acceptRequest(message: Uint8Array, options: AcceptorOptions): Ke
   };
 }
 
-function openTicket(part: Der, service: string, { keytab, service: own = service }: AcceptorOptions): Uint8Array {
+function openTicket(part: DerValue, service: string, { keytab, service: own = service }: AcceptorOptions): Uint8Array {
   const { type, version, bytes } = readEncrypted(part);
   const candidates = keytab.filter((entry) => entry.principal === service && entry.key.type === type);
   const entry = candidates.find((one) => one.version === version) ?? candidates.at(-1);
@@ -81,7 +83,7 @@ function openTicket(part: Der, service: string, { keytab, service: own = service
   return decrypt(entry.key, KeyUsage.TICKET, bytes);
 }
 
-function checkTimes(ticket: ReadonlyMap<number, Der>, authenticator: ReadonlyMap<number, Der>, nowMs: number): void {
+function checkTimes(ticket: ReadonlyMap<number, DerValue>, authenticator: ReadonlyMap<number, DerValue>, nowMs: number): void {
   const startMs = timeOf(ticket.get(6) ?? requiredField(ticket, 5));
   const endMs = timeOf(requiredField(ticket, 7));
   const isValid = startMs <= nowMs + MAX_CLOCK_SKEW_MS && nowMs <= endMs + MAX_CLOCK_SKEW_MS;
@@ -93,7 +95,7 @@ function checkTimes(ticket: ReadonlyMap<number, Der>, authenticator: ReadonlyMap
 /** Returns the time of the request, encrypted with the key of the ticket, which only the service can read. */
 function respond(
   key: KerberosKey,
-  authenticator: ReadonlyMap<number, Der>,
+  authenticator: ReadonlyMap<number, DerValue>,
   sequence: number,
   confounder: Uint8Array,
 ): Uint8Array {

@@ -4,7 +4,8 @@
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, crypto } from '@skarab/base';
-import { DerTag, encodeDer, readDer } from './der.ts';
+import { encodeDer } from '../der/writer.ts';
+import { DerTag, readUntrustedDer } from '../der/reader.ts';
 import { checksum, type KerberosKey } from './encryption.ts';
 
 /** 1.2.840.113554.1.2.2 */
@@ -25,7 +26,7 @@ export function contextToken(id: number, message: Uint8Array): Uint8Array {
 
 /** Returns the message in a context token. Errors: CorruptDataError for a token of another kind or mechanism. */
 export function readContextToken(id: number, token: Uint8Array): Uint8Array {
-  const [outer] = readDer(token);
+  const [outer] = readUntrustedDer(token);
   const content = Buffer.from(outer?.content ?? []);
   const start = KERBEROS.length;
   if (outer?.tag !== DerTag.APPLICATION || !content.subarray(0, start).equals(KERBEROS))

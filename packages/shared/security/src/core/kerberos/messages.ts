@@ -1,18 +1,8 @@
 /** Parts that several messages of Kerberos share (RFC 4120, section 5). */
 import { Buffer } from 'node:buffer';
-import {
-  type Der,
-  DerTag,
-  encodeDer,
-  encodeFields,
-  encodeInteger,
-  encodeText,
-  integerOf,
-  readDer,
-  readFields,
-  requiredField,
-  textOf,
-} from './der.ts';
+import { encodeFields, encodeText, readFields, requiredField, textOf } from './asn1-types.ts';
+import { encodeDer, encodeInteger } from '../der/writer.ts';
+import { type DerValue, DerTag, integerOf, readUntrustedDer } from '../der/reader.ts';
 import type { KerberosKey } from './encryption.ts';
 
 /** The numbers of the messages as application types. */
@@ -52,7 +42,7 @@ interface EncryptedData {
   readonly bytes: Uint8Array;
 }
 
-export function readEncrypted(value: Der): EncryptedData {
+export function readEncrypted(value: DerValue): EncryptedData {
   const fields = readFields(encoded(value));
   const version = fields.get(1);
   return {
@@ -66,15 +56,15 @@ export function encodeEncrypted(type: number, bytes: Uint8Array): Uint8Array {
   return encodeFields({ 0: encodeInteger(type), 2: encodeDer(DerTag.OCTET_STRING, bytes) });
 }
 
-export function readKey(value: Der): KerberosKey {
+export function readKey(value: DerValue): KerberosKey {
   const fields = readFields(encoded(value));
   return { type: integerOf(requiredField(fields, 0)), value: requiredField(fields, 1).content };
 }
 
 /** Returns `kafka/host` for a PrincipalName. */
-export function readName(value: Der): string {
+export function readName(value: DerValue): string {
   const [names] = [requiredField(readFields(encoded(value)), 1)];
-  return readDer(names.content).map(textOf).join('/');
+  return readUntrustedDer(names.content).map(textOf).join('/');
 }
 
 /** Encodes `kafka/host`. */
@@ -95,6 +85,6 @@ export function encodeFlags(flags: number): Uint8Array {
   return encodeDer(DerTag.BIT_STRING, bytes);
 }
 
-export function encoded({ tag, content }: Der): Uint8Array {
+export function encoded({ tag, content }: DerValue): Uint8Array {
   return encodeDer(tag, content);
 }

@@ -6,20 +6,9 @@
  */
 import { StateError } from '@skarab/base';
 import { apRequest, type KeyCredential, type ServiceTicket } from './ap-initiator.ts';
-import {
-  DerTag,
-  encodeDer,
-  encodeFields,
-  encodeInteger,
-  encodeText,
-  encodeTime,
-  integerOf,
-  readDer,
-  readFields,
-  requiredField,
-  textOf,
-  timeOf,
-} from './der.ts';
+import { encodeFields, encodeText, encodeTime, readFields, requiredField, textOf, timeOf } from './asn1-types.ts';
+import { encodeDer, encodeInteger } from '../der/writer.ts';
+import { DerTag, integerOf, readUntrustedDer } from '../der/reader.ts';
 import { CHECKSUM_TYPES, checksum, decrypt, ENCRYPTION_TYPES, encrypt } from './encryption.ts';
 import {
   Application,
@@ -111,7 +100,7 @@ export function realmGrantedBy({ ticket }: ServiceTicket): string {
 
 /** Errors: StateError if the request was rejected, CorruptDataError for a response that the centre cannot have sent. */
 export function readTicketResponse(bytes: Uint8Array, { credential, nonce }: TicketRequestOptions): ServiceTicket {
-  if (readDer(bytes)[0]?.tag === DerTag.APPLICATION + Application.ERROR) {
+  if (readUntrustedDer(bytes)[0]?.tag === DerTag.APPLICATION + Application.ERROR) {
     const error = readFields(bytes, Application.ERROR);
     const text = error.get(11);
     const code = integerOf(requiredField(error, 6));
@@ -125,7 +114,7 @@ export function readTicketResponse(bytes: Uint8Array, { credential, nonce }: Tic
   const response = readFields(bytes, application);
   const plain = decrypt(key, usage, readEncrypted(requiredField(response, 6)).bytes);
   // MIT Kerberos may use the type of a response for a ticket-granting ticket.
-  const [outer] = readDer(plain);
+  const [outer] = readUntrustedDer(plain);
   const part = readFields(outer!.content);
   if (integerOf(requiredField(part, 2)) !== nonce)
     throw new StateError('the response of Kerberos is for another request');

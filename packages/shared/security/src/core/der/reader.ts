@@ -1,5 +1,7 @@
 /**
  * Reads ASN.1 values in the encodings DER and BER, the latter because some programs write PKCS #12 stores with indefinite lengths.
+ *
+ * Source: ITU-T X.690.
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
@@ -13,27 +15,39 @@ export interface DerValue {
 
 export const DerTag = {
   INTEGER: 0x02,
+  BIT_STRING: 0x03,
   OCTET_STRING: 0x04,
   OBJECT_ID: 0x06,
   UTF8_STRING: 0x0c,
   PRINTABLE_STRING: 0x13,
   T61_STRING: 0x14,
   IA5_STRING: 0x16,
+  GENERALIZED_TIME: 0x18,
   GENERAL_STRING: 0x1b,
   UNIVERSAL_STRING: 0x1c,
   BMP_STRING: 0x1e,
   SEQUENCE: 0x30,
+  /** Add the number of the application type. */
+  APPLICATION: 0x60,
+  /** Add the number of the field. */
+  FIELD: 0xa0,
 } as const;
 
 const CONSTRUCTED = 0x20;
 const INDEFINITE = 0x80;
 const END_OF_CONTENT_BYTES = 2;
+const MAX_UNTRUSTED_VALUES = 100;
 
 /** Reads the value that starts at `position`. Views of `bytes` are returned, not copies. Errors: CorruptDataError. */
 export function readDer(bytes: Buffer, position = 0): DerValue {
+  const isIndefinite = byteAt(bytes, position + 1) === INDEFINITE;
+  return isIndefinite ? readIndefinite(bytes, position, byteAt(bytes, position)) : readDefinite(bytes, position);
+}
+
+function readDefinite(bytes: Buffer, position: number): DerValue {
   const tag = byteAt(bytes, position);
   const length = byteAt(bytes, position + 1);
-  if (length === INDEFINITE) return readIndefinite(bytes, position, tag);
+  if (length === INDEFINITE) throw new CorruptDataError('indefinite ASN.1 length', { position });
   const sizeBytes = length < INDEFINITE ? 0 : length & 0x7f;
   if (sizeBytes > 4) throw new CorruptDataError('ASN.1 length of more than 4 bytes', { position });
   const start = position + 2 + sizeBytes;
@@ -43,15 +57,26 @@ export function readDer(bytes: Buffer, position = 0): DerValue {
   return { tag, content: bytes.subarray(start, end), bytes: bytes.subarray(position, end) };
 }
 
-/** Returns the values that follow each other in `content`. Errors: CorruptDataError. */
-function readAllDer(content: Buffer): DerValue[] {
+/** Returns the values that follow each other in `content`. */
+function readAllDer(content: Buffer, read = readDer, maxCount = Number.POSITIVE_INFINITY): DerValue[] {
   const values: DerValue[] = [];
   for (let position = 0; position < content.length; ) {
-    const value = readDer(content, position);
+    if (values.length === maxCount) throw new CorruptDataError('too many DER values', { position });
+    const value = read(content, position);
     values.push(value);
     position += value.bytes.length;
   }
   return values;
+}
+
+/**
+ * Reads consecutive values that an unauthenticated peer has sent. It accepts only DER, and only as many values as
+ * Kerberos needs, because one token could otherwise block the event loop for 100 ms.
+ *
+ * @throws CorruptDataError
+ */
+export function readUntrustedDer(bytes: Uint8Array): DerValue[] {
+  return readAllDer(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), readDefinite, MAX_UNTRUSTED_VALUES);
 }
 
 /** Returns the elements of a sequence or set, some of which may be missing. Errors: CorruptDataError. */
