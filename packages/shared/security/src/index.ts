@@ -12,8 +12,8 @@ export {
   type ResourceType,
 } from './authorizer.ts';
 export { canonicalAddress, clientHostOf } from './client-host.ts';
-export { isKnownModule, type LoginModule, moduleFor, parseJaasConfig } from './core/jaas.ts';
 export { encodeDer } from './core/der/writer.ts';
+export { isKnownModule, type LoginModule, moduleFor, parseJaasConfig } from './core/jaas.ts';
 export { type BearerCheck, bearerExchange } from './core/oauth/bearer-exchange.ts';
 export { checkUnsecuredToken } from './core/oauth/unsecured-token.ts';
 export { type PasswordCheck, plainExchange } from './core/plain.ts';

@@ -1,8 +1,16 @@
 /**
  * JSON whose long numbers keep all digits, which `JSON.parse` alone would round.
  */
-import { isIntegerLiteral, isRawJSON, parseLongNumbers, type RawJson, rawJSON, toBigintOrDouble } from '@skarab/base/json';
+
 import { boundedJson } from '@skarab/base';
+import {
+  isIntegerLiteral,
+  isRawJSON,
+  parseLongNumbers,
+  type RawJson,
+  rawJSON,
+  toBigintOrDouble,
+} from '@skarab/base/json';
 
 /** Like `JSON.parse`, but a number that a double would round becomes a `JSON.rawJSON` object, which keeps all its digits. Errors: SyntaxError. */
 export function parseExactJson(text: string): unknown {

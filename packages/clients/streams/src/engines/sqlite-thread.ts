@@ -6,6 +6,7 @@
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { MessagePort, Worker } from 'node:worker_threads';
+import { CallableThread, transferring } from '@skarab/threads/calls';
 
 /** A request to the SQLite thread. Table names are already encoded as SQL names. */
 export type Job =
@@ -27,7 +28,8 @@ interface Outcome {
 const threadCode = {
   main(): void {
     const port = process.getBuiltinModule('node:worker_threads').parentPort as MessagePort;
-    port.on('message', (job: Job) => {
+    // This is the message format of `ThreadCalls`, which the text of the thread cannot import.
+    port.on('message', ({ id, args: [job] }: { id: number; args: [Job] }) => {
       let database: DatabaseSync | undefined;
       let outcome: Outcome = {};
       try {
@@ -45,7 +47,7 @@ const threadCode = {
         outcome = { error: { message, errcode } };
       }
       database?.close();
-      port.postMessage(outcome);
+      port.postMessage({ id, result: outcome });
     });
   },
 
@@ -95,35 +97,30 @@ const threadCode = {
 };
 
 export class SqliteThread {
-  #worker: Worker | undefined;
-  #failure: Error | undefined;
-  readonly #pending: PromiseWithResolvers<Outcome>[] = [];
+  #thread: CallableThread<{ run(job: Job): Outcome }> | undefined;
+  #lastJob: Promise<Outcome> | undefined;
+  #isClosed = false;
 
   /** Runs a job after all earlier ones. The job's chunks are transferred to the thread. Errors: those of SQLite, with their `errcode`. */
   async run(job: Job): Promise<Outcome> {
-    if (this.#failure !== undefined) throw this.#failure;
-    const pending = Promise.withResolvers<Outcome>();
-    const chunks = job.kind === 'write' ? job.writes.flatMap((write) => write.chunks) : [];
-    this.#worker ??= this.#start();
-    this.#pending.push(pending);
-    this.#worker.postMessage(
-      job,
-      chunks.map(({ buffer }) => buffer),
-    );
-    const outcome = await pending.promise;
+    if (this.#isClosed) throw new Error('the state has been closed');
+    const buffers = job.kind === 'write' ? job.writes.flatMap(({ chunks }) => chunks.map(({ buffer }) => buffer)) : [];
+    this.#thread ??= new CallableThread(this.#start());
+    this.#lastJob = this.#thread.call('run', transferring(job, buffers));
+    const outcome = await this.#lastJob;
     if (outcome.error !== undefined) throw Object.assign(new Error(outcome.error.message), outcome.error);
     return outcome;
   }
 
   /** Ends the thread after the pending jobs. */
   async close(): Promise<void> {
-    this.#failure ??= new Error('the state has been closed');
-    await Promise.allSettled(this.#pending.map(({ promise }) => promise));
-    await this.#worker?.terminate();
+    this.#isClosed = true;
+    await Promise.allSettled([this.#lastJob]);
+    await this.#thread?.terminate();
   }
 
   #start(): Worker {
-    const worker = new (process.getBuiltinModule('node:worker_threads').Worker)(
+    return new (process.getBuiltinModule('node:worker_threads').Worker)(
       `({ ${Object.values(threadCode).join(', ')} }).main()`,
       {
         eval: true,
@@ -134,11 +131,5 @@ export class SqliteThread {
         resourceLimits: { maxYoungGenerationSizeMb: 4 },
       },
     );
-    worker.on('message', (outcome: Outcome) => this.#pending.shift()?.resolve(outcome));
-    worker.on('error', (error: Error) => {
-      this.#failure = error;
-      for (const { reject } of this.#pending.splice(0)) reject(error);
-    });
-    return worker;
   }
 }

@@ -1,9 +1,8 @@
 /** Parquet files. Their rows wait in V8's serialization, and a thread turns them into columns, because the library cannot yield to the event loop. */
-import { once } from 'node:events';
 import { serialize } from 'node:v8';
-import type { Worker } from 'node:worker_threads';
 import { ConcurrencyLimit, startThread } from '@skarab/base';
 import { type Data, DataError, perSchema, type Schema } from '@skarab/connector';
+import { CallableThread, transferring } from '@skarab/threads/calls';
 import type { S3Settings } from '../s3-settings.ts';
 import type { FileWriter, Format } from './format.ts';
 import { type SchemaElement, tableOf } from './parquet-schema.ts';
@@ -19,6 +18,11 @@ export interface ParquetRequest {
   readonly blocks: Uint8Array[];
 }
 
+export interface ParquetThread {
+  /** Returns the bytes of the file. */
+  write(request: ParquetRequest): Uint8Array;
+}
+
 /** Blocks begin small, so that the size of the rows that are not serialized yet can be estimated from those before them. */
 const MAX_BLOCK_ROWS = 128;
 
@@ -28,7 +32,7 @@ export class ParquetFormat implements Format<unknown[]> {
   readonly #tableOf = perSchema(tableOf);
   readonly #oneAtATime = new ConcurrencyLimit(1);
   readonly #closed = new AbortController();
-  #thread: Worker | undefined;
+  #thread: CallableThread<ParquetThread> | undefined;
 
   constructor(codec: Codec) {
     this.#codec = codec;
@@ -67,17 +71,13 @@ export class ParquetFormat implements Format<unknown[]> {
   /** Ends the thread. A file that is being written fails. */
   close(): void {
     this.#closed.abort();
-    void this.#thread?.terminate();
+    void this.#thread?.terminate(this.#closed.signal.reason);
   }
 
   async #write(request: ParquetRequest): Promise<Uint8Array[]> {
-    const { signal } = this.#closed;
-    signal.throwIfAborted();
-    this.#thread ??= startThread('parquet-thread', import.meta.url);
-    this.#thread.postMessage(
-      request,
-      request.blocks.map(({ buffer }) => buffer as ArrayBuffer),
-    );
-    return await once(this.#thread, 'message', { signal });
+    this.#closed.signal.throwIfAborted();
+    this.#thread ??= new CallableThread(startThread('parquet-thread', import.meta.url));
+    const buffers = request.blocks.map(({ buffer }) => buffer as ArrayBuffer);
+    return [await this.#thread.call('write', transferring(request, buffers))];
   }
 }

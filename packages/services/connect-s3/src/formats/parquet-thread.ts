@@ -1,9 +1,9 @@
-/** The thread that writes Parquet files. It responds to each `ParquetRequest` with the bytes of the file. An error ends it. */
+/** The thread that writes Parquet files. */
 import { deserialize } from 'node:v8';
-import { parentPort } from 'node:worker_threads';
 import { brotliCompressSync, constants, gzipSync, zstdCompressSync } from 'node:zlib';
+import { serveCalls, transferring } from '@skarab/threads/calls';
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer';
-import type { ParquetRequest } from './parquet-format.ts';
+import type { ParquetRequest, ParquetThread } from './parquet-format.ts';
 
 /** The serialized size of a row group. As objects, its rows take several times as much. */
 const ROW_GROUP_SIZE = 8 * 2 ** 20;
@@ -15,7 +15,7 @@ const compressors = {
   BROTLI: (page: Uint8Array) => brotliCompressSync(page, { params: { [constants.BROTLI_PARAM_QUALITY]: 4 } }),
 };
 
-function fileOf({ codec, elements, names, blocks }: ParquetRequest): Uint8Array {
+function write({ codec, elements, names, blocks }: ParquetRequest): Uint8Array {
   const writer = new ByteWriter();
   const file = new ParquetWriter({ writer, schema: elements, codec: CODECS[codec], compressors, createdBy: 'skarab' });
   let [rows, size]: [unknown[][], number] = [[], 0];
@@ -28,10 +28,8 @@ function fileOf({ codec, elements, names, blocks }: ParquetRequest): Uint8Array 
     [rows, size] = [[], 0];
   }
   void file.finish();
-  return writer.getBytes();
+  const bytes = writer.getBytes();
+  return transferring(bytes, [bytes.buffer as ArrayBuffer]);
 }
 
-parentPort!.on('message', (request: ParquetRequest) => {
-  const bytes = fileOf(request);
-  parentPort!.postMessage(bytes, [bytes.buffer as ArrayBuffer]);
-});
+serveCalls({ write } satisfies ParquetThread);

@@ -1,15 +1,14 @@
 /** The entry point of a thread that runs plugins from `plugin.path`. The worker's own thread never loads their code. */
 import { registerHooks } from 'node:module';
-import { parentPort } from 'node:worker_threads';
 import { type LogFields, type Logger, systemClock, systemRandom } from '@skarab/base';
 import * as contract from '@skarab/connector';
+import { serveCalls, type ThreadCalls } from '@skarab/threads/calls';
 import { describePlugin, PluginCatalogue } from '../core/plugin-catalogue.ts';
 import type { WorkerLink } from '../job/job-contract.ts';
 import { LocalHost } from '../job/local-host.ts';
 import type { Surroundings } from '../job/surroundings.ts';
 import { builtInPlugins } from './built-in-plugins.ts';
-import { ThreadCalls } from './thread-calls.ts';
-import type { ThreadSide, WorkerSide } from './thread-contract.ts';
+import { pluginErrors, type ThreadSide, type WorkerSide } from './thread-contract.ts';
 
 /** Gives plugins the worker's own copy of the contract, so that both have the same classes, such as `Decimal`. */
 function shareContract(): void {
@@ -84,4 +83,4 @@ const served: ThreadSide = {
 };
 
 shareContract();
-const worker: ThreadCalls<WorkerSide> = new ThreadCalls(parentPort!, served);
+const worker: ThreadCalls<WorkerSide> = serveCalls(served, pluginErrors);

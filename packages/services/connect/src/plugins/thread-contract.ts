@@ -1,5 +1,9 @@
 /** What a worker and the thread of a plugin offer each other. */
+
 import type { LogFields, Logger } from '@skarab/base';
+import { stackOf } from '@skarab/base';
+import type { ErrorCodec } from '@skarab/threads/calls';
+import { ConnectError, isRetriable, messageOf } from '../core/connect-error.ts';
 import type { PluginDescription } from '../core/plugin-catalogue.ts';
 import type { JobSpec, PluginHost, WorkerLink } from '../job/job-contract.ts';
 
@@ -13,3 +17,15 @@ export interface ThreadSide extends Omit<PluginHost, 'dispose'> {
 export interface WorkerSide extends WorkerLink {
   log(level: Exclude<keyof Logger, 'child'>, context: LogFields, fields: LogFields, message: string): void;
 }
+
+/** Every error arrives as a `ConnectError`. */
+export const pluginErrors: ErrorCodec<{ status: number; message: string; stack: string; retriable: boolean }> = {
+  encode: (error) => ({
+    status: error instanceof ConnectError ? error.status : 500,
+    message: messageOf(error),
+    stack: stackOf(error),
+    retriable: isRetriable(error),
+  }),
+  decode: ({ status, message, stack, retriable }) =>
+    Object.assign(new ConnectError(status, message, { retriable }), { stack }),
+};

@@ -1,28 +1,28 @@
 /** Runs plugins in a thread of their own, with their converters, transforms and Kafka clients. No record passes between the threads. */
 import { startThread, type Timer } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
+import { CallableThread, type ThreadCalls } from '@skarab/threads/calls';
 import { ConnectError, messageOf } from '../core/connect-error.ts';
 import { type Failure, failureOf } from '../core/restart-policy.ts';
 import { hiding } from '../core/secrets.ts';
 import type { Validation } from '../core/validation-report.ts';
 import type { JobSpec, MetricSample, OffsetChanges, PluginHost, WorkerLink } from '../job/job-contract.ts';
 import type { Surroundings } from '../job/surroundings.ts';
-import { ThreadCalls } from './thread-calls.ts';
-import type { ThreadSide, WorkerSide } from './thread-contract.ts';
+import { pluginErrors, type ThreadSide, type WorkerSide } from './thread-contract.ts';
 
 /** Starts a thread. Its pending calls fail when it ends, also by an uncaught error or by `process.exit`. */
 export function startPluginThread(served: Partial<WorkerSide>): { calls: ThreadCalls<ThreadSide>; end(): void } {
   const thread = startThread('plugin-thread', import.meta.url);
-  const calls = new ThreadCalls<ThreadSide>(thread, served);
+  // These listeners come first, so that their errors, which name the plugin, are the reason of `close`.
   thread.on('error', (cause) =>
     calls.close(new Error(`The plugin has not caught an error: ${messageOf(cause)}`, { cause })),
   );
   thread.on('exit', (code) => calls.close(new Error(`The plugin has ended its thread, with the exit code ${code}`)));
+  const calls = new CallableThread<ThreadSide>(thread, { methods: served, errors: pluginErrors });
   const end = (): void => {
-    calls.close(new Error('The worker has ended the thread of the plugin'));
     // A thread that is blocked in a system call ends only afterwards.
     thread.unref();
-    void thread.terminate();
+    void calls.terminate(new Error('The worker has ended the thread of the plugin'));
   };
   return { calls, end };
 }

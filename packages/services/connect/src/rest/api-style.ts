@@ -1,6 +1,7 @@
 /** What all routes of the REST API share: content types, errors, and forwarding to the worker that can serve a request. */
-import { parseWithSource } from '@skarab/base/json';
+
 import { type Clock, KafkaError, type Logger } from '@skarab/base';
+import { parseWithSource } from '@skarab/base/json';
 import { parseJson } from '@skarab/connector';
 import { HttpError, type HttpRequest, type HttpResponse, type HttpSecurity } from '@skarab/http';
 import { type DeclareRoute, routesIn } from '@skarab/http/api';
@@ -33,8 +34,7 @@ export interface ApiCall {
 }
 
 /** In a configuration, numbers and booleans count as their text, so that `1.0` stays what it is. */
-export const parseConfigJson = (text: string): unknown =>
-  parseWithSource(text, (source) => source);
+export const parseConfigJson = (text: string): unknown => parseWithSource(text, (source) => source);
 
 export function connectRoutes(parts: ApiParts, parse: (text: string) => unknown = parseJson): DeclareRoute<ApiCall> {
   const bodies = new WeakMap<HttpRequest, Uint8Array>();

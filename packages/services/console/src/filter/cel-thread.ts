@@ -1,10 +1,11 @@
-/** The thread that evaluates filters. Its first message says that it is ready, and then it responds to each `FilterRequest`. */
+/** The thread that evaluates filters. */
 import { Buffer } from 'node:buffer';
-import { parentPort, workerData } from 'node:worker_threads';
+import { workerData } from 'node:worker_threads';
+import { serveCalls } from '@skarab/threads/calls';
 import { CelProgram, type Verdict } from './cel-program.ts';
 import { type RecordGroup, unpacked, type Variable } from './record-group.ts';
 
-export interface FilterRequest {
+interface FilterRequest {
   readonly expression: string;
   readonly group: RecordGroup;
 }
@@ -16,13 +17,19 @@ export interface FilterResponse {
   readonly verdicts: readonly Verdict[];
 }
 
+export interface FilterMethods {
+  /** Does nothing. Its response shows that the thread has started. */
+  ping(): void;
+  evaluate(request: FilterRequest): FilterResponse;
+}
+
 // Each record that lacks a field causes an error, whose stack would cost more than all the rest.
 Error.stackTraceLimit = 0;
 
 const buffer = Buffer.from(workerData as SharedArrayBuffer);
 let last: { readonly expression: string; readonly program: CelProgram } | undefined;
 
-function responseTo({ expression, group }: FilterRequest): FilterResponse {
+function evaluate({ expression, group }: FilterRequest): FilterResponse {
   try {
     if (last?.expression !== expression) last = { expression, program: new CelProgram(expression) };
   } catch (error) {
@@ -33,5 +40,4 @@ function responseTo({ expression, group }: FilterRequest): FilterResponse {
   return { variables: program.variables, verdicts };
 }
 
-parentPort!.on('message', (request: FilterRequest) => parentPort!.postMessage(responseTo(request)));
-parentPort!.postMessage('ready');
+serveCalls({ ping() {}, evaluate } satisfies FilterMethods);

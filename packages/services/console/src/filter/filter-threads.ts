@@ -1,9 +1,9 @@
 /** The threads that evaluate filters for all searches. They start on demand, and end when they are idle, too slow, too large, or their search has stopped. */
 import { Buffer } from 'node:buffer';
-import type { Worker } from 'node:worker_threads';
 import { type Clock, ConcurrencyLimit, startThread, type Timer } from '@skarab/base';
+import { CallableThread } from '@skarab/threads/calls';
 import { Refusal } from '../host/failure.ts';
-import type { FilterRequest, FilterResponse } from './cel-thread.ts';
+import type { FilterMethods, FilterResponse } from './cel-thread.ts';
 import { MAX_GROUP_SIZE, type RecordGroup } from './record-group.ts';
 
 const MAX_THREADS = 4;
@@ -15,8 +15,10 @@ const SIMPLIFY = 'Simplify it, or add a text filter.';
 
 const shuttingDown = (): Refusal => new Refusal(503, 'The console is shutting down.');
 
+type FilterWorker = CallableThread<FilterMethods>;
+
 interface Thread {
-  readonly worker: Worker;
+  readonly worker: FilterWorker;
   /** Both threads share it. */
   readonly buffer: Buffer;
   idleTimer?: Timer;
@@ -25,7 +27,7 @@ interface Thread {
 export class FilterThreads {
   readonly #clock: Clock;
   readonly #limit = new ConcurrencyLimit(MAX_THREADS);
-  readonly #workers = new Set<Worker>();
+  readonly #workers = new Set<FilterWorker>();
   readonly #idle: Thread[] = [];
   #isClosed = false;
 
@@ -50,16 +52,27 @@ export class FilterThreads {
       idle?.idleTimer?.cancel();
       const thread = idle ?? this.#start();
       const { worker, buffer } = thread;
+      const onAbort = (): void => worker.close(signal.reason);
+      const onTimeout = (): void =>
+        worker.close(new Refusal(400, 'The filter is too slow for these records.', SIMPLIFY));
+      signal.addEventListener('abort', onAbort);
+      let timer: Timer | undefined;
+
       try {
-        if (idle === undefined) await this.#nextMessage(worker, signal);
-        worker.postMessage({ expression, group: pack(buffer) } satisfies FilterRequest);
-        const response = await this.#nextMessage(worker, signal, MAX_GROUP_MS);
+        signal.throwIfAborted();
+        if (idle === undefined) await worker.call('ping');
+        timer = this.#clock.after(MAX_GROUP_MS, onTimeout);
+        const response = await worker.call('evaluate', { expression, group: pack(buffer) });
+        signal.throwIfAborted();
         this.#keep(thread);
-        return response as FilterResponse;
+        return response;
       } catch (error) {
         await worker.terminate();
         if ((error as { code?: unknown }).code !== 'ERR_WORKER_OUT_OF_MEMORY') throw error;
         throw new Refusal(400, 'The filter needs too much memory for these records.', SIMPLIFY);
+      } finally {
+        timer?.cancel();
+        signal.removeEventListener('abort', onAbort);
       }
     }, signal);
   }
@@ -67,34 +80,17 @@ export class FilterThreads {
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const { idleTimer } of this.#idle.splice(0)) idleTimer?.cancel();
-    await Promise.all([...this.#workers].map((worker) => worker.terminate()));
+    await Promise.all([...this.#workers].map((worker) => worker.terminate(shuttingDown())));
   }
 
   #start(): Thread {
     const workerData = new SharedArrayBuffer(MAX_GROUP_SIZE);
     const resourceLimits = { maxOldGenerationSizeMb: MAX_HEAP_MB, maxYoungGenerationSizeMb: 12 };
-    const worker = startThread('cel-thread', import.meta.url, { name: 'filter', resourceLimits, workerData });
+    const started = startThread('cel-thread', import.meta.url, { name: 'filter', resourceLimits, workerData });
+    const worker: FilterWorker = new CallableThread(started);
     this.#workers.add(worker);
-    // An error that comes while nothing waits for the thread must not end the process.
-    worker.on('error', () => {}).on('exit', () => this.#workers.delete(worker));
+    started.on('exit', () => this.#workers.delete(worker));
     return { worker, buffer: Buffer.from(workerData) };
-  }
-
-  async #nextMessage(worker: Worker, signal: AbortSignal, maxMs?: number): Promise<unknown> {
-    const { promise, resolve, reject } = Promise.withResolvers<unknown>();
-    const onAbort = (): void => reject(signal.reason ?? shuttingDown());
-    const onTimeout = (): void => reject(new Refusal(400, 'The filter is too slow for these records.', SIMPLIFY));
-    signal.throwIfAborted();
-    const timer = maxMs === undefined ? undefined : this.#clock.after(maxMs, onTimeout);
-    signal.addEventListener('abort', onAbort);
-    worker.on('message', resolve).on('error', reject).on('exit', onAbort);
-    try {
-      return await promise;
-    } finally {
-      timer?.cancel();
-      signal.removeEventListener('abort', onAbort);
-      worker.off('message', resolve).off('error', reject).off('exit', onAbort);
-    }
   }
 
   #keep(thread: Thread): void {

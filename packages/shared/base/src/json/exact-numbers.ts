@@ -19,7 +19,8 @@ const INTEGER = /^-?\d+$/;
 export const isIntegerLiteral = (digits: string): boolean => INTEGER.test(digits);
 
 /** Returns a bigint for the text of an integer, and the nearest double for that of any other number. */
-export const toBigintOrDouble = (digits: string): bigint | number => (INTEGER.test(digits) ? BigInt(digits) : Number(digits));
+export const toBigintOrDouble = (digits: string): bigint | number =>
+  INTEGER.test(digits) ? BigInt(digits) : Number(digits);
 
 /**
  * Like `JSON.parse`, but `revive` replaces each number and boolean, and also gets its source text.
@@ -42,7 +43,9 @@ export function parseWithSource(text: string, revive: (source: string, value: nu
 export function parseLongNumbers(text: string, convert: (digits: string) => unknown): unknown {
   if (!LONG_NUMBER.test(text)) return JSON.parse(text);
   return parseWithSource(text, (source, value) => {
-    const fits = INTEGER.test(source) ? Number.isSafeInteger(value) : !LONG_NUMBER.test(source) || String(value) === source;
+    const fits = INTEGER.test(source)
+      ? Number.isSafeInteger(value)
+      : !LONG_NUMBER.test(source) || String(value) === source;
     return fits ? value : convert(source);
   });
 }

@@ -9,11 +9,33 @@ const parse = (text: string, syntax: Partial<JsonSyntax> = {}) => parseJsonTree(
 
 test('a tree keeps the order of members and the spelling of numbers', () => {
   const tree = parse('{"b": [1.0, -0, null], "1": 12345678901234567890}') as Map<string, unknown>;
-  assert.deepEqual([...tree], [['b', ['1.0', '-0', null]], ['1', '12345678901234567890']]);
+  assert.deepEqual(
+    [...tree],
+    [
+      ['b', ['1.0', '-0', null]],
+      ['1', '12345678901234567890'],
+    ],
+  );
 });
 
 test('the strict syntax rejects what JSON.parse rejects', () => {
-  const invalid = ['', '01', '1.', '+1', '[1,]', '[1 2]', '{"a"}', '{a:1}', '"a', '"\\x"', '"\n"', 'nul', '1 1', '/**/1', '1\0'];
+  const invalid = [
+    '',
+    '01',
+    '1.',
+    '+1',
+    '[1,]',
+    '[1 2]',
+    '{"a"}',
+    '{a:1}',
+    '"a',
+    '"\\x"',
+    '"\n"',
+    'nul',
+    '1 1',
+    '/**/1',
+    '1\0',
+  ];
   for (const text of invalid) {
     assert.throws(() => JSON.parse(text), SyntaxError);
     assert.throws(() => parse(text), SyntaxError, text);

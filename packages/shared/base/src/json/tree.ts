@@ -1,14 +1,24 @@
 import { type JsonSyntax, JsonTokenizer } from './tokenizer.ts';
 
 /** A JSON value whose objects are maps, which keep the order of their members. */
-export type JsonTree<Numeric> = null | boolean | string | Numeric | JsonTree<Numeric>[] | Map<string, JsonTree<Numeric>>;
+export type JsonTree<Numeric> =
+  | null
+  | boolean
+  | string
+  | Numeric
+  | JsonTree<Numeric>[]
+  | Map<string, JsonTree<Numeric>>;
 
 /**
  * Parses a whole document. `toNumber` converts the digits of each number.
  *
  * @throws the error of `syntax` if the text is invalid or exceeds a limit.
  */
-export function parseJsonTree<Numeric>(text: string, syntax: JsonSyntax, toNumber: (digits: string) => Numeric): JsonTree<Numeric> {
+export function parseJsonTree<Numeric>(
+  text: string,
+  syntax: JsonSyntax,
+  toNumber: (digits: string) => Numeric,
+): JsonTree<Numeric> {
   const tokens = new JsonTokenizer(text, syntax);
 
   function read(): JsonTree<Numeric> {

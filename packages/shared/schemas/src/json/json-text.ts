@@ -3,8 +3,9 @@
  *
  * `JSON.parse` moves members with numeric names to the front and drops the fraction of `1.0`, either of which changes the identity of a schema.
  */
-import { isIntegerLiteral, parseJsonTree } from '@skarab/base/json';
+
 import { bigDecimalToText, doubleToText } from '@skarab/base/java';
+import { isIntegerLiteral, parseJsonTree } from '@skarab/base/json';
 import { SchemaError } from '../schema.ts';
 
 /** A JSON value that keeps the order of members and the spelling of numbers. */

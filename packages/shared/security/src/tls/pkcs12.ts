@@ -6,8 +6,8 @@
 import { Buffer } from 'node:buffer';
 import type { X509Certificate } from 'node:crypto';
 import { CorruptDataError } from '@skarab/base';
-import { type CertificateStore, certificateOf, privateKeyOf } from './certificate-store.ts';
 import { type DerValue, elementsOf, objectIdOf, octetsOf, readDer } from '../core/der/reader.ts';
+import { type CertificateStore, certificateOf, privateKeyOf } from './certificate-store.ts';
 import { checkMac, decryptWithPassword, StorePasswordError } from './store-encryption.ts';
 
 export const DATA = '1.2.840.113549.1.7.1';

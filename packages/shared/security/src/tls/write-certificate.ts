@@ -3,10 +3,9 @@ import { Buffer } from 'node:buffer';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { crypto } from '@skarab/base';
-import { encodeDer, encodeInteger } from '../core/der/writer.ts';
-import { certificateOf } from './certificate-store.ts';
 import { DerTag, elementsOf, objectIdOf, octetsOf, readDer } from '../core/der/reader.ts';
-import { explicit, NULL, objectId, octets, sequence, setOf } from '../core/der/writer.ts';
+import { encodeDer, encodeInteger, explicit, NULL, objectId, octets, sequence, setOf } from '../core/der/writer.ts';
+import { certificateOf } from './certificate-store.ts';
 
 export interface CertificateRequest {
   /** A name, or a certificate whose subject is taken over byte for byte. */

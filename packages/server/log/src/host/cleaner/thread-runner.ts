@@ -4,13 +4,14 @@
  * Threads are started on demand and stopped after a few idle seconds. Small logs are cleaned on the event loop, unless one of their batches would
  * block it. So are all logs if no thread can be started.
  */
-import type { Worker } from 'node:worker_threads';
-import { CorruptDataError, KafkaError, type Logger, realTimers, startThread } from '@skarab/base';
+
+import { CorruptDataError, type Logger, realTimers, startThread } from '@skarab/base';
 import { ONE_TURN } from '@skarab/records';
+import { CallableThread } from '@skarab/threads/calls';
 import { CleanerStats } from '../../core/cleaner/cleaner-stats.ts';
 import type { CleanedSegment, CleaningOutcome, CleaningTask } from '../../core/cleaner/cleaning-task.ts';
+import type { CleanerMethods, MainThreadMethods } from './cleaner-contract.ts';
 import type { CleaningRunner, CommitCleaned } from './run-cleaning.ts';
-import { errorOf, type FromCleanerThread, type ToCleanerThread } from './worker-messages.ts';
 
 /** Logs with fewer bytes in all segments together are cleaned on the event loop. */
 const MIN_THREAD_BYTES = 4 * 1024 * 1024;
@@ -95,53 +96,45 @@ export class ThreadRunner implements CleaningRunner {
 class CleanerThread {
   /** Resolves with null once the thread is ready, or with the error if it could not be started. */
   readonly ready: Promise<Error | null>;
-  isAlive = true;
-  readonly #worker: Worker;
-  #onMessage: (message: FromCleanerThread) => void = () => {};
-  #onError: (error: Error) => void = () => {};
+  readonly #thread: CallableThread<CleanerMethods>;
+  #commit: CommitCleaned | undefined;
   #idleTimer: NodeJS.Timeout | undefined;
 
   constructor(entry: string) {
-    this.#worker = startThread(entry, import.meta.url, { name: 'log-cleaner' });
-    this.ready = new Promise((resolve) => {
-      this.#onError = resolve;
-      this.#onMessage = () => resolve(null);
-    });
-    this.#worker.on('message', (message: FromCleanerThread) => this.#onMessage(message));
-    this.#worker.on('error', (error: Error) => this.#onExit(error));
-    this.#worker.on('exit', (code) => this.#onExit(new KafkaError('CLEANER_THREAD', `cleaner thread exited: ${code}`)));
+    const methods: MainThreadMethods = { commit: (cleaned) => this.#commit!(cleaned) };
+    const worker = startThread(entry, import.meta.url, { name: 'log-cleaner' });
+    this.#thread = new CallableThread(worker, { methods, unrefsWhenIdle: true });
+    this.ready = this.#thread.call('ping').then(
+      () => null,
+      (error: Error) => error,
+    );
   }
 
-  run(task: CleaningTask, commit: CommitCleaned, signal: AbortSignal): Promise<CleaningOutcome> {
+  get isAlive(): boolean {
+    return !this.#thread.isClosed;
+  }
+
+  async run(task: CleaningTask, commit: CommitCleaned, signal: AbortSignal): Promise<CleaningOutcome> {
     realTimers.clearTimeout(this.#idleTimer);
-    this.#worker.ref();
-    const cancel = (): void => this.#send({ type: 'cancel' });
-    let commitFailure: { readonly error: unknown } | null = null;
-    const tryCommit = async (cleaned: CleanedSegment): Promise<void> => {
-      let isCommitted = false;
+    // A commit's error stays in this thread, and is thrown once the other one has removed its temporary files.
+    let commitFailure: { readonly error: unknown } | undefined;
+    this.#commit = async (cleaned: CleanedSegment) => {
       try {
-        isCommitted = await commit(cleaned);
+        return await commit(cleaned);
       } catch (error) {
         commitFailure = { error };
+        return false;
       }
-      this.#send({ type: 'committed', isCommitted });
     };
-    const outcome = new Promise<CleaningOutcome>((resolve, reject) => {
-      this.#onError = reject;
-      this.#onMessage = (message) => {
-        if (message.type === 'commit') void tryCommit(message.cleaned);
-        else if (message.type === 'failed') reject(errorOf(message.failure));
-        else if (message.type === 'done' && commitFailure === null) resolve(message.outcome);
-        else if (message.type === 'done') reject(commitFailure!.error);
-      };
-      this.#send({ type: 'clean', task });
-      signal.addEventListener('abort', cancel);
-      if (signal.aborted) cancel();
-    });
-    return outcome.finally(() => {
-      signal.removeEventListener('abort', cancel);
-      this.#worker.unref();
-    });
+
+    const cleaning = this.#thread.call('clean', task);
+    const cancel = (): void => this.#thread.send('cancel');
+    signal.addEventListener('abort', cancel);
+    if (signal.aborted) cancel();
+
+    const outcome = await cleaning.finally(() => signal.removeEventListener('abort', cancel));
+    if (commitFailure !== undefined) throw commitFailure.error;
+    return outcome;
   }
 
   /** Stops the thread and calls back, unless it receives a task first. */
@@ -155,16 +148,6 @@ class CleanerThread {
 
   async end(): Promise<void> {
     realTimers.clearTimeout(this.#idleTimer);
-    this.isAlive = false;
-    await this.#worker.terminate();
-  }
-
-  #send(message: ToCleanerThread): void {
-    this.#worker.postMessage(message);
-  }
-
-  #onExit(error: Error): void {
-    this.isAlive = false;
-    this.#onError(error);
+    await this.#thread.terminate();
   }
 }

@@ -1,6 +1,7 @@
 /** Reads values as JsonConverter does, except that a value of the wrong type is an error, where the JVM makes it 0, false or null. */
 import { Buffer } from 'node:buffer';
 import { addDecodedSize, decodedSizeOf, withDecodingBudget } from '@skarab/base';
+import type { JsonKind } from '@skarab/base/json';
 import {
   DataError,
   Decimal,
@@ -14,7 +15,6 @@ import {
 import { type Entry, hashedFields, inHashOrder } from '../data/hash-order.ts';
 import { type Fields, inField, scaleOf, setField, typeCheckOf } from '../data/values.ts';
 import { JsonCursor } from './json-cursor.ts';
-import { type JsonKind } from '@skarab/base/json';
 import { type OnDefault, quoted } from './json-writer.ts';
 
 type Read = (cursor: JsonCursor) => unknown;

@@ -58,7 +58,11 @@ function readDefinite(bytes: Buffer, position: number): DerValue {
 }
 
 /** Returns the values that follow each other in `content`. */
-function readAllDer(content: Buffer, read = readDer, maxCount = Number.POSITIVE_INFINITY): DerValue[] {
+function readAllDer(
+  content: Buffer,
+  read: typeof readDefinite = readDer,
+  maxCount = Number.POSITIVE_INFINITY,
+): DerValue[] {
   const values: DerValue[] = [];
   for (let position = 0; position < content.length; ) {
     if (values.length === maxCount) throw new CorruptDataError('too many DER values', { position });

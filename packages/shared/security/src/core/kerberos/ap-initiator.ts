@@ -3,9 +3,9 @@
  */
 import { Buffer } from 'node:buffer';
 import { StateError } from '@skarab/base';
-import { encodeFields, encodeText, encodeTime, readFields, requiredField, timeOf } from './asn1-types.ts';
-import { encodeDer, encodeInteger } from '../der/writer.ts';
 import { DerTag, integerOf } from '../der/reader.ts';
+import { encodeDer, encodeInteger } from '../der/writer.ts';
+import { encodeFields, encodeText, encodeTime, readFields, requiredField, timeOf } from './asn1-types.ts';
 import { decrypt, encrypt, type KerberosKey } from './encryption.ts';
 import {
   Application,

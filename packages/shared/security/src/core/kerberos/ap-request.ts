@@ -2,9 +2,9 @@
  * Accepts the request with which a client authenticates to a service (AP-REQ, RFC 4120, section 3.2).
  */
 import { CorruptDataError } from '@skarab/base';
-import { readFields, requiredField, textOf, timeOf } from './asn1-types.ts';
-import { encodeInteger } from '../der/writer.ts';
 import { type DerValue, integerOf } from '../der/reader.ts';
+import { encodeInteger } from '../der/writer.ts';
+import { readFields, requiredField, textOf, timeOf } from './asn1-types.ts';
 import { decrypt, encrypt, type KerberosKey } from './encryption.ts';
 import type { KeytabEntry } from './keytab.ts';
 import {
@@ -83,7 +83,11 @@ function openTicket(part: DerValue, service: string, { keytab, service: own = se
   return decrypt(entry.key, KeyUsage.TICKET, bytes);
 }
 
-function checkTimes(ticket: ReadonlyMap<number, DerValue>, authenticator: ReadonlyMap<number, DerValue>, nowMs: number): void {
+function checkTimes(
+  ticket: ReadonlyMap<number, DerValue>,
+  authenticator: ReadonlyMap<number, DerValue>,
+  nowMs: number,
+): void {
   const startMs = timeOf(ticket.get(6) ?? requiredField(ticket, 5));
   const endMs = timeOf(requiredField(ticket, 7));
   const isValid = startMs <= nowMs + MAX_CLOCK_SKEW_MS && nowMs <= endMs + MAX_CLOCK_SKEW_MS;

@@ -1,8 +1,9 @@
 /** The ASN.1 types of Kerberos: sequences with numbered fields, strings and times. Source: RFC 4120, section 5.2. */
-import { DerTag, type DerValue, readUntrustedDer } from '../der/reader.ts';
-import { encodeDer } from '../der/writer.ts';
+
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
+import { DerTag, type DerValue, readUntrustedDer } from '../der/reader.ts';
+import { encodeDer } from '../der/writer.ts';
 
 /** Reads a sequence inside of an application type, and returns its fields by number. Errors: CorruptDataError for another type. */
 export function readFields(bytes: Uint8Array, application?: number): ReadonlyMap<number, DerValue> {
@@ -13,7 +14,9 @@ export function readFields(bytes: Uint8Array, application?: number): ReadonlyMap
     [value] = readUntrustedDer(value.content);
   }
   if (value?.tag !== DerTag.SEQUENCE) throw new CorruptDataError('no DER sequence');
-  return new Map(readUntrustedDer(value.content).map(({ tag, content }) => [tag - DerTag.FIELD, readUntrustedDer(content)[0]!]));
+  return new Map(
+    readUntrustedDer(value.content).map(({ tag, content }) => [tag - DerTag.FIELD, readUntrustedDer(content)[0]!]),
+  );
 }
 
 /** Returns a field that must exist. Errors: CorruptDataError. */

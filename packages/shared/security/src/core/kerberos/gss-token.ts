@@ -4,8 +4,8 @@
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, crypto } from '@skarab/base';
-import { encodeDer } from '../der/writer.ts';
 import { DerTag, readUntrustedDer } from '../der/reader.ts';
+import { encodeDer } from '../der/writer.ts';
 import { checksum, type KerberosKey } from './encryption.ts';
 
 /** 1.2.840.113554.1.2.2 */

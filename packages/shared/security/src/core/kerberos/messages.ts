@@ -1,8 +1,8 @@
 /** Parts that several messages of Kerberos share (RFC 4120, section 5). */
 import { Buffer } from 'node:buffer';
-import { encodeFields, encodeText, readFields, requiredField, textOf } from './asn1-types.ts';
+import { DerTag, type DerValue, integerOf, readUntrustedDer } from '../der/reader.ts';
 import { encodeDer, encodeInteger } from '../der/writer.ts';
-import { type DerValue, DerTag, integerOf, readUntrustedDer } from '../der/reader.ts';
+import { encodeFields, encodeText, readFields, requiredField, textOf } from './asn1-types.ts';
 import type { KerberosKey } from './encryption.ts';
 
 /** The numbers of the messages as application types. */

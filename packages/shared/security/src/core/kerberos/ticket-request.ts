@@ -5,10 +5,10 @@
  * ticket-granting ticket, as after kinit, uses that (TGS-REQ).
  */
 import { StateError } from '@skarab/base';
+import { DerTag, integerOf, readUntrustedDer } from '../der/reader.ts';
+import { encodeDer, encodeInteger } from '../der/writer.ts';
 import { apRequest, type KeyCredential, type ServiceTicket } from './ap-initiator.ts';
 import { encodeFields, encodeText, encodeTime, readFields, requiredField, textOf, timeOf } from './asn1-types.ts';
-import { encodeDer, encodeInteger } from '../der/writer.ts';
-import { DerTag, integerOf, readUntrustedDer } from '../der/reader.ts';
 import { CHECKSUM_TYPES, checksum, decrypt, ENCRYPTION_TYPES, encrypt } from './encryption.ts';
 import {
   Application,
