@@ -61,8 +61,8 @@ async function build(name: string, entry: string, directory: string): Promise<Bu
     // Hundreds of small chunks would take time to find, and make V8 optimize that search, which costs 5 MiB.
     codeSplitting: {
       groups: [
-        // Every command loads this chunk, and few need dates or Java patterns.
-        { name: 'base', test: /packages[\\/]shared[\\/]base[\\/](?!src[\\/](json|java[\\/](dates|regex)))/ },
+        // Every command loads this chunk, and few need JSON or Java's dates, patterns, hashes and numbers.
+        { name: 'base', test: /packages[\\/]shared[\\/]base[\\/](?!src[\\/](json|java[\\/](dates|regex|hash-|number-)))/ },
         {
           name: 'shared',
           test: /packages[\\/]shared[\\/]protocol[\\/]/,

@@ -15,8 +15,8 @@ test('invalid JSON is an error with its place', () => {
   const invalid = ['', '{', '{"a"}', '[1,]', '{"a":1,}', '01', '"\n"', '"\\x"', 'nul', '1 2', '// c\n1', '[1'];
   for (const text of invalid) assert.throws(() => parseJson(text), { code: 'INVALID_SCHEMA' }, text);
   assert.throws(() => parseJson('{\n  "a": ?\n}'), /unexpected "\?" at line 2:8/);
-  assert.throws(() => parseJson('['.repeat(2000)), /deeper than 1000/);
-  assert.throws(() => parseJson('1'.repeat(2000)), /more than 1000 digits/);
+  assert.throws(() => parseJson('['.repeat(2000)), /at most 1000 levels/);
+  assert.throws(() => parseJson('1'.repeat(2000)), /at most 1000 digits/);
   assert.equal(parseJson('// c\n/* d */ true', { allowComments: true }), true);
 });
 

@@ -56,7 +56,9 @@ export function parseJson(text: string, { allowComments = false } = {}): JsonNod
 
 function syntaxError(expected: string, position: number, text: string): SchemaError {
   const lines = text.slice(0, position).split('\n');
-  return new SchemaError(`Invalid JSON: expected ${expected} at line ${lines.length}:${lines.at(-1)!.length + 1}`);
+  const found = position < text.length ? JSON.stringify(text[position]) : 'end of text';
+  const place = `line ${lines.length}:${lines.at(-1)!.length + 1}`;
+  return new SchemaError(`Invalid JSON: unexpected ${found} at ${place}; expected ${expected}`);
 }
 
 /**
