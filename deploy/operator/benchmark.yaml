@@ -1,4 +1,4 @@
-# Measures a new cluster and its operator, and writes the ConfigMap bench-report. See docs/operator/benchmark.md.
+# Measures a new cluster and its operator, and writes the ConfigMap bench-report. See docs/operator/benchmarks.md.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: benchmark }

@@ -41,6 +41,7 @@ const documents: Readonly<Record<string, (old: string) => string>> = {
       { listener: 'broker', file: join(nodes, 'broker-handlers.ts') },
       { listener: 'controller', file: join(nodes, 'controller-handlers.ts') },
     ]),
+  'docs/internals/code-paths.md': (old) => renderWalks(root, old),
   'docs/kips.md': () => renderKips(root),
   'docs/metrics.md': renderMetrics,
   'docs/monitoring/dashboard.json': renderDashboard,
@@ -49,10 +50,9 @@ const documents: Readonly<Record<string, (old: string) => string>> = {
   'docs/streams/state.md': renderRunCode,
   'docs/streams/testing.md': renderRunCode,
   'docs/streams/windows.md': renderRunCode,
-  'docs/testing/README.md': renderRunCode,
+  'docs/testing/README.md': (old) => renderCode(root, old),
+  'docs/testing/recipes.md': renderRunCode,
   'packages/clients/client/README.md': (old) => renderCode(root, old),
-  'packages/programs/testing/README.md': (old) => renderCode(root, old),
-  'ARCHITECTURE.md': (old) => renderWalks(root, old),
 };
 
 let stale = 0;

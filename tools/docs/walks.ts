@@ -1,5 +1,5 @@
 /**
- * Renders the walks of ARCHITECTURE.md: the functions that a request passes through, from `Walk:` marks in their docstrings.
+ * Renders the walks of docs/internals/code-paths.md: the functions that a request passes through, from `Walk:` marks in their docstrings.
  *
  * A mark reads `Walk: produce 4 — what happens here` and belongs to the declaration that follows the docstring. The steps of a walk are numbered
  * 1, 2, 3 … without gaps, and every walk with a mark has a place in the document.
@@ -34,7 +34,7 @@ export function renderWalks(root: string, document: string): string {
   const problems = [...places, ...steps.map(({ walk }) => walk)]
     .filter((walk, i, all) => all.indexOf(walk) === i)
     .flatMap((walk) => problemsOf(walk, steps, places));
-  if (problems.length > 0) throw new Error(`walks of ARCHITECTURE.md:\n${problems.join('\n')}`);
+  if (problems.length > 0) throw new Error(`walks of docs/internals/code-paths.md:\n${problems.join('\n')}`);
   return document.replaceAll(PLACE, (_all, begin: string, walk: string, end: string) => {
     return `${begin}${tableOf(steps.filter((step) => step.walk === walk))}\n${end}`;
   });

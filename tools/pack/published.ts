@@ -30,7 +30,7 @@ export const PUBLISHED: Readonly<Record<string, Peculiarities>> = {
   '@skarab/serde': { hasModules: true },
   '@skarab/streams': { manual: 'docs/streams/README.md', aliases: ['./testing'] },
   // It contains a whole broker, and every test file loads it.
-  '@skarab/testing': { hasShortNames: true },
+  '@skarab/testing': { manual: 'docs/testing/README.md', hasShortNames: true },
   '@skarab/schema-registry': { manual: 'docs/schema-registry/README.md' },
   '@skarab/gateway': { manual: 'docs/gateway/running.md' },
   '@skarab/connector': { manual: 'docs/connect/writing-connectors.md' },

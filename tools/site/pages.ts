@@ -22,7 +22,7 @@ export function readPages(root: string): Map<string, string> {
     const addressOf = (target: string): string | undefined => {
       if (!existsSync(join(root, target))) throw new Error(`${page} has a link to ${target}, which does not exist`);
       const path = existsSync(join(root, target, 'README.md')) ? join(target, 'README.md') : target;
-      if (path.endsWith('.png')) return `/${path}`;
+      if (/\.(png|svg)$/.test(path)) return `/${path}`;
       if (!SHOWN.test(path)) return undefined;
       paths.add(path);
       return `/${placeOf(path)}`;
@@ -37,15 +37,20 @@ export function readPages(root: string): Map<string, string> {
 const asCode = (path: string, source: string): string =>
   `# ${path}\n\n~~~~${extname(path).slice(1)}\n${source.trimEnd()}\n~~~~\n`;
 
-/** Returns a group for each section of the index of docs/, with the titles of the pages that it names. */
+/** Returns a group for each section of the index of docs/, with the pages that it names and a group for each subsection. */
 export function sidebarOf(pages: ReadonlyMap<string, string>): object[] {
-  const sections = pages.get('docs/index.md')!.split('\n## ').slice(1);
-  return sections.map((section, index) => {
-    const paths = new Set([...section.matchAll(/\]\(\/([^)#]+\.md)/g)].map(([, path]) => path!));
-    const items = [...paths].map((path) => ({
-      text: /^# (.*)/m.exec(pages.get(path)!)![1]!.replaceAll('`', ''),
-      link: `/${path.replace(/(index)?\.md$/, '')}`,
+  const linksIn = (text: string): object[] =>
+    [...text.matchAll(/\]\(\/([^)#]+\.md)/g)].map(([, path]) => ({
+      text: /^# (.*)/m.exec(pages.get(path!)!)![1]!.replaceAll('`', ''),
+      link: `/${path!.replace(/(index)?\.md$/, '')}`,
     }));
-    return { text: section.split('\n', 1)[0], items, collapsible: true, collapsed: index > 0 };
-  });
+
+  const group = (section: string, collapsed: boolean): object => {
+    const [own, ...subsections] = section.split('\n### ');
+    const items = [...linksIn(own!), ...subsections.map((subsection) => group(subsection, true))];
+    return { text: section.split('\n', 1)[0], items, collapsible: true, collapsed };
+  };
+
+  const sections = pages.get('docs/index.md')!.split('\n## ').slice(1);
+  return sections.map((section, index) => group(section, index > 0));
 }

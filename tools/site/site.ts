@@ -18,7 +18,8 @@ export function buildSite(outDir: string, base = '/'): void {
     mkdirSync(dirname(join(pages, path)), { recursive: true });
     writeFileSync(join(pages, path), text);
   }
-  for (const path of globSync('docs/**/*.png', { cwd: root })) cpSync(join(root, path), join(pages, 'public', path));
+  for (const path of globSync('docs/**/*.{png,svg}', { cwd: root }))
+    cpSync(join(root, path), join(pages, 'public', path));
   cpSync(join(GENERATOR, 'icon.svg'), join(pages, 'public', 'icon.svg'));
   const settings = join(scratch.path, 'site.json');
   writeFileSync(settings, JSON.stringify({ root: pages, outDir, base, sidebar: sidebarOf(site) }));
