@@ -1,4 +1,4 @@
-/** Posts bodies to the endpoint, with authorization and retries. Messages name only its host, because the rest of a URL is often a secret. */
+/** Sends POST requests to the endpoint, with authentication and retries. Error messages name only the host, because the rest of a URL often contains a secret. */
 import { AccessTokens, loadTls, type TokenRequest } from '@skarab/connect-plugins/http';
 import { RetriableError, type SinkTaskContext, sleep } from '@skarab/connector';
 import { HttpClient, type TlsFiles } from '@skarab/http-client';
@@ -7,7 +7,7 @@ import type { HttpSettings, settings } from './settings.ts';
 
 export type Context = SinkTaskContext<typeof settings>;
 
-/** The worker cannot commit or rebalance during a wait, so a longer one is done in parts. */
+/** The longest sleep inside one `put`. The worker cannot commit or rebalance meanwhile, so a longer backoff is split across retries of `put`. */
 const MAX_WAIT_MS = 10_000;
 const MAX_TOKEN_RESPONSE_SIZE = 1 << 20;
 
@@ -65,13 +65,13 @@ export class Endpoint {
         : undefined;
   }
 
-  /** Errors: `ConfigError` if a key store or trust store cannot be read. */
+  /** Loads the TLS files and creates the endpoint. Errors: `ConfigError` if a keystore or truststore cannot be read. */
   static async open(context: Context): Promise<Endpoint> {
     const tls = await loadTls('http.', context.settings);
     return new Endpoint(context, { ...tls, rejectUnauthorized: !context.settings['http.ssl.trust.all.certs'] });
   }
 
-  /** Returns undefined once the body is delivered, or why the endpoint refuses it for good. Errors: `RetriableError`; `Error` if no request can succeed. */
+  /** Posts a body. Returns undefined once it is delivered, or the reason if the endpoint rejects it permanently. Errors: `RetriableError`; `Error` if the connector is misconfigured. */
   async post(body: Uint8Array): Promise<string | undefined> {
     const { settings: values, logger, signal } = this.#context;
     for (let retries = 0; ; retries++) {

@@ -1,4 +1,4 @@
-/** Sends records one request after the other, so that they keep their order. */
+/** The HTTP sink task. It sends one request at a time, so records keep their order. */
 import { Buffer } from 'node:buffer';
 import { type JsonOptions, jsonText } from '@skarab/connect-plugins/data';
 import { DataError, type SinkRecord, type SinkTask, type TopicPartition } from '@skarab/connector';
@@ -26,7 +26,7 @@ export class HttpTask implements SinkTask {
   readonly #json: JsonOptions;
   readonly #batchSize: number;
   readonly #frame: readonly Buffer[];
-  /** The last offset of each partition that the current `put` has finished, so that its retry skips these records. */
+  /** The last offset per partition that the current `put` has delivered or rejected. A retry of that `put` skips these records. */
   readonly #finished = new Map<string, number>();
 
   constructor(context: Context, endpoint: Endpoint) {
@@ -38,7 +38,7 @@ export class HttpTask implements SinkTask {
       replacesNullWithDefault: settings['replace.null.with.default'],
     };
     this.#batchSize = settings['batching.enabled'] ? settings['batch.max.size'] : 1;
-    // The settings have lost the spaces and line breaks around their texts.
+    // Read the raw properties, because parsed settings are trimmed and these values may be whitespace.
     const frame = [
       properties['batch.prefix'] ?? '',
       properties['batch.separator'] ?? '\n',
@@ -77,7 +77,7 @@ export class HttpTask implements SinkTask {
     }
   }
 
-  /** A batch that is refused is halved until it is delivered, or until the record is found that the endpoint does not take. */
+  /** Posts a batch. If the endpoint rejects it, the batch is bisected until the offending records are isolated. */
   async #send(batch: readonly Item[]): Promise<void> {
     if (batch.length === 0) return;
     const [prefix, separator, suffix] = this.#frame;

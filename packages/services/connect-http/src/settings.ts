@@ -3,7 +3,7 @@ import { tlsSettings } from '@skarab/connect-plugins/http';
 import { type ConnectorContext, type Problem, type SettingsOf, setting } from '@skarab/connector';
 
 const HEADER = /^[\w!#$%&'*+.^`|~-]+:[\t -~]+$/;
-/** Other settings or the sink itself set these headers. */
+/** Headers that `http.headers.additional` must not set, because another setting or the sink itself does. */
 const RESERVED = /^(?:authorization|content-type|content-length|transfer-encoding|host|connection):/i;
 
 const urlProblem = (url: string): string | undefined =>
@@ -137,7 +137,7 @@ const NEEDED = {
   oauth2: ['oauth2.access.token.url', 'oauth2.client.id', 'oauth2.client.secret'],
 } as const;
 
-/** Checks the rules about several settings, and those whose messages must not quote the value. */
+/** Validates rules that involve several settings, and rules whose error messages must not quote a secret value. */
 export function problemsOf({ settings: values, properties }: ConnectorContext<typeof settings>): Problem[] {
   const type = values['http.authorization.type'];
   const problems: Problem[] = NEEDED[type]

@@ -6,7 +6,7 @@ import { eventRouter } from './transforms/event-router.ts';
 import { extractNewRecordState } from './transforms/extract-new-record-state.ts';
 import { byLogicalTableRouter, toLogicalTopicRouter } from './transforms/logical-table-router.ts';
 
-/** What this package adds to a worker. */
+/** The connectors and transforms that this package adds to a Connect worker. */
 export const plugins: readonly Plugin[] = [
   postgresSource,
   debeziumSink,

@@ -9,9 +9,9 @@ export interface Uploads extends Bucket {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limit: ConcurrencyLimit;
-  /** Called after each object with its size in bytes. */
+  /** Called after each uploaded object, with its size in bytes. */
   onUploaded(size: number): void;
-  /** Called when an uploader has stopped for good. */
+  /** Called when an uploader has stopped because of a non-retriable error. */
   onFailed(error: unknown): void;
 }
 
@@ -31,7 +31,7 @@ export class PartitionUploader {
     this.#uploads = uploads;
   }
 
-  /** The memory of all files that are not uploaded yet, in bytes. */
+  /** The memory used by open files and by closed files that are not uploaded yet, in bytes. */
   get size(): number {
     return this.files.closed.reduce((sum, { size }) => sum + size, this.files.openSize);
   }

@@ -6,7 +6,7 @@ import { keyOf } from './core/partition-files.ts';
 import { decodePlan, encodePlan, type FoundPlan, type Plan } from './core/plan.ts';
 import type { S3Settings } from './s3-settings.ts';
 
-/** What the calls of a connector or task to its bucket share. */
+/** The object store client and connector identity that all bucket operations need. */
 export interface Bucket {
   readonly store: ObjectStore;
   readonly settings: S3Settings;
@@ -14,16 +14,16 @@ export interface Bucket {
   readonly name: string;
 }
 
-/** The most requests in flight while the files of one plan are looked for. */
+/** The maximum number of concurrent requests that check whether a plan's files exist. */
 const MAX_LOOKUPS = 16;
 
 export class PlanStore {
   readonly #bucket: Bucket;
   readonly #key: string;
-  /** The version of the object that was last read or stored; null if there was none. */
+  /** The version (ETag) of the plan object when it was last read or written, or null if it did not exist. */
   #version: string | null = null;
 
-  /** The directory begins with an underscore, which makes Hive, Spark and Athena pass over it. */
+  /** Plans are stored under `_plans`. Hive, Spark and Athena ignore directories that start with an underscore. */
   constructor(bucket: Bucket, { topic, partition }: TopicPartition) {
     this.#bucket = bucket;
     this.#key = keyOf(
@@ -34,7 +34,7 @@ export class PlanStore {
     );
   }
 
-  /** Reads the plan, and looks for its files. Errors: `ObjectStoreError`; `PermanentError` if the plan is unreadable. */
+  /** Reads the stored plan, and checks which of its files exist. Errors: `ObjectStoreError`; `PermanentError` if the plan cannot be parsed. */
   async find(signal: AbortSignal): Promise<FoundPlan | undefined> {
     const { store } = this.#bucket;
     const object = await store.get(this.#key, signal);
@@ -47,7 +47,7 @@ export class PlanStore {
     return { plan, missing: plan.files.filter((_, index) => found[index]!.includes(undefined)) };
   }
 
-  /** Replaces the plan that this object knows. Errors: `ObjectStoreError`, with the code CONFLICT if another task has replaced it. */
+  /** Stores a new plan, conditionally on the version that was last seen. Errors: `ObjectStoreError`, with the code CONFLICT if another task has replaced the plan. */
   async replace(plan: Plan, signal: AbortSignal): Promise<void> {
     const { store, settings } = this.#bucket;
     const bytes = encodePlan(plan);
@@ -56,14 +56,14 @@ export class PlanStore {
       this.#version = (await store.put(this.#key, [bytes], { signal, replaces })).version;
     } catch (error) {
       if (!(error instanceof ObjectStoreError && error.code === 'CONFLICT')) throw error;
-      // An earlier attempt may have succeeded without a response.
+      // The conflict may be with our own earlier attempt, whose response was lost. If the stored plan is ours, the write succeeded.
       const stored = await store.get(this.#key, signal);
       if (stored === undefined || !bytes.equals(stored.bytes)) throw error;
       this.#version = stored.version;
     }
   }
 
-  /** Forgets what was written, so that the records are written again. Errors: `ObjectStoreError`. */
+  /** Clears the plan after an offset reset, so that records are written again instead of being skipped. Errors: `ObjectStoreError`. */
   async reset(signal: AbortSignal): Promise<void> {
     await this.#bucket.store.put(this.#key, [encodePlan(undefined)], { signal });
   }

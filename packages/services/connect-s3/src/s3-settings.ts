@@ -32,10 +32,10 @@ const ACLS = [
 export type FormatName = 'json' | 'avro' | 'parquet' | 'bytearray';
 export type PartitionerName = (typeof PARTITIONERS)[number];
 
-/** Returns the short name of a format. */
+/** Returns the short name, such as `json`, for a `format.class` value. */
 export const formatNameOf = (name: string): FormatName => (name.split('.').at(-2) ?? name) as FormatName;
 
-/** Returns the short name of a partitioner. */
+/** Returns the short name, such as `hourly`, for a `partitioner.class` value. */
 export const partitionerNameOf = (name: string): PartitionerName =>
   name.replace(/^.*\.|Partitioner$/g, '').toLowerCase() as PartitionerName;
 
@@ -255,7 +255,7 @@ export const s3Settings = {
 
 export type S3Settings = SettingsOf<typeof s3Settings>;
 
-/** Returns the problems of settings that are valid by themselves. */
+/** Validates the rules that involve several settings. */
 export function problemsOf(settings: S3Settings): Problem[] {
   const partitioner = partitionerNameOf(settings['partitioner.class']);
   const isSelfCompressed = ['avro', 'parquet'].includes(formatNameOf(settings['format.class']));

@@ -1,4 +1,4 @@
-/** A task of the S3 sink. It keeps the files of all its partitions within one limit on memory, and closes them on time. */
+/** The S3 sink task. It keeps the buffered files of all its partitions within `s3.buffer.max.bytes`, and rotates them on time. */
 import { ConcurrencyLimit, KafkaError, type Timer, withDeadline } from '@skarab/base';
 import {
   DataError,
@@ -16,7 +16,7 @@ import { PlanStore } from './plan-store.ts';
 import type { s3Settings } from './s3-settings.ts';
 
 const CONCURRENT_UPLOADS = 8;
-/** How long `put` waits for free memory, and `flush` for uploads. The worker must get back to its consumer meanwhile. */
+/** The longest that `put` waits for free memory, and `flush` for uploads. It is short, because the worker must return to its consumer. */
 const PATIENCE_MS = 3000;
 
 const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
@@ -25,12 +25,12 @@ export class S3SinkTask implements SinkTask {
   readonly #context: SinkTaskContext<typeof s3Settings>;
   readonly #layout: Layout;
   readonly #uploads: Uploads;
-  /** The uploaders by partition. One is created with the first record of its partition. */
+  /** The uploader of each partition. It is created when the partition's first record arrives. */
   readonly #partitions = new Map<string, PartitionUploader>();
   readonly #release: () => void;
   #timer: { readonly atMs: number; readonly timer: Timer } | undefined;
   #failure: unknown;
-  /** Whether another task has replaced a plan. This task must then read its partitions again. */
+  /** Whether another task has replaced one of this task's plans. This task must then rewind to the committed offsets. */
   #isSuperseded = false;
 
   /** `release` closes what the formats have opened. */
@@ -62,7 +62,7 @@ export class S3SinkTask implements SinkTask {
     metrics.gauge('s3_sink_buffered_bytes', 'Memory of the files that are not uploaded yet.', () => this.#size());
   }
 
-  /** A `RetriableError` comes before any of the records is taken. */
+  /** Adds records to their files. If it throws `RetriableError`, it has added none of them, so the worker can retry the same list. */
   async put(records: readonly SinkRecord[]): Promise<void> {
     await this.#takeUp(records);
     await this.#makeRoom();
@@ -78,7 +78,7 @@ export class S3SinkTask implements SinkTask {
     void this.#wake();
   }
 
-  /** Open files stay open also before a revocation. The next owner reads their records again, so that a rebalance makes no small files. */
+  /** Waits briefly for uploads, and returns the offsets that are safe to commit. Open files are not closed, even before a revocation: the next owner reads their records again, so a rebalance creates no small files. */
   async flush(offsets: readonly PartitionOffset[], isLast: boolean): Promise<PartitionOffset[]> {
     const nowMs = this.#context.clock.nowMs();
     for (const position of offsets) this.#partitions.get(nameOf(position))?.files.advance(position.offset, nowMs);
@@ -121,10 +121,7 @@ export class S3SinkTask implements SinkTask {
     }
   }
 
-  /**
-   * Keeps half of the memory for uploads, by closing the largest files. If nothing is being uploaded, the memory belongs to found plans, which fitted it
-   * before and need more records to close.
-   */
+  /** Closes the largest files so that open files use at most half of the memory limit, and waits for uploads while the limit is exceeded. It does not wait if nothing is uploading: the memory then belongs to recovered plans, which can only finish by getting more records. */
   async #makeRoom(): Promise<void> {
     const maxSize = this.#layout.settings['s3.buffer.max.bytes'];
     const open = [...this.#partitions.values()].map(({ files }) => ({
@@ -145,7 +142,7 @@ export class S3SinkTask implements SinkTask {
         );
   }
 
-  /** Returns false if the uploads take too long. Errors: the reason why an uploader has stopped. */
+  /** Waits up to `UPLOAD_WAIT_MS`, and returns false on a timeout. Errors: the error that stopped an uploader. */
   async #awaitUploads(uploads: Promise<unknown>): Promise<boolean> {
     const hasEnded = await withDeadline(
       this.#context.clock,
@@ -157,7 +154,7 @@ export class S3SinkTask implements SinkTask {
     return hasEnded;
   }
 
-  /** Starts the uploads of closed files, and sets the timer for open ones. Returns the running uploads. */
+  /** Starts uploading closed files, and sets the timer for the next rotation. Returns the running uploads. */
   #wake(): Promise<void>[] {
     const running: Promise<void>[] = [];
     let atMs = Number.POSITIVE_INFINITY;

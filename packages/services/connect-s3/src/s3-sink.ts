@@ -1,4 +1,4 @@
-/** The S3 sink as a plugin. Its task, its formats and the SDK of AWS are loaded when they are first needed. */
+/** The S3 sink connector. Its task, the formats and the AWS SDK are loaded on first use. */
 import { ConfigError, type ConnectorContext, defineSink, type Problem, type SinkConnector } from '@skarab/connector';
 import { type ObjectStore, ObjectStoreError } from '@skarab/object-store';
 import { Placement } from './core/placement.ts';
@@ -8,7 +8,7 @@ import { problemsOf, s3Settings } from './s3-settings.ts';
 type Context = ConnectorContext<typeof s3Settings>;
 type OpenStore = (context: Context) => ObjectStore | Promise<ObjectStore>;
 
-/** Returns the sink for a kind of store. */
+/** Defines the sink connector on top of the object store that `openStore` creates. */
 export function objectSink(openStore: OpenStore): SinkConnector<typeof s3Settings> {
   const withStore = async <Result>(context: Context, use: (store: ObjectStore) => Promise<Result>): Promise<Result> => {
     const store = await openStore(context);
@@ -42,7 +42,7 @@ export function objectSink(openStore: OpenStore): SinkConnector<typeof s3Setting
   });
 }
 
-/** A store that is away is no problem of the configuration, because the tasks wait for it. */
+/** Validates `path.format` and access to the bucket. An unavailable store does not fail validation, because the tasks will retry. */
 async function accessProblems(context: Context, store: ObjectStore): Promise<Problem[]> {
   try {
     new Placement(context.settings);

@@ -1,11 +1,11 @@
-/** What the response of an endpoint means for the records of the request. Source: RFC 9110. */
+/** Decides from an HTTP response whether its records were delivered, should be retried, or were rejected. Source: RFC 9110. */
 
-/** `refused` is about these records, and `misconfigured` about all records, which must then not be given up one by one. */
+/** The outcome of a request. `rejected` means that the endpoint does not accept these particular records. `misconfigured` would affect every record, so the task fails instead of dropping them one by one. */
 export type Verdict = 'delivered' | 'retry' | 'refused' | 'misconfigured';
 
 const TEMPORARY = new Set([408, 423, 425, 429]);
 const ABOUT_CONTENT = new Set([400, 409, 412, 413, 422]);
-/** An endpoint cannot stop a task for longer than this. */
+/** The cap on Retry-After, so that an endpoint cannot pause a task indefinitely. */
 const MAX_RETRY_AFTER_MS = 3_600_000;
 
 export function verdictOf(status: number): Verdict {
@@ -14,7 +14,7 @@ export function verdictOf(status: number): Verdict {
   return ABOUT_CONTENT.has(status) ? 'refused' : 'misconfigured';
 }
 
-/** Returns the wait that the header Retry-After asks for, as seconds or as a date. It is 0 without a valid header. */
+/** Parses a Retry-After header (seconds or an HTTP date) into a delay in milliseconds. Returns 0 if the header is missing or invalid. */
 export function retryAfterMs(header: string | undefined, nowMs: number): number {
   const waitMs = /^\d+$/.test(header ?? '') ? 1000 * Number(header) : Date.parse(header ?? '') - nowMs;
   return waitMs > 0 ? Math.min(waitMs, MAX_RETRY_AFTER_MS) : 0;

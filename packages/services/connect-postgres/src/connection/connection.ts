@@ -1,4 +1,4 @@
-/** A session of PostgreSQL whose values are texts in fixed formats, and whose every call has a deadline. */
+/** A PostgreSQL connection that returns all values as strings in fixed formats, and puts a timeout on every call. */
 import { type Clock, withDeadline } from '@skarab/base';
 import type { RetriableError } from '@skarab/connector';
 import type { Client, ClientConfig } from 'pg';
@@ -12,32 +12,32 @@ export interface ConnectionOptions {
   readonly user: string;
   readonly password: string | null;
   readonly tls: TlsOptions;
-  /** What `pg_stat_activity` shows. */
+  /** The `application_name`, which appears in `pg_stat_activity`. */
   readonly applicationName: string;
-  /** The deadline of a query, or 0 for none. A query that misses it ends the connection. */
+  /** The query timeout, or 0 for none. A timeout closes the connection. */
   readonly queryTimeoutMs: number;
-  /** Whether TCP probes an idle connection. Default: true. */
+  /** Whether to enable TCP keepalive. Default: true. */
   readonly keepAlive?: boolean;
-  /** Whether the session accepts the commands of logical replication. Its queries cannot have parameters. */
+  /** Whether to open a logical replication connection. Such a connection does not support query parameters. */
   readonly isReplication?: boolean;
 }
 
-/** The values of a row as PostgreSQL prints them. */
+/** The values of a row in PostgreSQL's text format. */
 export type TextRow = (string | null)[];
 
 const CONNECT_TIMEOUT_MS = 30_000;
 const CLOSE_TIMEOUT_MS = 2000;
-/** The parsers of `pg` would drop microseconds and digits. */
+/** Disables the type parsers of `pg`, which would lose microseconds and decimal digits. */
 const KEEP_TEXT = { getTypeParser: () => (text: string) => text } as NonNullable<ClientConfig['types']>;
-/** The formats of values must not depend on the settings of the server or the user. */
+/** Fixes the text formats of values, so that they do not depend on server or user settings. */
 const FORMATS = `set client_encoding = 'UTF8'; set datestyle = 'ISO'; set intervalstyle = 'postgres'; set timezone = 'UTC';
   set extra_float_digits = 3; set bytea_output = 'hex'; set standard_conforming_strings = on`;
 
-/** All methods reject with `RetriableError` if the database is away or busy, and otherwise with `DatabaseError`. */
+/** A database connection. Its methods reject with `RetriableError` if the database is unavailable or busy, and otherwise with `DatabaseError`. */
 export class Connection implements AsyncDisposable {
-  /** The client of `pg`, for COPY. Pass its errors to `translate`. */
+  /** The underlying `pg` client, for COPY. Pass its errors to `translate`. */
   readonly client: Client;
-  /** Resolves with the reason when the connection has ended, other than by `close` or `destroy`. */
+  /** Resolves with the error if the connection is lost. It does not resolve after `close` or `destroy`. */
   readonly lost: Promise<Error>;
   readonly #options: ConnectionOptions;
   readonly #clock: Clock;
@@ -57,7 +57,7 @@ export class Connection implements AsyncDisposable {
     );
   }
 
-  /** Connects and logs in. Aborting `signal` destroys the connection, also later, and so ends every wait for it. */
+  /** Connects and authenticates. Aborting `signal` at any later time destroys the connection, which rejects all pending calls. */
   static async open(options: ConnectionOptions, clock: Clock, signal: AbortSignal): Promise<Connection> {
     const { Client } = (await import('pg')).default;
     let refusal: unknown;
@@ -76,7 +76,7 @@ export class Connection implements AsyncDisposable {
     throw refusal;
   }
 
-  /** Runs statements after all earlier ones, and returns the rows of the last. With `values`, there must be only one statement. */
+  /** Runs one or more statements after all earlier queries, and returns the rows of the last statement. With `values`, only one statement is allowed. */
   query(sql: string, values: readonly unknown[] = [], timeoutMs = this.#options.queryTimeoutMs): Promise<TextRow[]> {
     const result = this.#lastQuery.then(async () => {
       const results = this.client.query({ text: sql, values: [...values], rowMode: 'array' });
@@ -86,13 +86,13 @@ export class Connection implements AsyncDisposable {
     return result;
   }
 
-  /** Runs a query, and returns each row as an object, with the types that JSON gives its values. */
+  /** Runs a query, and returns each row as an object, converted by PostgreSQL's `to_json`. */
   async objects<Row>(sql: string, values: readonly unknown[] = []): Promise<Row[]> {
     const rows = await this.query(`select to_json(result) from (${sql}) result`, values);
     return rows.map(([json]) => JSON.parse(json!));
   }
 
-  /** Sets the formats of values again, after statements that may have changed them. */
+  /** Resets the session's text formats. Call it after user statements that may have changed them. */
   async fixFormats(): Promise<void> {
     await this.query(FORMATS, [], CONNECT_TIMEOUT_MS);
   }
@@ -103,7 +103,7 @@ export class Connection implements AsyncDisposable {
     return (await this.within(result)).fields.map(({ name }) => name);
   }
 
-  /** Gives a wait for the database a deadline, and translates its errors. */
+  /** Awaits a database operation with a timeout, and translates its errors. */
   within<Result>(work: Promise<Result>, timeoutMs = this.#options.queryTimeoutMs): Promise<Result> {
     const translated = work.catch((error) => Promise.reject(this.translate(error)));
     if (timeoutMs === 0) return translated;
@@ -113,12 +113,12 @@ export class Connection implements AsyncDisposable {
     });
   }
 
-  /** Translates an error of `pg`. */
+  /** Converts a `pg` error to `RetriableError` or `DatabaseError`. */
   translate(error: unknown): RetriableError | DatabaseError {
     return translateError(error, `${this.#options.host}:${this.#options.port}`);
   }
 
-  /** Ends the session after the server has read all that was sent. It never rejects. */
+  /** Closes the connection gracefully, so that the server reads everything already sent. Never rejects. */
   async close(): Promise<void> {
     if (!this.#isClosing) {
       this.#isClosing = true;
@@ -153,7 +153,7 @@ function configOf(options: ConnectionOptions, ssl: NonNullable<ClientConfig['ssl
     port: options.port,
     database: options.database,
     user: options.user,
-    // Without a function, `pg` would send the worker's PGPASSWORD to any host that a configuration names.
+    // Pass a function. Otherwise `pg` falls back to the worker's PGPASSWORD, and would send it to any host that a connector configuration names.
     password: () => options.password ?? '',
     ssl: ssl && { ...(ssl as object) },
     enableChannelBinding: true,

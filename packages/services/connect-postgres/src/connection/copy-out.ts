@@ -1,8 +1,8 @@
-/** Receives the data of `COPY TO` or `START_REPLICATION`, and stops reading from the socket while nobody takes it. */
+/** Receives the data of `COPY TO` or `START_REPLICATION`, with backpressure: it pauses the socket while its queue is full. */
 import type { Submittable, Connection as Wire } from 'pg';
 import type { Connection } from './connection.ts';
 
-/** More would only be decoded earlier. The buffers of the socket keep the server busy meanwhile. */
+/** The queue size at which the socket is paused. A larger queue would not help, because the socket buffers already keep the server busy. */
 const MAX_QUEUED_BYTES = 64 * 1024;
 
 export interface CopyListener<Item> {
@@ -12,11 +12,11 @@ export interface CopyListener<Item> {
   onChange(): void;
 }
 
-/** `pg` calls the methods whose names start with `submit` and `handle`. */
+/** A streaming query, implemented as a `Submittable` of `pg`. The library calls `submit` and the `handle…` methods. */
 export class CopyOut<Item> implements Submittable {
   /** Why the command has failed. */
   error: Error | undefined;
-  /** Whether the command has ended, in any way. Items may still be queued. */
+  /** Whether the command has completed or failed. Items may still be queued. */
   hasEnded = false;
   readonly #connection: Connection;
   readonly #sql: string;
@@ -61,7 +61,7 @@ export class CopyOut<Item> implements Submittable {
     try {
       this.#items.push(this.#listener.decode(chunk));
     } catch (error) {
-      // An exception would reach the socket's event, and so end the process.
+      // Do not throw: the error would escape from the socket's event handler and crash the process.
       this.#isDiscarding = true;
       this.handleError(error as Error);
       return;

@@ -1,16 +1,16 @@
-/** Quotes names and texts for SQL. */
+/** Quotes SQL identifiers and string literals. */
 
-/** Quotes the name of a column, a table or another object. */
+/** Quotes an identifier, such as a column or table name. */
 export function quoteName(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }
 
-/** Quotes a table with its schema. */
+/** Returns the quoted, schema-qualified name of a table. */
 export function quoteTable(table: { readonly schema: string; readonly name: string }): string {
   return `${quoteName(table.schema)}.${quoteName(table.name)}`;
 }
 
-/** Quotes a text. Every `Connection` has `standard_conforming_strings`, so a backslash needs no escape. */
+/** Quotes a string literal. Backslashes need no escaping, because every `Connection` enables `standard_conforming_strings`. */
 export function quoteText(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }

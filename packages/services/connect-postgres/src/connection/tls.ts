@@ -1,4 +1,4 @@
-/** TLS with the modes and files of PostgreSQL's JDBC driver. */
+/** TLS options, with the `sslmode` values and file formats of PostgreSQL's JDBC driver. */
 import type { ConnectionOptions } from 'node:tls';
 import { crypto } from '@skarab/base';
 import { readNamedFile } from '@skarab/config';
@@ -7,7 +7,7 @@ export const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 
 
 export interface TlsOptions {
   readonly mode: (typeof SSL_MODES)[number];
-  /** The path of the trusted certificates, in PEM or DER. Default: those that Node trusts. */
+  /** The path of the trusted CA certificates, in PEM or DER. Default: Node's built-in CAs. */
   readonly rootCertificate?: string | null;
   /** The path of the client's certificate, in PEM or DER. */
   readonly certificate?: string | null;
@@ -16,7 +16,7 @@ export interface TlsOptions {
   readonly keyPassword?: string | null;
 }
 
-/** Returns the ways to connect, in the order in which to try them. False means without TLS. Errors: those of reading the files. */
+/** Returns the TLS options to try, in order. `false` stands for a plaintext connection. Errors: those of reading the files. */
 export function tlsAttempts(tls: TlsOptions): (ConnectionOptions | false)[] {
   if (tls.mode === 'disable') return [false];
   const verifies = tls.mode.startsWith('verify');

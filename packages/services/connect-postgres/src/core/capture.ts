@@ -1,4 +1,4 @@
-/** What all parts of a task's core share. */
+/** The capture configuration of a source task: its settings, table and column filters, and column rules. */
 import type { Logger, Properties } from '@skarab/connector';
 import { columnRules } from './column-rules.ts';
 import { Selection } from './selection.ts';
@@ -11,7 +11,7 @@ export interface Capture {
   readonly logger: Logger;
 }
 
-/** Errors: `ConfigError`. */
+/** Compiles the filters and column rules. Errors: `ConfigError`. */
 export function captureOf({
   settings,
   properties,

@@ -1,4 +1,23 @@
-/** Turns the messages of the replication stream into records with offsets, and leaves out those that an earlier task has delivered. */
+/**
+ * Turns replication messages into records with source offsets, and skips the records that an earlier task has delivered.
+ *
+ * Resuming is harder than "skip everything up to the last LSN". PostgreSQL streams whole transactions in commit order, but each change keeps the LSN at which it was written. Concurrent transactions therefore make LSNs go backwards:
+ *
+ * ```text
+ * in the WAL             in the stream
+ * 100  A: INSERT         110  B: INSERT
+ * 110  B: INSERT         120  B: COMMIT
+ * 120  B: COMMIT         100  A: INSERT     lower than 110, but not delivered yet
+ * 130  A: UPDATE         130  A: UPDATE
+ * 140  A: COMMIT         140  A: COMMIT
+ * ```
+ *
+ * A task that stopped after B and then skipped all LSNs up to 120 would lose A's insert. So an offset has two parts: the end of the last complete transaction (`lsn_commit`), and a position inside the next one (`txId` and `lsn`).
+ *
+ * Suppose that a task stops after A's insert. Its offset is `{ lsn_commit: 120, txId: A, lsn: 100 }`. The next task starts the stream at 120, and PostgreSQL sends all of A again. The task skips the change at 100, and delivers the one at 130. LSNs of changes are compared only within one transaction, where they never decrease. Only `lsn_commit` is ever confirmed to the replication slot.
+ *
+ * Two more cases need counters. Rows written by COPY can share an LSN, so `lsn_events_processed` numbers them. And one change can produce up to three records, so `partial_records` says how many of them were delivered.
+ */
 import { DataError, type SourceItem, type SourceKey, type SourcePosition } from '@skarab/connector';
 import type { Capture } from './capture.ts';
 import { type Lsn, lsnToText } from './lsn.ts';
@@ -10,14 +29,14 @@ import { TransactionCounts } from './transaction-counts.ts';
 import type { UnreadRows } from './unread-rows.ts';
 
 export interface StreamStart {
-  /** The stream has the transactions that commit from here on. */
+  /** The stream contains the transactions that commit at or after this LSN. */
   readonly lsn: Lsn;
   /** Whether `lsn` comes from a stored offset. */
   readonly isStored: boolean;
   readonly resume: ResumePoint | undefined;
-  /** The end of the WAL at the start. The transaction of `resume` has committed before it. */
+  /** The end of the WAL when the task started. The transaction in `resume` committed before this LSN. */
   readonly walEnd: Lsn;
-  /** Whether each transaction of the database ends one of Kafka. */
+  /** Whether each database transaction ends a Kafka transaction (`transaction.boundary=connector`). */
   readonly endsTransactions: boolean;
 }
 
@@ -26,21 +45,21 @@ interface Transaction {
   provenance: Provenance;
   readonly timeUs: number | bigint;
   readonly counts: TransactionCounts | undefined;
-  /** The position of the latest change, and how many changes had it. */
+  /** The LSN of the latest change. `count` is the number of changes so far with this LSN. */
   lsn: Lsn;
   count: number;
-  /** The offset after the latest change that had records. */
+  /** The source offset of the latest change that produced records. */
   offset: SourceKey;
 }
 
 const NO_TABLE = { schema: '', name: '' };
 
 export class ChangeStream {
-  /** The captured tables by their oids. The host describes a table before it passes its changes. */
+  /** The captured tables by OID. The caller must add a table here before passing its changes to `accept`. */
   readonly tables = new Map<number, Table>();
-  /** Fields that every offset gets: the state of snapshots. */
+  /** The snapshot state, as extra fields that are added to every source offset. */
   extras: SourceKey | undefined;
-  /** Set while the stream catches up with a first snapshot that must not double its records. */
+  /** The rows that a resumed initial snapshot will still deliver. While it is set, the stream skips writes to those rows. */
   unread: UnreadRows | undefined;
   readonly #capture: Capture;
   readonly #records: RecordFactory;
@@ -59,7 +78,7 @@ export class ChangeStream {
     this.#resume = start.resume;
   }
 
-  /** All transactions that committed before this position have been passed on. */
+  /** All transactions that committed before this LSN have been emitted. */
   get reached(): Lsn {
     return this.#reached;
   }
@@ -69,14 +88,14 @@ export class ChangeStream {
     return this.#transaction === undefined && this.#resume === undefined;
   }
 
-  /** Returns whether all transactions before `lsn` have been passed on, given the message that comes next. */
+  /** Whether all transactions that committed before `lsn` have been emitted. It peeks at the `next` message, which may prove that. */
   hasPassed(lsn: Lsn, next: Message | undefined): boolean {
     if (!this.isBetweenTransactions) return false;
     if (next?.kind === 'BEGIN' ? next.commitLsn >= lsn : next?.kind === 'MESSAGE' && next.lsn > lsn) this.#advance(lsn);
     return this.#reached >= lsn;
   }
 
-  /** Returns whether no earlier task has delivered a change, which is the next message. */
+  /** Whether the next change is new, that is, not already delivered by an earlier task. Call it before `accept`. */
   isNew({ lsn }: RowChange): boolean {
     const transaction = this.#transaction!;
     return (
@@ -85,7 +104,7 @@ export class ChangeStream {
     );
   }
 
-  /** Returns the position between two transactions. */
+  /** Returns the current source offset. It is valid only between transactions. */
   position(): SourcePosition {
     const lsn = compact(this.#reached);
     const sourceOffset = {
@@ -99,13 +118,13 @@ export class ChangeStream {
     return { sourcePartition: this.#records.partition, sourceOffset };
   }
 
-  /** Appends the position between two transactions, with a record if there is one. */
+  /** Appends the current between-transactions offset to `out`, attached to `record` if one is given. */
   checkpoint(out: SourceItem[], record?: Draft): void {
     out.push({ ...record, ...this.position() });
     if (this.#start.endsTransactions) out.push({ transaction: 'commit' });
   }
 
-  /** Appends the items of a message. Errors: `DataError`. */
+  /** Processes one replication message, and appends the resulting records and offsets to `out`. Errors: `DataError`. */
   accept(message: Message, out: SourceItem[]): void {
     switch (message.kind) {
       case 'INSERT':
@@ -138,7 +157,7 @@ export class ChangeStream {
     }
   }
 
-  /** Applies `event.processing.failure.handling.mode` to an error of one change or row. */
+  /** Handles a row that cannot be converted, according to `event.processing.failure.handling.mode`: throws, warns or ignores it. */
   tolerate(error: unknown, table: Table, lsn: Lsn): void {
     if (!(error instanceof DataError)) throw error;
     const mode = this.#capture.settings['event.processing.failure.handling.mode'];
@@ -229,7 +248,7 @@ export class ChangeStream {
     this.checkpoint(out, record);
   }
 
-  /** The rows of one COPY share a position. */
+  /** Counts the changes that have this LSN. There can be several, because rows written by COPY share one. */
   #count(lsn: Lsn): Transaction {
     const transaction = this.#transaction!;
     transaction.count = lsn === transaction.lsn ? transaction.count + 1 : 1;
@@ -237,7 +256,7 @@ export class ChangeStream {
     return transaction;
   }
 
-  /** Gives records their field `transaction`. */
+  /** Sets the `transaction` field of each record, if `provide.transaction.metadata` is enabled. */
   #number(records: Draft[], tableId: string, lsn: Lsn): Draft[] {
     const { counts } = this.#transaction!;
     if (counts !== undefined)
@@ -245,7 +264,7 @@ export class ChangeStream {
     return records;
   }
 
-  /** Only the last record of a change gets its offset. The others keep the previous one, so that Debezium would repeat the change. */
+  /** Appends the records of one change, skipping those that were already delivered. Only the last record gets the change's own offset. The others get the previous offset plus `partial_*` fields, so that Debezium, which ignores those fields, would repeat the whole change after a switch. */
   #emit(records: readonly Draft[], type: string, lsn: Lsn, out: SourceItem[]): void {
     const { length } = records;
     if (length === 0) return;

@@ -1,4 +1,4 @@
-/** The default of a column's field. As in Debezium, a default that is computed, such as `now()`, becomes the zero of its type. */
+/** Derives a field's default value from its column's SQL default. As in Debezium, a computed default such as `now()` becomes the type's zero value. */
 import { DataError, Decimal } from '@skarab/connector';
 import type { ColumnInfo } from './table-info.ts';
 import type { ColumnType } from './types/column-type.ts';
@@ -7,7 +7,7 @@ import { precisionAndScale } from './types/numbers.ts';
 const COMPUTED = /^\(?[\w.]+\(.*\)|^(current_(timestamp|time|date)|localtime(stamp)?)$/is;
 const LITERAL = /'([^']*(?:''[^']*)*)'/;
 
-/** The types that have defaults, with the literals that are valid for them, and what replaces a computed default if that is not the zero. */
+/** For each group of types that supports defaults: a pattern for valid literals, and optionally the value to use for a computed default instead of the zero value. */
 const KINDS: readonly (readonly [types: RegExp, literal: RegExp, computed?: string])[] = [
   [/^int[248]$/, /^-?\d+$/],
   [/^float[48]$/, /^(-?[\d.]+(e[+-]?\d+)?|NaN|-?Infinity)$/],
@@ -32,7 +32,7 @@ function textOf({ type, default: expression }: ColumnInfo, zero: string): string
   return type.name === 'bool' ? literal[0] : literal;
 }
 
-/** Returns undefined if the field has no default. */
+/** Returns the default value for a column's field, or undefined if it has none. */
 export function defaultOf(column: ColumnInfo, type: ColumnType): unknown {
   const text = textOf(column, type.zero);
   if (text === undefined || type.schema.type === 'struct') return undefined;

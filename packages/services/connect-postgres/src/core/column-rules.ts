@@ -1,4 +1,4 @@
-/** The settings that mask, hash, truncate or describe single columns. Their names carry their arguments, as in `column.mask.with.12.chars`. */
+/** The settings that mask, hash or truncate a column, or propagate its source type. Their arguments are part of their names, as in `column.mask.with.12.chars`. */
 import { Buffer } from 'node:buffer';
 import { crypto } from '@skarab/base';
 import { ConfigError, type Properties } from '@skarab/connector';
@@ -7,11 +7,11 @@ import type { ColumnInfo } from './table-info.ts';
 import { jdbcSizeOf } from './types/jdbc-size.ts';
 
 export interface ColumnEffect {
-  /** What the field's schema says about it. */
+  /** The parameters to add to the field's schema. */
   readonly parameters: Readonly<Record<string, string>>;
-  /** Changes a value, which may be null. */
+  /** Transforms a column value, which may be null. */
   readonly change?: (value: unknown) => unknown;
-  /** Whether the effect hides a text, and so can do nothing for a field of another type. */
+  /** Whether this is a mask. Masks apply only to string fields. */
   readonly isMask?: boolean;
 }
 
@@ -24,7 +24,7 @@ function mask(length: string): EffectOf {
   return () => ({ ...MASKED, change: () => stars });
 }
 
-/** The first version of the hash takes what Java's ObjectOutputStream writes for a string. */
+/** Serializes a string as Java's ObjectOutputStream does. Version 1 of Debezium's column hash digests these bytes. */
 function javaSerialized(text: string): Buffer {
   const bytes: number[] = [];
   for (let index = 0; index < text.length; index++) {
@@ -46,7 +46,7 @@ function hash(version: string | undefined, algorithm: string, salt: string): Eff
     .replace(/^sha(-|$)/, 'sha')
     .replace('/', '-')
     .replace(/^sha$/, 'sha1');
-  // The name of this setting contains the salt, which an error must not show.
+  // Report a shortened setting name, because the real name contains the salt.
   if (!crypto().getHashes().includes(name))
     throw new ConfigError('column.mask.hash', algorithm, 'Use MD5, SHA-1, SHA-256, SHA-384, SHA-512 or one of SHA3');
   const digest = (text: string): string =>
@@ -73,7 +73,7 @@ function truncate(limit: string): EffectOf {
       : undefined;
 }
 
-/** The JDBC driver calls an integer that takes its default from a sequence by this name. */
+/** The type names that the JDBC driver reports for integer columns whose default comes from a sequence. */
 const SERIALS = new Map(Object.entries({ int2: 'smallserial', int4: 'serial', int8: 'bigserial' }));
 const typeNameOf = ({ type, default: expression }: ColumnInfo): string =>
   (expression?.includes('nextval(') && SERIALS.get(type.name)) || type.name;
@@ -95,7 +95,7 @@ const RULES: readonly (readonly [name: RegExp, create: (...parts: string[]) => E
   [/^(?:column|datatype)\.propagate\.source\.type$/, () => describe],
 ];
 
-/** Returns a function that finds the effect on a column of the table `schema.table`. Errors: `ConfigError`. */
+/** Compiles the column rules into a function that returns the rule for a column. `tableId` is `schema.table`. Errors: `ConfigError`. */
 export function columnRules(properties: Properties): (tableId: string, column: ColumnInfo) => ColumnEffect | undefined {
   const names = Object.keys(properties);
   const misspelled = names.find(

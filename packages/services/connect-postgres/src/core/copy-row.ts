@@ -5,7 +5,7 @@ import type { Tuple } from './pgoutput.ts';
 const ESCAPED: Readonly<Record<string, string>> = { b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
 const unescapeLetter = (_: string, letter: string): string => ESCAPED[letter] ?? letter;
 
-/** Decodes one line of `COPY TO` into the texts that pgoutput would send for the same row. */
+/** Decodes one line of `COPY TO` output into the same column strings that pgoutput would send for that row. */
 export function decodeCopyRow(bytes: Buffer): Tuple {
   const line = bytes.toString(undefined, 0, bytes.length - 1);
   const values: (string | null)[] = line.split('\t');

@@ -81,7 +81,7 @@ export const transactionSchemas = {
   ),
 };
 
-/** `content` is the schema of a logical message's bytes. */
+/** Returns the key and value schemas of logical decoding messages. `content` is the schema of the message body. */
 export function messageSchemas(content: Schema) {
   const message = schemaOf.struct(
     { prefix: optionalString, content: { ...content, optional: true } },

@@ -1,6 +1,7 @@
 /**
- * Finds the rows that a transaction may hide from consumers. With a DEFERRABLE key, two rows can have the same key for a while, as when a statement swaps
- * keys. The record of the row that leaves the key then also deletes the row that stays. So such keys are read again, by an incremental snapshot.
+ * Detects rows that consumers would wrongly see as deleted because of a DEFERRABLE key.
+ *
+ * With such a key, two rows can briefly share a key value, for example while a statement swaps the keys 1 and 2. Row A moves from 1 to 2, and then row B moves from 2 to 1. B's change emits a delete for key 2, which erases A downstream. So these keys are read again by an incremental snapshot.
  */
 import { getOrInsert } from '@skarab/base';
 import { quoteName, quoteText } from '../connection/sql.ts';
@@ -9,23 +10,23 @@ import { withOldValues } from './record-factory.ts';
 import type { SnapshotRequest } from './signal.ts';
 import type { Table } from './table.ts';
 
-/** Beyond this many keys, every key that a row leaves is suspected. */
+/** The maximum number of new keys tracked per table and transaction. Above it, every key that a row gives up is read again. */
 const MAX_TAKEN = 100_000;
-/** A filter is part of each offset. Beyond this length, or this many pending requests, the whole table is read. */
+/** Filters are stored in every source offset, so they must stay small. Above this length, or with `MAX_PENDING` queued requests, the whole table is read instead. */
 const MAX_FILTER_LENGTH = 2000;
 const MAX_PENDING = 20;
 
 interface Keys {
-  /** The keys that rows have taken in this transaction, as conditions of SQL. */
+  /** The keys that rows have been given in this transaction, each as an SQL condition. */
   readonly taken: Set<string>;
-  /** Selects those of them that a row has left afterwards. */
+  /** An SQL condition that selects the taken keys that some row gave up afterwards. */
   filter: string;
 }
 
 export class KeyCollisions {
   readonly #byTable = new Map<string, Keys>();
 
-  /** Takes each change of a table with a deferrable key. */
+  /** Tracks one change. Call it for each change of a table with a deferrable key. */
   observe({ id, info }: Table, change: RowChange): void {
     const names = info.columns.map(({ name }) => name);
     const conditionOf = (tuple: Tuple | undefined): string | undefined => {
@@ -42,7 +43,7 @@ export class KeyCollisions {
     if (taken !== undefined && !isFull) keys.taken.add(taken);
   }
 
-  /** Ends the transaction, and returns what must be read again. `pending` is the number of requests in the queue. */
+  /** Ends the transaction, and returns snapshot requests for the affected keys. `pending` is the number of requests already queued. */
   commit(pending: number): SnapshotRequest[] {
     if (this.#byTable.size === 0) return [];
     const requests = [...this.#byTable].flatMap(([table, { filter }]) => {

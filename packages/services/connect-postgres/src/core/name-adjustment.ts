@@ -8,7 +8,7 @@ function escaped(character: string): string {
   return `_u${hex.length <= 2 ? '00' : ''}${hex}`;
 }
 
-/** The name of a schema may contain dots. */
+/** Adjusts a schema name. Unlike a field name, it may contain dots. */
 export function adjustSchemaName(name: string, mode: AdjustmentMode): string {
   if (mode === 'avro')
     return name

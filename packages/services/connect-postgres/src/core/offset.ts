@@ -1,29 +1,28 @@
 /**
- * The stored offset, in Debezium's format.
+ * The source offset, in Debezium's format. change-stream.ts explains it with an example.
  *
- * Only commits are in order in the stream. So an offset names the end of the last complete transaction (`lsn_commit`), and a place within the next one: its id
- * (`txId`), the position of a change (`lsn`), and how many changes had that position (`lsn_events_processed`).
+ * An offset holds the end of the last complete transaction (`lsn_commit`), and a position within the next one: the transaction ID (`txId`), the LSN of a change (`lsn`), and the number of changes so far with that LSN (`lsn_events_processed`).
  */
 import { PermanentError, type SourceKey } from '@skarab/connector';
 import type { Lsn } from './lsn.ts';
 
-/** A place within a transaction. */
+/** The position up to which a partly delivered transaction is already in Kafka. */
 export interface ResumePoint {
   readonly xid: number;
   readonly lsn: Lsn;
-  /** The number of the change among those at `lsn`, from 1. It is 0 for a logical message, and -1 for the start of the transaction. */
+  /** The 1-based index of the change among those with the same `lsn`. It is 0 for a logical decoding message, and -1 for BEGIN. */
   readonly count: number;
-  /** Whether all records of this change are in Kafka. Debezium's offset only proves that for the first. */
+  /** Whether all records of this change are in Kafka. An offset written by Debezium guarantees only the first record. */
   readonly isComplete: boolean;
-  /** The position of a later change of which only the first `partialRecords` records are in Kafka. A delete has two records, and a new key has three. */
+  /** The LSN of a later change, of which only the first `partialRecords` records are in Kafka. A delete produces two records, and a key change three. */
   readonly partialLsn: Lsn | undefined;
   readonly partialRecords: number;
 }
 
 export interface StoredOffset {
-  /** Where the stream continues. */
+  /** The LSN at which streaming resumes. */
   readonly lsn: Lsn;
-  /** Whether `lsn` is the end of a transaction. Debezium's first offsets only have a position somewhere before it. */
+  /** Whether `lsn` is exactly the end of a transaction. Debezium's offsets before its first commit have only an earlier LSN. */
   readonly isExact: boolean;
   readonly resume: ResumePoint | undefined;
   readonly isSnapshotInterrupted: boolean;
@@ -31,7 +30,7 @@ export interface StoredOffset {
 
 const IN_TRANSACTION = ['BEGIN', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'MESSAGE'];
 
-/** The fields of an offset whose first snapshot has not ended. Both implementations then start it again. */
+/** The offset fields that mark an unfinished initial snapshot. Both this connector and Debezium recognize them after a restart. */
 export const SNAPSHOT_RUNNING = {
   snapshot: 'INITIAL',
   snapshot_completed: false,
@@ -45,7 +44,7 @@ function integerOf(offset: SourceKey, name: string): bigint | undefined {
   throw new PermanentError(`The field ${name} of the offset must be a whole number that is not negative`);
 }
 
-/** Errors: `PermanentError` if the offset is malformed. */
+/** Parses a stored source offset. Errors: `PermanentError` if it is malformed. */
 export function readOffset(offset: SourceKey): StoredOffset {
   const commit = integerOf(offset, 'lsn_commit');
   const lsn = commit ?? integerOf(offset, 'lsn_proc') ?? integerOf(offset, 'lsn');
@@ -74,12 +73,12 @@ function resumePointOf(offset: SourceKey): ResumePoint | undefined {
   };
 }
 
-/** Returns a number if that is exact, as offsets have it when they are read. */
+/** Converts a bigint to a number if that loses no precision, which is how offsets look after a round trip through JSON. */
 export function compact(value: bigint): number | bigint {
   return value <= 9_007_199_254_740_991n ? Number(value) : value;
 }
 
-/** Returns how many of the `length` records of a change were in Kafka at `resume`, which is in the same transaction. Within one, positions never decrease. */
+/** Returns how many of a change's `length` records were already delivered at `resume`. Both must be in the same transaction, where LSNs never decrease. */
 export function recordsSent(resume: ResumePoint, lsn: Lsn, count: number, length: number): number {
   if (lsn < resume.lsn || (lsn === resume.lsn && count < resume.count)) return length;
   if (lsn === resume.lsn && count === resume.count) return resume.isComplete ? length : 1;

@@ -1,10 +1,10 @@
-/** Debezium's lists of regular expressions. */
+/** Parses Debezium's comma-separated lists of regular expressions. */
 import { JavaPattern } from '@skarab/connector';
 
-/** A comma separates patterns, unless it is escaped or stands in braces or brackets. */
+/** Matches one pattern of a list. A comma is a separator unless it is escaped or inside braces or brackets. */
 const ONE_PATTERN = /(?:\\.|\{\d*,\d*\}|\[[^\]]*\]|[^,])+/gs;
 
-/** Returns the patterns of a list. Each must match a whole name, in any case. Errors: `SyntaxError`. */
+/** Compiles a list of patterns. Each matches whole names, ignoring case. Errors: `SyntaxError`. */
 export function patternsOf(list: string | null | undefined): JavaPattern[] {
   const texts = (list?.match(ONE_PATTERN) ?? []).map((text) => text.trim());
   return texts.filter((text) => text !== '').map((text) => new JavaPattern(text, { ignoreCase: true }));
@@ -14,7 +14,7 @@ export function matchesAny(patterns: readonly JavaPattern[], name: string): bool
   return patterns.some((pattern) => pattern.test(name));
 }
 
-/** Returns whether a name passes a pair of lists. An empty list has no effect. */
+/** Returns a filter for an include list and an exclude list. An empty list has no effect. */
 export function nameFilter(include: string | null, exclude: string | null = null): (name: string) => boolean {
   const [included, excluded] = [patternsOf(include), patternsOf(exclude)];
   return (name) => (included.length === 0 || matchesAny(included, name)) && !matchesAny(excluded, name);
@@ -39,7 +39,7 @@ export function entriesOf(list: string | null, separator: string): [pattern: str
   });
 }
 
-/** Returns undefined unless the pattern matches the whole name. As on the JVM, the first match is replaced, which may be shorter. */
+/** Applies a regex replacement to a name, or returns undefined if the pattern does not match the whole name. As on the JVM, it replaces the first match, which may be only part of the name. */
 export function renamed(name: string, pattern: JavaPattern, replacement: string): string | undefined {
   return pattern.test(name) ? pattern.replaceFirst(name, replacement) : undefined;
 }

@@ -2,19 +2,19 @@
 import { Buffer } from 'node:buffer';
 import type { Lsn } from './lsn.ts';
 
-/** The values of a row as texts. Undefined stands for a TOAST value that an update has not changed, which the server leaves out. */
+/** The column values of a row, in text format. Undefined stands for an unchanged TOAST value, which the server omits from an update. */
 export type Tuple = readonly (string | null | undefined)[];
 
 export interface RelationColumn {
   readonly name: string;
   readonly typeId: number;
-  /** The length, precision or scale of the type, or -1. */
+  /** The type modifier (`atttypmod`), which encodes length, precision or scale. It is -1 if there is none. */
   readonly modifier: number;
   /** Whether the column belongs to the replica identity. */
   readonly isIdentity: boolean;
 }
 
-/** A table as it was when the following changes were made. */
+/** A Relation message: the definition of a table at the time of the changes that follow. */
 export interface Relation {
   readonly kind: 'relation';
   readonly id: number;
@@ -30,7 +30,7 @@ export interface RowChange {
   readonly lsn: Lsn;
   readonly relationId: number;
   readonly before: Tuple | undefined;
-  /** Whether `before` has all columns. Otherwise those outside the replica identity are null. */
+  /** Whether `before` has all columns (REPLICA IDENTITY FULL). Otherwise the columns outside the replica identity are null. */
   readonly isBeforeWhole: boolean;
   readonly after: Tuple | undefined;
 }
@@ -38,14 +38,14 @@ export interface RowChange {
 export interface Begin {
   readonly kind: 'BEGIN';
   readonly lsn: Lsn;
-  /** Where the transaction's commit record starts. */
+  /** The LSN at which the transaction's commit record starts. */
   readonly commitLsn: Lsn;
-  /** Microseconds since 1970. */
+  /** The commit time, in microseconds since the Unix epoch. */
   readonly commitTimeUs: bigint;
   readonly xid: number;
 }
 
-/** What `pg_logical_emit_message` has written. */
+/** A logical decoding message, written by `pg_logical_emit_message`. */
 export interface LogicalMessage {
   readonly kind: 'MESSAGE';
   readonly lsn: Lsn;
@@ -75,7 +75,7 @@ export type Message =
 
 /** PostgreSQL counts microseconds from the year 2000. */
 const EPOCH_US = 946_684_800_000_000n;
-/** The type, two positions and a time precede the message of the output plugin. */
+/** The size of the XLogData header before each pgoutput message: a type byte, two LSNs and a timestamp. */
 const XLOG_DATA_HEADER_SIZE = 25;
 
 class Reader {
@@ -201,7 +201,7 @@ function decodeRelation(reader: Reader): Relation {
   return { kind: 'relation', id, schema, name, identity, columns };
 }
 
-/** Encodes a standby status update. The server may discard all that committed before `confirmed`; 0 confirms nothing. */
+/** Encodes a standby status update. The server may then discard the WAL of transactions that committed before `confirmed`. An LSN of 0 confirms nothing. */
 export function encodeStatus(received: Lsn, confirmed: Lsn, nowMs: number, wantsReply: boolean): Buffer {
   const bytes = Buffer.alloc(34, 'r');
   bytes.writeBigInt64BE(received, 1);

@@ -1,4 +1,4 @@
-/** Creates Debezium's records. Their offsets are set later, when it is known how many records a change has. */
+/** Creates records in Debezium's format. `ChangeStream` sets their source offsets later, once it knows how many records a change has. */
 import { type Header, type Schema, type SourceKey, schemaOf } from '@skarab/connector';
 import {
   DEBEZIUM_VERSION,
@@ -26,7 +26,7 @@ export interface Draft {
   sourceOffset: SourceKey;
 }
 
-/** A time since 1970 in the three units of Debezium's records. */
+/** A time since the Unix epoch, in the three units that Debezium's records use. */
 export interface Time {
   readonly ms: bigint;
   readonly us: bigint;
@@ -35,11 +35,11 @@ export interface Time {
 
 export const timeOf = (us: bigint): Time => ({ ms: us / 1000n, us, ns: us * 1000n });
 
-/** What the changes of one transaction or snapshot have in common. */
+/** The parts of the `source` field that all changes of one transaction or snapshot share. */
 export interface Provenance {
   readonly time: Time;
   readonly txId: bigint | null;
-  /** The start of the field `sequence`, with the end of the previous transaction. */
+  /** The first half of the `source.sequence` JSON string, which holds the previous transaction's commit LSN. */
   readonly sequenceStart: string;
   readonly origin?: string;
   readonly originLsn?: Lsn;
@@ -62,7 +62,7 @@ export class RecordFactory {
   readonly #messageSchemas: ReturnType<typeof messageSchemas>;
   #now = timeOf(0n);
 
-  /** `runId` differs for each start of a task. */
+  /** `runId` is a random ID for this start of the task. It goes into the header `__debezium.context.runId`. */
   constructor(settings: SourceSettings, runId: string) {
     this.#settings = settings;
     this.#prefix = settings['topic.prefix'];
@@ -84,7 +84,7 @@ export class RecordFactory {
     this.#headers = settings['extended.headers.enabled'] ? headers : undefined;
   }
 
-  /** The time at which the task processes the following records. */
+  /** The processing time for the next records. It becomes their `ts_ms`, `ts_us` and `ts_ns`. */
   get now(): Time {
     return this.#now;
   }
@@ -93,7 +93,7 @@ export class RecordFactory {
     this.#now = timeOf(BigInt(nowMs) * 1000n);
   }
 
-  /** Returns the field `source`. As in Debezium, the stream leaves `snapshot` to its default. */
+  /** Builds the envelope's `source` field. As in Debezium, streamed changes leave `snapshot` null, so the schema default applies. */
   source(table: TableName, from: Provenance, lsn: Lsn, snapshot: SnapshotMark | null = null): Row {
     return {
       version: DEBEZIUM_VERSION,
@@ -115,7 +115,7 @@ export class RecordFactory {
     };
   }
 
-  /** Returns the record of a row in a snapshot (`r`), or of an insert (`c`). Errors: `DataError`. */
+  /** Creates the record for a snapshot read (`r`) or an insert (`c`). Errors: `DataError`. */
   ofRow(op: 'r' | 'c', table: Table, tuple: Tuple, source: Row): Draft {
     const key = keyOf(table, tuple);
     const after = table.value.decode(tuple);
@@ -177,7 +177,7 @@ export class RecordFactory {
     return this.#other(`${this.#prefix}.message`, this.#messageSchemas, { prefix }, value);
   }
 
-  /** Returns the record for the start or the end of a transaction. */
+  /** Creates a transaction metadata record (BEGIN or END). */
   ofTransaction(value: Row): Draft {
     const topic = [this.#prefix, this.#settings['topic.transaction']].join(this.#settings['topic.delimiter']);
     return this.#other(topic, transactionSchemas, { id: value['id'] }, value);
@@ -251,7 +251,7 @@ export function withOldValues({ before, after }: RowChange): Tuple | undefined {
   return after.map((text, index) => (text === undefined ? (before[index] ?? undefined) : text));
 }
 
-/** A column that the old row lacks does not count. Its former value is unknown, and a delete of an invented key would be wrong. */
+/** Whether an update changed the row's key. It returns false if the old row lacks a key column, because the old key is then unknown and must not be deleted. */
 function hasNewKey(table: Table, { before, isBeforeWhole }: RowChange, next: Tuple): boolean {
   const { indexes } = table.key;
   return (

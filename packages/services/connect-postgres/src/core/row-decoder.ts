@@ -1,4 +1,4 @@
-/** Turns the texts of a row into a struct. Everything that depends only on the table is prepared once. */
+/** Converts the column strings of a row to a Connect struct. Schemas and parsers are prepared once per table. */
 import { Buffer } from 'node:buffer';
 import { DataError, type Field, PermanentError, type Schema } from '@skarab/connector';
 import type { Capture } from './capture.ts';
@@ -12,26 +12,26 @@ import { mapType } from './types/type-map.ts';
 export type Row = Record<string, unknown>;
 
 interface ColumnDecoder extends Field {
-  /** The place of the column in a tuple. */
+  /** The column's index in a tuple. */
   readonly index: number;
   readonly isRequired: boolean;
   readonly parse: (text: string) => unknown;
-  /** The value of a NULL, which is not null only under a mask. */
+  /** The field value for SQL NULL. It is null unless the column is masked. */
   readonly ofNull: unknown;
-  /** The value if an old row lacks the column. */
+  /** The field value for a column that the old row omits because it is not in the replica identity. */
   readonly ofAbsent: unknown;
   readonly ofUnchanged: unknown;
 }
 
 export class RowDecoder {
   readonly fields: readonly Field[];
-  /** The places in a tuple that it reads. */
+  /** The tuple indexes of the columns that this decoder reads. */
   readonly indexes: readonly number[];
   readonly #columns: readonly ColumnDecoder[];
-  /** Copies of one object share their layout, which is faster than adding properties. */
+  /** An object with all fields set to null. Copying it is faster in V8 than adding properties one by one. */
   readonly #template: Row;
 
-  /** A key has no masks, and none of its values may be lost. Errors: `PermanentError` if two fields get the same name. */
+  /** Prepares a decoder for the key or the value. Key columns are never masked, and their conversion errors are never tolerated. Errors: `PermanentError` if two fields get the same name. */
   constructor(table: TableInfo, indexes: readonly number[], part: 'key' | 'value', capture: Capture) {
     this.#columns = indexes.flatMap((index) => columnDecoder(table, index, part, capture) ?? []);
     this.fields = this.#columns.map(({ name, schema }) => ({ name, schema }));
@@ -43,7 +43,7 @@ export class RowDecoder {
       );
   }
 
-  /** Returns undefined if a field that is required would be null. In a tuple that is not whole, null means absent. Errors: `DataError`. */
+  /** Decodes a tuple, or returns undefined if a required field would be null. If `isWhole` is false, a null means that the column was omitted. Errors: `DataError`. */
   decode(tuple: Tuple, isWhole = true): Row | undefined {
     const row = { ...this.#template };
     for (const column of this.#columns) {
@@ -106,7 +106,7 @@ function columnDecoder(
 const placeholderOf = (text: string): Buffer =>
   text.startsWith('hex:') ? Buffer.from(text.slice(4), 'hex') : Buffer.from(text);
 
-/** Applies `event.converting.failure.handling.mode`. It warns of the first failure, the tenth, the hundredth and so on. */
+/** Wraps a parser to apply `event.converting.failure.handling.mode`. In the mode `warn`, it logs the 1st, 10th, 100th failure and so on. */
 function tolerant(
   parse: (text: string) => unknown,
   column: string,

@@ -1,8 +1,7 @@
 /**
- * An order of a table's rows that the database and the task both know, so that a snapshot can continue after a row, and the stream can tell on which side
- * of that row a change is. Integers and UUIDs have the order of their index. All other values are ordered by the bytes of their texts, whatever their collation.
+ * A sort order for a table's rows that both the database and the task can compute. A snapshot uses it to resume after a given row, and the stream uses it to decide whether a changed row comes before or after that row.
  *
- * A table without a key is ordered by the hashes of its rows, because whole rows can be too large for an offset, and may have masked columns.
+ * Integers and UUIDs sort as in their index. All other values sort by the bytes of their text format, regardless of collation. A table without a key is sorted by row hashes, because whole rows may be too large for an offset, and may contain masked columns.
  */
 import { Buffer } from 'node:buffer';
 import { crypto } from '@skarab/base';
@@ -10,7 +9,7 @@ import { quoteName, quoteText } from '../connection/sql.ts';
 import type { Tuple } from './pgoutput.ts';
 import type { Table } from './table.ts';
 
-/** The values by which a row is ordered. Several rows can have the same ones. A null counts as an empty text. */
+/** The values by which a row is sorted. They need not be unique. A null is represented as an empty string. */
 export type SortKey = readonly string[];
 
 type Kind = 'integer' | 'uuid' | 'text';
@@ -23,9 +22,9 @@ const KINDS = new Map<number, Kind>([
 ]);
 
 export class RowOrder {
-  /** The places in a tuple: those of the key, or else all that are captured. */
+  /** The tuple indexes of the sort columns: the key columns, or all captured columns if there is no key. */
   readonly indexes: readonly number[];
-  /** Two versions of a table have the same order if this is equal. */
+  /** Identifies the sort order. Two versions of a table sort the same way if their signatures are equal. */
   readonly signature: string;
   readonly #kinds: readonly Kind[];
   readonly #isHashed: boolean;
@@ -44,7 +43,7 @@ export class RowOrder {
 
   keyOf(tuple: Tuple): SortKey {
     const texts = this.indexes.map((index) => tuple[index] ?? '');
-    // No text of PostgreSQL contains NUL.
+    // NUL is a safe separator, because PostgreSQL strings cannot contain it.
     return this.#isHashed ? [crypto().createHash('sha256').update(texts.join('\0')).digest('hex')] : texts;
   }
 
@@ -60,7 +59,7 @@ export class RowOrder {
     return Buffer.compare(Buffer.from(key[at]!), Buffer.from(last[at]!)) > 0;
   }
 
-  /** Returns a query for the rows of `query` in this order, or for those after `last`. `query` has `length` columns. */
+  /** Wraps `query` so that it returns its rows in this order, starting after `last` if that is given. `length` is the query's column count. */
   sorted(query: string, length: number, last: SortKey | undefined): string {
     if (this.indexes.length === 0) return query;
     const row = (values: readonly string[]): string[] =>

@@ -34,7 +34,7 @@ export class Selection {
   }
 
   hasTable(table: TableName): boolean {
-    // PostGIS keeps its coordinate systems in a table beside the user's.
+    // Also skip `spatial_ref_sys`, which PostGIS creates in the user's schema.
     if (SYSTEM_SCHEMA.test(table.schema) || table.name === 'spatial_ref_sys') return false;
     return this.isSignalTable(table) || (this.#hasSchema(table.schema) && this.#hasTable(idOf(table)));
   }
@@ -44,7 +44,7 @@ export class Selection {
     return named === idOf(table) || named === `${this.#settings['database.dbname']}.${idOf(table)}`;
   }
 
-  /** Returns the columns that `message.key.columns` chooses, if any. */
+  /** Returns the key columns that `message.key.columns` configures for a table, or an empty list. */
   keyColumnsOf(table: TableName, columns: readonly string[]): string[] {
     return [
       ...new Set(

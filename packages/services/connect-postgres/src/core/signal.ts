@@ -1,15 +1,15 @@
-/** Signals, which are rows of the signal table or records of a topic. */
+/** Parses Debezium signals, which arrive as rows of the signal table or as records of the signal topic. */
 import { JavaPattern } from '@skarab/connector';
 import type { Tuple } from './pgoutput.ts';
 import { idOf, type TableName } from './selection.ts';
 
-/** A table that a signal wants to be read. */
+/** A request to snapshot one table. */
 export interface SnapshotRequest {
-  /** `schema.table`. */
+  /** The table, as `schema.table`. */
   readonly table: string;
-  /** For an incremental snapshot a condition in SQL, and for a blocking one a whole query. */
+  /** An SQL condition for an incremental snapshot, or a complete query for a blocking snapshot. */
   readonly filter: string | null;
-  /** The column by which an incremental snapshot pages. */
+  /** The column by which an incremental snapshot is split into chunks, if not by the primary key alone. */
   readonly surrogateKey: string | null;
 }
 
@@ -22,7 +22,7 @@ export type Signal =
 
 type Data = Readonly<Record<string, unknown>>;
 
-/** A name with quotes, such as `"public"."My Table"`, is no pattern. */
+/** Returns a matcher for one entry of `data-collections`. An entry with quotes, such as `"public"."My Table"`, is a literal name and not a pattern. */
 function matcherOf(pattern: unknown): (table: string) => boolean {
   if (typeof pattern !== 'string') throw new TypeError('a data collection must be a string');
   if (pattern.includes('"')) return (table) => table === pattern.trim().replaceAll('"', '');
@@ -61,9 +61,9 @@ function execute(data: Data, captured: readonly TableName[]): Signal {
   return { kind, requests };
 }
 
-/** Reads a row with an id, a type and JSON. A bad signal must not fail the task, which would then read it again at each start. */
+/** Parses a signal row (ID, type, JSON data). A bad signal is returned as `invalid` instead of thrown, because the task would otherwise fail on it again at every restart. */
 export function parseSignal([, type, json]: Tuple, captured: readonly TableName[]): Signal {
-  // Debezium writes these rows around each chunk.
+  // Debezium writes these watermark rows around each incremental snapshot chunk. This connector does not need them.
   if (type === 'snapshot-window-open' || type === 'snapshot-window-close') return { kind: 'ignore' };
   try {
     const data: Data = JSON.parse(json || '{}') ?? {};
@@ -92,7 +92,7 @@ export function parseSignal([, type, json]: Tuple, captured: readonly TableName[
   }
 }
 
-/** Returns the row for a signal from Kafka, such as `{"type": "log", "data": {"message": "hello"}}`. For anything else, the row has no type. */
+/** Converts a Kafka signal, such as `{"type": "log", "data": {"message": "hello"}}`, to a signal table row. Invalid JSON yields a row of nulls. */
 export function signalRowOf(json: string): Tuple {
   try {
     const { id = null, type, data = {} } = JSON.parse(json);

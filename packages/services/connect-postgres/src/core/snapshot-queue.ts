@@ -1,22 +1,22 @@
-/** The snapshots that are pending, with their progress. All of it is stored in the offset, so that it survives a restart. */
+/** The pending snapshots and their progress. All of this state is stored in the source offset, so it survives a restart. */
 import { PermanentError, type SourceKey } from '@skarab/connector';
 import { SNAPSHOT_RUNNING } from './offset.ts';
 import type { SortKey } from './row-order.ts';
 import type { SnapshotRequest } from './signal.ts';
 
-/** The values of the columns by which a table is paged. */
+/** The values of the columns by which an incremental snapshot splits a table into chunks. */
 export type PageKey = readonly string[];
 
-/** How far the first snapshot, or a blocking one, has come. Tables are named by their oids. */
+/** The progress of an initial or blocking snapshot. Tables are identified by OID. */
 export interface SnapshotProgress {
   readonly finished: readonly number[];
-  /** The last row that was delivered of an unfinished table, with the signature of its `RowOrder`. */
+  /** The last delivered row of the table in progress, with the signature of its `RowOrder`. */
   readonly last?: { readonly tableId: number; readonly order: string; readonly key: SortKey } | undefined;
 }
 
 const COLLECTIONS = 'incremental_snapshot_collections';
 
-/** Debezium stores its own progress as Java objects. So each implementation takes over the other's tables, and starts the current one again. */
+/** Converts a request to Debezium's offset format. Only the table list is compatible, because Debezium stores its progress as serialized Java objects. After a switch in either direction, the current table restarts. */
 const toDebezium = ({ table, filter, surrogateKey }: SnapshotRequest) => ({
   [`${COLLECTIONS}_id`]: table,
   [`${COLLECTIONS}_additional_condition`]: filter,
@@ -39,22 +39,22 @@ function listIn<Item>(offset: SourceKey, name: string): Item[] | undefined {
 }
 
 export class SnapshotQueue {
-  /** Whether the snapshot of all tables has not ended. */
+  /** Whether the initial snapshot is still unfinished. */
   isInitialPending = false;
-  /** The tables that are read while the stream waits. */
+  /** The tables of the pending blocking snapshot, during which streaming pauses. */
   blocking: readonly SnapshotRequest[];
-  /** It is kept only with exactly once. Debezium ignores it, and starts its snapshot again. */
+  /** The progress of the initial or blocking snapshot. It is tracked only with exactly-once. Debezium ignores it, and restarts the snapshot. */
   progress: SnapshotProgress | undefined;
   isPaused: boolean;
-  /** The last row of the current table that was delivered, and the last that it had at the start. */
+  /** The key of the last row that the incremental snapshot has delivered. `lastKey` is the table's highest key when the snapshot began. */
   afterKey: PageKey | undefined;
   lastKey: PageKey | undefined;
-  /** The offset of the next signal in Kafka, until the consumer's group has it. */
+  /** The offset of the next record in the signal topic. It is kept here until the signal consumer has committed it. */
   signalOffset: number | undefined;
   #incremental: readonly SnapshotRequest[] = [];
   #incrementalText = '';
 
-  /** Errors: `PermanentError` if the offset is malformed. */
+  /** Restores the queue from a stored source offset. Errors: `PermanentError` if that is malformed. */
   constructor(offset: SourceKey = {}) {
     this.blocking = listIn<SnapshotRequest>(offset, 'blocking_snapshot_tables') ?? [];
     this.#replace((listIn<Record<string, string | null>>(offset, COLLECTIONS) ?? []).map(fromDebezium));
@@ -85,14 +85,14 @@ export class SnapshotQueue {
     if (!this.isInitialPending) this.progress = undefined;
   }
 
-  /** Ends the first snapshot, or else the blocking one. */
+  /** Marks the initial snapshot as finished if it was pending, and otherwise the blocking snapshot. */
   endSnapshot(): void {
     if (!this.isInitialPending) this.blocking = [];
     this.isInitialPending = false;
     this.progress = undefined;
   }
 
-  /** A request that is already waiting is not added again, so the queue stays bounded. */
+  /** Queues incremental snapshots. Duplicates of waiting requests are dropped, which keeps the queue bounded. */
   add(requests: readonly SnapshotRequest[]): void {
     const waiting = new Set(this.#incremental.slice(1).map((request) => JSON.stringify(request)));
     this.#replace([...this.#incremental, ...requests.filter((request) => !waiting.has(JSON.stringify(request)))]);
@@ -106,7 +106,7 @@ export class SnapshotQueue {
     this.#replace(this.#incremental.slice(1));
   }
 
-  /** Returns the fields for offsets, or undefined if nothing is pending. */
+  /** Returns the queue's state as source offset fields, or undefined if nothing is pending. */
   offsetFields(): SourceKey | undefined {
     const last = this.progress?.last;
     const fields = {

@@ -1,8 +1,13 @@
 /**
- * One chunk of an incremental snapshot, from its query until the stream has reached the end of the WAL at that query.
+ * Reconciles one chunk of an incremental snapshot with the changes that are streamed at the same time.
  *
- * A row that the stream changes meanwhile is dropped, because the stream has delivered a state that is at least as new. Source: the paper on Netflix's DBLog.
- * The ends of the window are positions in the WAL instead of rows in the signal table, so the source writes nothing.
+ * The chunk's query runs ahead of the stream, so emitting its rows at once could put them out of order with changes. Instead, the rows wait in a window until the stream reaches the LSN at which the query ended. A row that the stream changes meanwhile is dropped, because the stream has delivered a state that is at least as new. For example:
+ *
+ * 1. The stream is at LSN 500. The query returns the rows 1, 2 and 3, and the WAL then ends at 520.
+ * 2. The stream delivers an update of row 2 at 510, and a delete of row 3 at 515. Both rows leave the window.
+ * 3. The stream reaches 520. The window closes, and row 1 is emitted as a snapshot read.
+ *
+ * Source: Netflix's DBLog paper. Unlike there and in Debezium, the watermarks are LSNs instead of rows in a signal table, so the connector writes nothing to the database.
  */
 import type { Lsn } from './lsn.ts';
 import type { Message, RowChange, Tuple } from './pgoutput.ts';
@@ -13,7 +18,7 @@ import type { Table } from './table.ts';
 export interface Chunk {
   readonly table: Table;
   readonly rows: readonly Tuple[];
-  /** The places of the columns by which the table is paged, and of those that identify a row. */
+  /** The tuple indexes of the columns that define chunk boundaries. `keyIndexes` are those that identify a row. */
   readonly pageIndexes: readonly number[];
   readonly keyIndexes: readonly number[];
   /** The end of the WAL after the query. */
@@ -23,24 +28,24 @@ export interface Chunk {
 
 export class SnapshotWindow {
   readonly chunk: Chunk;
-  /** Whether a change could not be matched with the rows, so that the chunk must be read again. */
+  /** Whether a change could not be matched to the chunk's rows, for example after TRUNCATE. The chunk must then be read again. */
   isStale = false;
   readonly #rows = new Map<string, { readonly page: PageKey; tuple: Tuple }>();
   readonly #skipped: readonly string[];
 
-  /** `skipped` has the operations that yield no records. */
+  /** `skipped` is the setting `skipped.operations`: the operations for which the stream emits no records. */
   constructor(chunk: Chunk, skipped: readonly string[]) {
     this.chunk = chunk;
     this.#skipped = skipped;
     for (const tuple of chunk.rows) this.#rows.set(this.#keyOf(tuple), { page: pageKeyOf(chunk, tuple), tuple });
   }
 
-  /** The rows that remain, in the order of their pages. */
+  /** Returns the rows that the stream has not superseded, in chunk order. */
   rows(): Iterable<{ readonly page: PageKey; readonly tuple: Tuple }> {
     return this.#rows.values();
   }
 
-  /** Takes each message of the stream, with the tables as the stream knows them. */
+  /** Applies a replication message to the window. `tables` has the table definitions that the stream is using. */
   observe(message: Message, tables: ReadonlyMap<number, Table>): void {
     const { id, columns } = this.chunk.table.info;
     if (message.kind === 'TRUNCATE' && message.relationIds.includes(id)) this.isStale = true;
@@ -64,12 +69,12 @@ export class SnapshotWindow {
     const isDelivered = !next.includes(undefined) && !this.#skipped.includes(change.kind === 'INSERT' ? 'c' : 'u');
     if (isDelivered) this.#rows.delete(key!);
     else if (row !== undefined && this.#rows.get(key!) !== row) this.isStale = true;
-    // The stream lacks the row or one of its TOAST values, so the snapshot still delivers it, in its new state.
+    // The stream's record is skipped or lacks a TOAST value, so keep the row in the snapshot, updated to its new state.
     else if (row !== undefined) row.tuple = next.map((text, index) => (text === undefined ? row.tuple[index] : text));
   }
 
   #keyOf(tuple: Tuple): string {
-    // No text of PostgreSQL contains this character.
+    // NUL is a safe separator, because PostgreSQL strings cannot contain it.
     return this.chunk.keyIndexes.map((index) => tuple[index]).join('\0');
   }
 }
@@ -79,8 +84,9 @@ export function pageKeyOf({ pageIndexes }: Pick<Chunk, 'pageIndexes'>, tuple: Tu
 }
 
 /**
- * Returns whether a query has seen all of some transactions, given its `txid_current_snapshot()`. The stream can deliver a transaction before queries see it,
- * for example while it waits for a synchronous standby. The rows of such a query would be older than records that have been delivered.
+ * Whether all transactions in `xids` are visible in a query's MVCC snapshot, given as the result of `txid_current_snapshot()`.
+ *
+ * The stream can deliver a transaction before queries see it, for example while it waits for a synchronous standby. Such a query would return rows that are older than records already delivered.
  */
 export function seesAll(snapshot: string, xids: Iterable<number>): boolean {
   const [, next, running] = snapshot.split(':') as [string, string, string];

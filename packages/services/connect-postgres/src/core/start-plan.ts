@@ -6,7 +6,7 @@ import type { SourceSettings } from './settings.ts';
 
 /** A row of `pg_replication_slots`. */
 export interface SlotState {
-  /** Null for a physical slot. */
+  /** The output plugin, or null for a physical slot. */
   readonly plugin: string | null;
   readonly database: string | null;
   readonly confirmedLsn: Lsn;
@@ -17,13 +17,13 @@ export interface SlotState {
 export interface StartPlan {
   readonly slot: 'use' | 'create' | 'replace';
   readonly takesSnapshot: boolean;
-  /** Where the stream of an existing slot continues. Without it, the stream starts at the slot's position. */
+  /** The offset from which an existing slot is streamed. If it is undefined, streaming starts at the slot's confirmed LSN. */
   readonly offset: StoredOffset | undefined;
-  /** Reports a gap that the settings tolerate. */
+  /** A warning to log if changes were lost but the settings tolerate that. */
   readonly warning?: string | undefined;
 }
 
-/** Returns what `snapshot.mode` means for a task with this offset. */
+/** Interprets `snapshot.mode` for a task with this stored offset: whether it takes a snapshot, streams, and re-snapshots after lost changes. */
 export function snapshotPolicy(settings: SourceSettings, offset: StoredOffset | undefined) {
   const mode = settings['snapshot.mode'];
   if (mode === 'configuration_based')
@@ -36,14 +36,14 @@ export function snapshotPolicy(settings: SourceSettings, offset: StoredOffset | 
   const isFirst = offset === undefined || offset.isSnapshotInterrupted;
   return {
     takesSnapshot: mode === 'always' || (isFirst && mode !== 'no_data' && mode !== 'never'),
-    /** Whether each start takes a snapshot, which is then meant to deliver rows again. */
+    /** Whether every start takes a snapshot, so that delivering rows again is intended. */
     isRepeated: mode === 'always',
     streams: mode !== 'initial_only',
     mendsGaps: mode === 'always' || mode === 'when_needed',
   };
 }
 
-/** `walEnd` is the end of the database's WAL. Errors: `PermanentError` if changes were lost, or if the slot has another purpose. */
+/** Decides whether to use, create or replace the slot, and whether to take a snapshot. `walEnd` is the current end of the WAL. Errors: `PermanentError` if changes were lost, or if the slot belongs to another database or plugin. */
 export function planStart(
   settings: SourceSettings,
   offset: StoredOffset | undefined,
@@ -86,7 +86,7 @@ function gapOf(offset: StoredOffset, slot: SlotState | undefined, walEnd: Lsn): 
   if (slot.isLost) return 'was invalidated by the database, for example because of max_slot_wal_keep_size';
   if (offset.isExact && offset.lsn > walEnd)
     return `is in a database whose WAL ends at ${lsnToText(walEnd)}, as after a restore or a failover`;
-  // Without a commit, Debezium's offset may name a change that is older than the slot, in a transaction that committed later.
+  // A Debezium offset without `lsn_commit` may point to a change below the slot's LSN whose transaction committed later. That is not a gap.
   const isComparable = offset.isExact || offset.resume === undefined;
   return isComparable && slot.confirmedLsn > offset.lsn ? `has advanced to ${lsnToText(slot.confirmedLsn)}` : undefined;
 }

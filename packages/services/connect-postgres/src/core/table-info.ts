@@ -9,7 +9,7 @@ export interface ColumnInfo {
   readonly type: CatalogType;
   readonly modifier: number;
   readonly isRequired: boolean;
-  /** The SQL of the column's default. */
+  /** The column's default, as an SQL expression. */
   readonly default?: string | null;
 }
 
@@ -19,14 +19,11 @@ export interface TableInfo extends TableName {
   readonly columns: readonly ColumnInfo[];
   /** The columns of the primary key, or else of a unique index. */
   readonly key: readonly string[];
-  /** Whether two rows can have the same key until their statement or transaction ends. */
+  /** Whether the key constraint is DEFERRABLE, so two rows can share a key until the statement or transaction ends. */
   readonly isKeyDeferrable?: boolean;
 }
 
-/**
- * Describes a table as it was at a change. The columns and their types are those of `relation`. The catalog, which shows the table of today or none at all,
- * only adds what the message lacks, and only to columns that still have the same name and type.
- */
+/** Describes a table as it was at the time of a change. Columns and types come from the Relation message. The catalog entry (`current`) may be newer or missing, so it only adds keys, defaults and NOT NULL, and only to columns whose name and type still match. */
 export function describeRelation(
   relation: Relation,
   today: TableInfo | undefined,
@@ -64,7 +61,7 @@ function keyOf(relation: Relation, today: TableInfo | undefined): readonly strin
   return isOtherPrimaryKey ? identity : key;
 }
 
-/** A column that was renamed has kept its place and its type. */
+/** Returns the name that a since-renamed column has in the Relation message. It is recognized by having the same position and type. */
 function formerName(name: string, relation: Relation, today: TableInfo): string | undefined {
   const index = today.columns.findIndex((column) => column.name === name);
   const former = relation.columns[index];

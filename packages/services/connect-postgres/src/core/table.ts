@@ -11,7 +11,7 @@ import type { TableInfo } from './table-info.ts';
 
 export class Table {
   readonly info: TableInfo;
-  /** `schema.table`. */
+  /** The table's name, as `schema.table`. */
   readonly id: string;
   readonly topic: string;
   readonly isSignalTable: boolean;
@@ -25,7 +25,7 @@ export class Table {
   readonly #lenient = new Map<boolean, Table>();
   #hasWarned = false;
 
-  /** Errors: `PermanentError` if the table cannot have a schema. */
+  /** Builds the schemas and decoders. Errors: `PermanentError` if two columns map to the same field name. */
   constructor(info: TableInfo, capture: Capture, keyOf?: Table) {
     const { settings, selection } = capture;
     this.info = info;
@@ -52,10 +52,7 @@ export class Table {
     );
   }
 
-  /**
-   * Returns the table for a row with a null where the catalog forbids one, such as a row from before `SET NOT NULL`. All fields of its value are optional.
-   * So are those of its key if the key is affected.
-   */
+  /** Returns a variant of this table whose value fields are all optional, and its key fields too if `isKeyAffected`. It is used for a row with a null that the current catalog forbids, such as a change from before `SET NOT NULL`. */
   lenient(isKeyAffected: boolean): Table {
     return getOrInsert(this.#lenient, isKeyAffected, () => {
       const columns = this.info.columns.map((column) => ({ ...column, isRequired: false, default: null }));
@@ -65,7 +62,7 @@ export class Table {
     });
   }
 
-  /** Errors: `DataError` if the old row of a delete lacks a column of the key. If the settings tolerate that, the key has a null there, with a warning. */
+  /** Checks that the old row of a delete has all key columns. If the settings tolerate a missing one, it warns once and the key field is null. Errors: `DataError` otherwise. */
   checkOldKey(old: Tuple): void {
     if (this.#hasWarned || this.key.indexes.every((index) => old[index] !== null)) return;
     const problem =
@@ -80,7 +77,7 @@ export class Table {
     this.#capture.logger.warn({ table: this.id }, problem);
   }
 
-  /** Returns true the first time that a row has a value of an enum that the schema does not list. The stream does not announce new values. */
+  /** Returns true the first time a row contains an enum value that the schema does not list. pgoutput does not announce new enum values, so the caller must then reread the catalog. */
   noticesNewLabel(tuple: Tuple): boolean {
     for (const { index, labels } of this.#enums) {
       const label = tuple[index];

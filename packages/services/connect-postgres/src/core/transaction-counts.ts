@@ -15,7 +15,7 @@ export class TransactionCounts {
     this.#commitTimeMs = commitTimeMs;
   }
 
-  /** Returns the value of the record that starts the transaction. As in Debezium, each id ends with the position of its own message. */
+  /** Returns the value of the BEGIN record. As in Debezium, the transaction ID is `xid:lsn`, with the LSN of the current message. */
   begin(lsn: Lsn): Row {
     return {
       status: 'BEGIN',
@@ -26,14 +26,14 @@ export class TransactionCounts {
     };
   }
 
-  /** Counts a change, and returns its field `transaction`. */
+  /** Counts a change, and returns the `transaction` field for its record. */
   add(tableId: string, lsn: Lsn): Row {
     const order = (this.#byTable.get(tableId) ?? 0n) + 1n;
     this.#byTable.set(tableId, order);
     return { id: `${this.#xid}:${lsn}`, total_order: ++this.#total, data_collection_order: order };
   }
 
-  /** Returns the value of the record that ends the transaction. */
+  /** Returns the value of the END record, with the event count of each table. */
   end(lsn: Lsn): Row {
     const tables = inHashSetOrder(this.#byTable.keys()).map((id) => ({
       data_collection: id,
@@ -42,7 +42,7 @@ export class TransactionCounts {
     return { ...this.begin(lsn), status: 'END', event_count: this.#total, data_collections: tables };
   }
 
-  /** Returns the fields of an offset from which Debezium continues to count. This source counts the whole transaction again. */
+  /** Returns the counts as offset fields, so that Debezium can resume counting after a switch. This connector does not read them; it recounts the whole transaction. */
   offsetFields(): SourceKey {
     const counts = [...this.#byTable].map(([id, count]) => [`transaction_data_collection_order_${id}`, Number(count)]);
     return { transaction_id: String(this.#xid), ...Object.fromEntries(counts) };

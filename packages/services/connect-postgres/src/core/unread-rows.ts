@@ -1,8 +1,9 @@
 /**
- * The rows that an interrupted first snapshot has yet to deliver. The snapshot continues with a newer view of the database, and the stream first catches up
- * with that view. Until then, it leaves out the writes of these rows, because the snapshot would deliver them a second time.
+ * The rows that an interrupted initial snapshot has not delivered yet.
  *
- * Deletes always pass. They double nothing, and their rows may be in the topic from before a reset of the offsets.
+ * The resumed snapshot sees a newer state of the database, and the stream first catches up to that state. Meanwhile, the stream skips inserts and updates of these rows, because the snapshot will deliver their latest version.
+ *
+ * Deletes are never skipped. They cannot cause a duplicate, and the row may be in the topic from before an offset reset.
  */
 import { getOrInsert } from '@skarab/base';
 import type { RowChange, Tuple } from './pgoutput.ts';
@@ -16,13 +17,13 @@ export class UnreadRows {
   readonly #last: SnapshotProgress['last'];
   readonly #orders = new Map<Table, RowOrder>();
 
-  /** `tableIds` are the oids of the tables that the snapshot has not finished. `last` is the last row that it has delivered. */
+  /** `tableIds` are the OIDs of the tables that the snapshot has not finished. `last` is the last row that it delivered. */
   constructor(tableIds: readonly number[], last: SnapshotProgress['last']) {
     this.#tableIds = new Set(tableIds);
     this.#last = last;
   }
 
-  /** Returns the part of a change that the snapshot does not deliver. */
+  /** Returns what the stream must still emit for a change: the whole change, nothing, or only a delete of the old key if the row moved to an unread key. */
   remainderOf(table: Table, change: RowChange): RowChange | undefined {
     const next = this.#tableIds.has(table.info.id) ? withOldValues(change) : undefined;
     if (next === undefined) return change;
@@ -33,7 +34,7 @@ export class UnreadRows {
     return isKnown && !order.isSame(before, next) ? { ...change, kind: 'DELETE', after: undefined } : undefined;
   }
 
-  /** A row with another order than that of the last row counts as read, because to double it is better than to lose it. */
+  /** Whether a row is still unread. If the table's sort order has changed, every row counts as read, because a duplicate is better than a loss. */
   #has(table: Table, order: RowOrder, tuple: Tuple): boolean {
     const last = this.#last;
     return last?.tableId !== table.info.id || (last.order === order.signature && order.isAfter(tuple, last.key));

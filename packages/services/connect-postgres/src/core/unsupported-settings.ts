@@ -1,4 +1,4 @@
-/** Debezium's settings of which only some values work here. Their documentation is also the reason for refusing the others. */
+/** Debezium settings of which only some values are supported. Each help text is also the error message for the other values. */
 import { setting } from '@skarab/connector';
 
 const limited = (reason: string, allowed: RegExp) =>

@@ -1,4 +1,4 @@
-/** The PostgreSQL sink as two plugins, for the configurations of Debezium's JDBC sink and of Confluent's. */
+/** Defines the PostgreSQL sink twice: once with the settings of Debezium's JDBC sink, and once with those of Confluent's. */
 import {
   ConfigError,
   type ConnectorContext,
@@ -20,7 +20,7 @@ import {
   debeziumSinkSettings,
 } from './sink-settings.ts';
 
-/** What differs between the two. */
+/** The class names and settings that differ between the Debezium and Confluent variants. */
 interface Dialect<Table extends PluginSettings>
   extends Pick<SinkConnector<Table>, 'className' | 'aliases' | 'taskClass' | 'settings'> {
   readonly userSetting: keyof Table & string;
@@ -39,7 +39,7 @@ function sinkOf<Table extends PluginSettings>({
     async validate(context) {
       const problems = problemsOf(optionsOf(context.settings), keyModeSetting);
       if (problems.length > 0) return problems;
-      // A database that is away is no problem of the configuration, because the tasks wait for it.
+      // An unavailable database does not fail validation, because the tasks will retry.
       return await connect(context, userSetting).then(
         (connection) => connection.close().then(() => []),
         (error: Error) =>

@@ -15,7 +15,7 @@ const onlyDefault = (documentation: string, value: string, allowed: RegExp) =>
   });
 
 const common = {
-  // A password, because the URL may contain one.
+  // Declared as a password, because the URL may contain one.
   'connection.url': setting.password(
     'The database, as jdbc:postgresql://HOST:PORT/DATABASE. The parameters user, password, currentSchema, ssl, sslmode, sslrootcert, sslcert, sslkey and sslpassword apply.',
     {

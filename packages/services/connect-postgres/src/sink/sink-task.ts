@@ -1,4 +1,4 @@
-/** A task of the PostgreSQL sink. Each batch is one transaction and one round trip, so a record is durable when `put` has ended. */
+/** The PostgreSQL sink task. Each batch is one transaction and one round trip, so all records are durable when `put` resolves. */
 import { TimeSlice } from '@skarab/base';
 import {
   DataError,
@@ -16,9 +16,9 @@ import type { SinkOptions } from './core/sink-options.ts';
 import { INCOMPLETE, type Row, rowOf, statementsOf } from './core/statements.ts';
 import { Tables } from './tables.ts';
 
-/** A value that its column cannot hold, a violated constraint, a row that is changed twice, a limit on sizes, or an exception of a trigger. */
+/** The SQLSTATEs that a single bad record can cause: a row changed twice, invalid data, a constraint violation, a size limit, or an exception in a trigger. */
 const CAUSED_BY_RECORD = /^(21|22|23|54|P0001)/;
-/** A missing table or column. */
+/** The SQLSTATEs for a missing table or column, which suggest that the cached table definition is stale. */
 const CAUSED_BY_OLD_CATALOG = /^(42P01|42703)$/;
 
 export class PostgresSinkTask implements SinkTask {
@@ -29,7 +29,7 @@ export class PostgresSinkTask implements SinkTask {
   readonly #isPlaceholder: (value: unknown) => boolean;
   readonly #counts = { written: 0, skipped: 0, incomplete: 0 };
   #session: { readonly connection: Connection; readonly tables: Tables } | undefined;
-  /** The records of a `put` that were written or rejected before it failed. Its retry passes over them. */
+  /** The records that were already written or rejected. If `put` fails and is retried, it skips them. */
   readonly #done = new WeakSet<SinkRecord>();
 
   constructor(context: SinkTaskContext<PluginSettings>, options: SinkOptions, connect: () => Promise<Connection>) {
@@ -99,7 +99,7 @@ export class PostgresSinkTask implements SinkTask {
     if (rows.length > 0) await this.#write(rows);
   }
 
-  /** If PostgreSQL refuses a record, halving the batch finds it. */
+  /** Writes a batch in one transaction. If PostgreSQL rejects a record, the batch is bisected to isolate it. */
   async #write(rows: readonly Row[]): Promise<void> {
     const statements = [
       ...statementsOf(rows, this.#options.insertMode),

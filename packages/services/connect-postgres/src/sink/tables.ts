@@ -1,4 +1,4 @@
-/** Looks tables up, and creates and widens them. Several tasks may do that at once, so each holds a lock on the table's name meanwhile. */
+/** Looks up, creates and alters the sink's tables. Several tasks may do so at once, so DDL runs under an advisory lock on the table name. */
 import type { Logger } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import type { Change, Shape } from './core/changes.ts';
@@ -23,12 +23,12 @@ export class Tables {
     this.#logger = logger;
   }
 
-  /** Returns the target of a shape that `prepare` has seen. */
+  /** Returns the cached target for a shape, or undefined if `prepare` has not been called for it. */
   known(shape: Shape): Target | undefined {
     return this.#targets.get(shape);
   }
 
-  /** Returns undefined if there is no table to delete from yet, although the sink may create it. Errors: `DataError`, and those of `Connection`. */
+  /** Creates or alters the table for a change if needed, and returns its target. Returns undefined for a delete or truncate whose table has not been auto-created yet. Errors: `DataError`, and those of `Connection`. */
   async prepare({ shape, kind }: Change): Promise<Target | undefined> {
     let columns = await this.#columnsOf(shape);
     if (columns === undefined && kind !== 'write' && this.#options.createsTables) return undefined;

@@ -12,11 +12,11 @@ export interface ListedTable extends TableName {
   readonly estimatedRows: number;
   /** Whether its changes are written to the WAL. */
   readonly isLogged: boolean;
-  /** Whether it has partitions or is one. A publication lists only one of the two. */
+  /** Whether the table is partitioned or is a partition. A publication reports either the parent or its partitions, never both. */
   readonly isPartitioned: boolean;
 }
 
-/** What a publication sends of a table. Before PostgreSQL 15, it is all. */
+/** A publication's column list and row filter for one table. Neither exists before PostgreSQL 15. */
 export interface Published {
   readonly attnames?: readonly string[] | null;
   readonly rowfilter?: string | null;
@@ -63,7 +63,7 @@ const TYPES = `with recursive needed(id) as (
 
 export class Catalog {
   readonly #capture: Capture;
-  /** The latest version of each table. While it stays the same, so do its schema objects. */
+  /** The latest definition of each table, by OID. An unchanged table keeps its schema objects, so that converters can cache by identity. */
   readonly #tables = new Map<number, Table>();
 
   constructor(capture: Capture) {
@@ -75,7 +75,7 @@ export class Catalog {
     return (await connection.objects<ListedTable>(TABLES)).filter((table) => this.#capture.selection.hasTable(table));
   }
 
-  /** Returns what the connector's publication sends, by `schema.table`. */
+  /** Returns the tables in the connector's publication, keyed by `schema.table`. */
   async published(connection: Connection): Promise<Map<string, Published>> {
     const rows = await connection.objects<Published & { schemaname: string; tablename: string }>(
       'select * from pg_publication_tables where pubname = $1',
@@ -84,7 +84,7 @@ export class Catalog {
     return new Map(rows.map((row) => [`${row.schemaname}.${row.tablename}`, row]));
   }
 
-  /** Describes a table of the stream. What was known about a table that has been dropped still counts. */
+  /** Builds the table for a Relation message. If the table has since been dropped, its last known definition replaces the catalog entry. */
   async ofRelation(connection: Connection, relation: Relation): Promise<Table> {
     const [row] = await connection.objects<TableRow>(TABLE, [relation.id]);
     const typeOf = await readTypes(connection, [...relation.columns, ...(row?.columns ?? [])]);
@@ -92,7 +92,7 @@ export class Catalog {
     return this.#tableOf(describeRelation(relation, today, typeOf));
   }
 
-  /** Describes a table for a snapshot, with the columns that the stream has. Returns undefined if it does not exist. */
+  /** Builds the table for a snapshot, with the same columns that the stream delivers. Returns undefined if the table does not exist. */
   async ofSnapshot(connection: Connection, id: number, published: Published | undefined): Promise<Table | undefined> {
     const [row] = await connection.objects<TableRow>(TABLE, [id]);
     if (row === undefined) return undefined;
@@ -135,7 +135,7 @@ async function readTypes(
   const byId = new Map(rows.map((row) => [row.id, row]));
   const typeOf = (id: number): CatalogType => {
     const row = byId.get(id);
-    // The type has been dropped since the change. Its text loses nothing.
+    // The type was dropped after the change was made. Treating it as `text` keeps the value.
     if (row === undefined) return { name: 'text' };
     return {
       name: row.name,

@@ -1,4 +1,4 @@
-/** Reads tables in chunks while the stream goes on. */
+/** Runs incremental snapshots: it reads tables in chunks while streaming continues. core/snapshot-window.ts explains how the two are reconciled. */
 import { type SourceItem, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { DatabaseError } from '../connection/database-error.ts';
@@ -17,7 +17,7 @@ import { WAL_END } from './slot.ts';
 import { selectList } from './snapshot.ts';
 import type { TaskParts } from './task-parts.ts';
 
-/** How many of the latest transactions of the stream a query must have seen. */
+/** The number of recently streamed transactions that must be visible to a chunk's query. */
 const RECENT_XIDS = 1024;
 const RETRY_DELAY_MS = 50;
 
@@ -28,7 +28,7 @@ interface Target {
 }
 
 export class IncrementalSnapshot {
-  /** The chunk that waits for the stream. */
+  /** The chunk that has been read, and is waiting for the stream to reach its LSN. */
   window: SnapshotWindow | undefined;
   readonly #parts: TaskParts;
   readonly #stream: ChangeStream;
@@ -47,13 +47,13 @@ export class IncrementalSnapshot {
     return this.window === undefined && queue.current !== undefined && !queue.isPaused;
   }
 
-  /** Takes each message of the stream. */
+  /** Call this with each replication message. It tracks recent transactions, and updates the open window. */
   observe(message: Message): void {
     if (message.kind === 'BEGIN') this.#recentXids[this.#transactions++ % RECENT_XIDS] = message.xid;
     this.window?.observe(message, this.#stream.tables);
   }
 
-  /** Reads the next chunk into `window`. A table that cannot be read is given up with an error in the log, because the stream must go on. */
+  /** Reads the next chunk into `window`. If the table cannot be read, its snapshot is abandoned with an error log, so that streaming continues. */
   async openWindow(): Promise<void> {
     const { context, queue, signal } = this.#parts;
     const request = queue.current!;
@@ -77,7 +77,7 @@ export class IncrementalSnapshot {
     }
   }
 
-  /** Yields the rows that remain in the window. The offset of each has its key, so that a restart continues after it. */
+  /** Emits the rows that remain in the window. Each record's source offset includes its key, so a restart continues after that row. */
   async *closeWindow(): AsyncGenerator<SourceItem[]> {
     const { context, queue, records, batchLength } = this.#parts;
     const [window, stream] = [this.window!, this.#stream];
@@ -114,7 +114,7 @@ export class IncrementalSnapshot {
     yield batch;
   }
 
-  /** Puts the state of the queue into the offsets, and releases what it no longer needs. */
+  /** Copies the queue's state into the source offsets. It also discards a window that is no longer wanted, and closes an idle connection. */
   async onQueueChanged(): Promise<void> {
     const { queue } = this.#parts;
     this.#stream.extras = queue.offsetFields();
@@ -142,7 +142,7 @@ export class IncrementalSnapshot {
     const filters = [request.filter, published?.rowfilter].map((filter) => `(${filter ?? 'true'}\n)`).join(' and ');
     const from = `from (select ${selectList(table, pageIndexes)} from ${quoteTable(table.info)} where ${filters}) t`;
     if (queue.lastKey?.length !== names.length) {
-      // Rows after the last one of now come with the stream. The parameter makes the server refuse a filter with further statements.
+      // Find the highest key; later rows arrive through the stream. The bind parameter forces the extended protocol, so the server rejects a filter that contains extra statements.
       const [last] = await connection.query(
         `select ${names} ${from} order by ${names.map((name) => `${name} desc`)} limit $1`,
         [1],
@@ -166,7 +166,7 @@ export class IncrementalSnapshot {
   }
 }
 
-/** A table is paged by its whole key, which follows the surrogate key if there is one. A null in them would hide its row from the comparisons. */
+/** Chooses the columns that define chunk boundaries: the surrogate key, if any, followed by the table's key. They must be NOT NULL, because range comparisons would skip rows with nulls. */
 function pagingOf(table: Table, surrogateKey: string | null): Pick<Chunk, 'pageIndexes' | 'keyIndexes'> {
   const { columns, key } = table.info;
   const indexOf = (name: string): number => columns.findIndex((column) => column.name === name);

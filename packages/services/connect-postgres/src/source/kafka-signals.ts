@@ -1,4 +1,4 @@
-/** Reads signals from partition 0 of a topic, one at a time. Its group's offset is committed only once the signal's effect is in a stored offset. */
+/** Reads signals from partition 0 of the signal topic, one at a time. A signal's consumer offset is committed only after its effect is in a stored source offset. */
 import { withoutPrefix } from '@skarab/connector';
 import type { Tuple } from '../core/pgoutput.ts';
 import { signalRowOf } from '../core/signal.ts';
@@ -8,14 +8,14 @@ import { Wakeup } from './wakeup.ts';
 const COMMIT_TIMEOUT_MS = 5000;
 
 export class KafkaSignals {
-  /** The signal that waits to be taken, with the offset of the record after it. */
+  /** The signal that is waiting to be handled, with the offset of the record after it. */
   next: { readonly row: Tuple; readonly offset: number } | undefined;
   readonly #parts: TaskParts;
   readonly #partition: { readonly topic: string; readonly partition: number };
   readonly #consumer;
   readonly #taken = new Wakeup();
 
-  /** Errors: `ConfigError` for a bad property of the consumer. */
+  /** Starts the consumer. Errors: `ConfigError` for an invalid consumer property. */
   constructor(parts: TaskParts, onSignal: () => void, onError: (error: Error) => void) {
     const { settings, properties, kafka } = parts.context;
     this.#parts = parts;
@@ -38,7 +38,7 @@ export class KafkaSignals {
     this.#taken.notify();
   }
 
-  /** Returns whether the group now has the offset. It never rejects. */
+  /** Commits the consumer offset, and returns whether that succeeded. Never rejects. */
   commit(offset: number): Promise<boolean> {
     return this.#consumer.commit([{ ...this.#partition, offset }], { timeoutMs: COMMIT_TIMEOUT_MS }).then(
       () => true,

@@ -1,4 +1,4 @@
-/** The source connector. Its hosts are loaded when they are first needed. */
+/** The PostgreSQL change data capture (CDC) source connector. Its implementation is loaded on first use. */
 import { defineSource, PermanentError, stringifyJson } from '@skarab/connector';
 import { readOffset } from '../core/offset.ts';
 import { sourceSettings } from '../core/settings.ts';

@@ -7,7 +7,7 @@ import { idOf } from '../core/selection.ts';
 import type { SourceSettings } from '../core/settings.ts';
 import type { ListedTable } from './catalog.ts';
 
-/** The publication must be older than the slot, because the stream reads it as it was at each change. Errors: `PermanentError`, and those of `Connection`. */
+/** Creates or updates the publication. Call it before creating the slot, because pgoutput looks the publication up as of each change. Errors: `PermanentError`, and those of `Connection`. */
 export async function preparePublication(
   connection: Connection,
   settings: SourceSettings,
@@ -34,7 +34,7 @@ export async function preparePublication(
     await connection.query(`create publication ${quoteName(name)} ${content} ${options}`);
   } else if (mode === 'filtered' && !existing.isForAll) {
     const present = new Set(existing.tables);
-    // Setting the same tables again would remove their row filters and column lists.
+    // Alter the publication only if its tables differ, because SET TABLE removes existing row filters and column lists.
     if (present.size !== tables.length || tables.some(({ id }) => !present.has(id)))
       await connection.query(`alter publication ${quoteName(name)} set ${list}`);
   }
@@ -47,7 +47,7 @@ const UNPUBLISHED = {
     'for the whole table, run ALTER PUBLICATION name SET (publish_via_partition_root = true), and capture only that table',
 };
 
-/** Warns of captured tables whose topics get a snapshot but no changes. `published` has the keys `schema.table`. */
+/** Warns about captured tables that are not in the publication, whose topics would get a snapshot but no changes. `published` is keyed by `schema.table`. */
 export function warnOfUnpublished(
   captured: readonly ListedTable[],
   published: ReadonlyMap<string, unknown>,

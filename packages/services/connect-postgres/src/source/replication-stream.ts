@@ -1,4 +1,4 @@
-/** The session that streams a slot. It reports its status by a timer of its own, and so it survives while nobody takes its messages. */
+/** The replication connection that streams from a slot. It sends status updates on its own timer, so the server does not time it out while the task is blocked. */
 import type { Timer } from '@skarab/base';
 import { PermanentError, RetriableError } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
@@ -70,7 +70,7 @@ export class ReplicationStream {
       ...(settings['slot.stream.params']?.includes('none') ? [`origin 'none'`] : []),
     ];
     const sql = `START_REPLICATION SLOT ${quoteName(settings['slot.name'])} LOGICAL ${lsnToText(lsn)} (${options.join(', ')})`;
-    // A stream that is not read does not see the server's requests for a status.
+    // Send status updates well within `wal_sender_timeout`. While the socket is paused, the server's requests for one are not seen.
     const intervalMs = Math.min(
       settings['status.update.interval.ms'],
       senderTimeoutMs === 0 ? Infinity : senderTimeoutMs / 4,
@@ -102,19 +102,19 @@ export class ReplicationStream {
     return this.#copy.take();
   }
 
-  /** Lets the server discard all transactions that committed before `lsn`. A position before an earlier one has no effect. */
+  /** Confirms an LSN to the slot, so the server may discard the WAL of transactions that committed before it. A lower LSN than before is ignored. */
   confirm(lsn: Lsn): void {
     if (lsn <= this.#confirmed) return;
     this.#confirmed = lsn;
     this.#sendStatus(false);
   }
 
-  /** Has the server say how far it has read. */
+  /** Asks the server for a keepalive message, which reports how far it has read the WAL. */
   requestKeepalive(): void {
     this.#sendStatus(true);
   }
 
-  /** Ends the stream at once, with an error for `check`. */
+  /** Closes the connection immediately, and makes `check` throw this error. */
   fail(error: Error): void {
     this.#failure ??= error;
     this.#timer?.cancel();
@@ -122,7 +122,7 @@ export class ReplicationStream {
     this.#onChange();
   }
 
-  /** Ends the session after the server has read the last status. */
+  /** Closes the connection after the server has received the last status update. */
   async close(): Promise<void> {
     this.#timer?.cancel();
     this.#copy.discard();

@@ -1,4 +1,4 @@
-/** Opens the sessions of the source. */
+/** Opens the source connector's database connections. */
 import type { ConnectorContext } from '@skarab/connector';
 import { Connection, type ConnectionOptions } from '../connection/connection.ts';
 import type { SourceSettings, sourceSettings } from '../core/settings.ts';
@@ -6,7 +6,7 @@ import type { SourceSettings, sourceSettings } from '../core/settings.ts';
 export type SourceContext = ConnectorContext<typeof sourceSettings>;
 type Purpose = 'replication' | 'catalog' | 'snapshot' | 'guard';
 
-/** A slot's session waits for other transactions and for changes, and a snapshot's for Kafka. The limits of the server must not end them. */
+/** Disables the server's statement and idle timeouts. Creating a slot waits for other transactions, and a snapshot waits for Kafka, both for an unbounded time. */
 const NO_LIMITS = `select set_config(name, '0', false) from pg_catalog.pg_settings
   where name in ('statement_timeout', 'idle_in_transaction_session_timeout', 'idle_session_timeout', 'transaction_timeout')`;
 
@@ -50,7 +50,7 @@ export async function openSession(
   }
 }
 
-/** Runs `work` in a session of its own. */
+/** Opens a connection, runs `work` with it, and closes it. */
 export async function inSession<Result>(
   context: SourceContext,
   purpose: Purpose,

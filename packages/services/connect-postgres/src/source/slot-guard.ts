@@ -1,4 +1,4 @@
-/** Warns before the WAL that a slot retains fills the disk. It belongs to the connector, because the danger is greatest while the task has failed. */
+/** Warns before the WAL retained by the slot fills the database's disk. It runs in the connector and not the task, because the risk is greatest when the task has failed. */
 import { sleep } from '@skarab/connector';
 import { inSession, type SourceContext } from './sessions.ts';
 import { readSlot, type Slot } from './slot.ts';
@@ -19,7 +19,7 @@ function dangerOf(slot: Slot, warnBytes: number): string | undefined {
   return `the slot retains much WAL, which can fill the disk of the database; ${advice}`;
 }
 
-/** Measures the slot until the signal is aborted. It never rejects. */
+/** Checks the slot periodically, updates its metrics and logs warnings, until the signal aborts. Never rejects. */
 export async function guardSlot(context: SourceContext): Promise<void> {
   const { settings, clock, logger, metrics, signal } = context;
   const [name, intervalMs] = [settings['slot.name'], settings['slot.guard.interval.ms']];

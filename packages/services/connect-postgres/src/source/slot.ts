@@ -7,32 +7,32 @@ import type { SlotState } from '../core/start-plan.ts';
 import type { SourceContext } from './sessions.ts';
 
 export interface Slot extends SlotState {
-  /** The process of the database that uses the slot. */
+  /** The PID of the backend that is using the slot, or null if it is idle. */
   readonly activePid: number | null;
   readonly isFailover: boolean;
-  /** The WAL that the database keeps for the slot. */
+  /** The size of the WAL that the database retains for the slot. */
   readonly retainedBytes: number;
-  /** The WAL after the confirmed position. */
+  /** The size of the WAL after the slot's confirmed LSN. */
   readonly lagBytes: number;
   /** How much more WAL can be written until `max_slot_wal_keep_size` invalidates the slot, or null without that limit. */
   readonly safeBytes: number | null;
 }
 
-/** The position at which a slot starts, and the name of a snapshot that shows exactly the transactions before it. */
+/** A new slot's starting LSN, and the name of an exported snapshot that sees exactly the transactions committed before it. */
 export interface ExportedSnapshot {
   readonly lsn: Lsn;
   readonly name: string;
 }
 
-/** The end of the WAL that a stream can reach, in SQL. */
+/** An SQL expression for the highest LSN that a stream can currently reach, on a primary or a standby. */
 export const WAL_END =
   'case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end';
 
 const POLL_INTERVAL_MS = 200;
-/** The session of a former task has usually ended before this attempt. */
+/** The polling attempt at which a busy slot is logged. A previous task's connection has usually closed by then. */
 const WARNING_ATTEMPT = 5;
 
-/** The columns differ between versions, so they are read as JSON. */
+/** A row of `pg_replication_slots`. It is read as JSON, because the columns differ between PostgreSQL versions. */
 interface SlotRow extends Pick<Slot, 'plugin' | 'database' | 'retainedBytes' | 'lagBytes'> {
   readonly active_pid: number | null;
   readonly confirmed_flush_lsn: string | null;
@@ -64,7 +64,7 @@ export async function readSlot(connection: Connection, name: string): Promise<Sl
   );
 }
 
-/** Returns the connector's slot once no session uses it. That of a former task can outlive the task. Errors: `RetriableError` if that takes too long. */
+/** Waits until no connection is using the slot, and returns it. A previous task's connection can outlive that task. Errors: `RetriableError` if the wait times out. */
 export async function readIdleSlot(
   connection: Connection,
   { settings, clock, logger, signal }: SourceContext,
@@ -87,10 +87,7 @@ export async function readIdleSlot(
   }
 }
 
-/**
- * Creates a slot, which waits for the transactions that are running but blocks none. Its snapshot is valid until the next command of the replication session.
- * A temporary slot ends with that session.
- */
+/** Creates a slot. This waits for running transactions to end, but blocks none. The exported snapshot is valid only until the next command on the replication connection. A temporary slot is dropped when that connection closes. */
 export async function createSlot(
   replication: Connection,
   name: string,

@@ -1,4 +1,17 @@
-/** Reads whole tables as they were at one position of the WAL, with COPY. It blocks no writer. */
+/**
+ * Takes initial and blocking snapshots: it reads whole tables with COPY, as of one LSN, without blocking writers.
+ *
+ * A snapshot and the stream must meet exactly, or changes are lost or duplicated. Creating a replication slot returns an LSN together with an exported snapshot that sees precisely the transactions committed before it. The task emits the snapshot's rows when the stream is at that LSN.
+ *
+ * Without exactly-once, an interrupted snapshot starts again. With exactly-once it must resume, but its database snapshot is gone. So rows are read in a known order (`RowOrder`), and each batch's offset records the last row. For example:
+ *
+ * 1. A snapshot at LSN 500 delivers the rows 1 to 40 of 100. Then the task crashes.
+ * 2. Row 10 is updated at LSN 510, and row 70 at LSN 520.
+ * 3. The next task takes a new snapshot at LSN 600, and first streams from 500 to 600. It emits the update of row 10. It skips the update of row 70, which has not been read yet (`UnreadRows`).
+ * 4. At LSN 600, the snapshot delivers the rows 41 to 100, with the new value of row 70.
+ *
+ * Each row is read once, and no change is lost.
+ */
 import { RetriableError, type SourceItem } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { CopyOut } from '../connection/copy-out.ts';
@@ -27,14 +40,14 @@ const OVERRIDES = 'snapshot.select.statement.overrides';
 /** The SQLSTATEs of an unknown table and an unknown column. */
 const UNKNOWN_NAME = /^(42P01|42703)$/;
 
-/** Rows that the order cannot tell apart share a batch, and so a transaction of Kafka. More than these can come twice. */
+/** Rows with equal sort keys must share a Kafka transaction, because an offset cannot point between them. Above this many, they are split and may be duplicated after a crash. */
 const MAX_EQUAL_ROWS = 10_000;
 
-/** After TRUNCATE and some forms of ALTER TABLE, an older snapshot sees an empty table. The query compares the files of then and now. */
+/** Detects a table that was rewritten after the snapshot began, by comparing its file node then and now. After TRUNCATE and some forms of ALTER TABLE, an older snapshot would see the table as empty. */
 const REWRITTEN = `select from pg_class where oid in (select $1::oid union select relid from pg_partition_tree($1::oid))
   and relkind = 'r' and relfilenode is distinct from pg_relation_filenode(oid)`;
 
-/** Returns the columns for a query. Those that no record has need no right to read them, and so they are null. */
+/** Builds the select list for a table. Columns that no record uses are selected as null, so the user needs no SELECT privilege on them. */
 export function selectList(table: Table, alsoNeeded: readonly number[] = [], available?: readonly string[]): string {
   const needed = new Set([...table.key.indexes, ...table.value.indexes, ...alsoNeeded]);
   return table.info.columns
@@ -47,9 +60,9 @@ export class Snapshot {
   readonly lsn: Lsn;
   readonly #connection: Connection;
   readonly #parts: TaskParts;
-  /** The latest record, and those of equal rows before it. They are kept back until the next row shows that they are not the last. */
+  /** The most recent record, and any before it with the same sort key. They are held back because the last record of a table or snapshot gets a special marker. */
   #held: Draft[] = [];
-  /** Returns the progress after them. */
+  /** Returns the snapshot progress that applies once the held records are emitted. */
   #progressOfHeld: (() => SnapshotProgress) | undefined;
 
   private constructor(connection: Connection, lsn: Lsn, parts: TaskParts) {
@@ -58,14 +71,14 @@ export class Snapshot {
     this.#parts = parts;
   }
 
-  /** Takes over the snapshot that a new slot has exported. */
+  /** Opens a transaction on the snapshot that a newly created slot has exported. */
   static async import(parts: TaskParts, exported: ExportedSnapshot): Promise<Snapshot> {
     const connection = await openSession(parts.context, 'snapshot', parts.signal);
     await connection.query(`${BEGIN}; set transaction snapshot ${quoteText(exported.name)}`);
     return new Snapshot(connection, exported.lsn, parts);
   }
 
-  /** Takes a snapshot beside a slot that exists already. Only a new slot ties a snapshot to a position, so it creates a temporary one. */
+  /** Takes a snapshot when the connector's slot already exists. Only creating a slot ties a snapshot to an LSN, so this creates a temporary one. */
   static besideSlot(parts: TaskParts): Promise<Snapshot> {
     const name = `skarab_snapshot_${Buffer.from(parts.context.random.bytes(8)).toString('hex')}`;
     return inSession(parts.context, 'replication', parts.signal, async (replication) =>
@@ -73,18 +86,18 @@ export class Snapshot {
     );
   }
 
-  /** Takes a snapshot that no stream will follow. Its position is only approximate. */
+  /** Takes a snapshot without a slot, for modes that do not stream afterwards. Its LSN is only approximate. */
   static async withoutSlot(parts: TaskParts): Promise<Snapshot> {
     const connection = await openSession(parts.context, 'snapshot', parts.signal);
     const [row] = await connection.query(`${BEGIN}; select ${WAL_END}`);
     return new Snapshot(connection, parseLsn(row![0]!), parts);
   }
 
-  /** Returns the rows that `batches` will deliver. It must be called before the stream has passed on a change. */
+  /** Returns the rows that `batches` will deliver, so that the stream can skip their changes. Call it before the stream emits any change. */
   async unreadRows(): Promise<UnreadRows> {
     const ids: number[] = [];
     for (const table of await this.#tables()) {
-      // A query may leave out any row. An empty table doubles nothing, and in an outbox, the rows that are gone are the events.
+      // Never skip changes of a table with a custom query, which may omit any row. Nor of an empty table: it causes no duplicates, and an outbox's already deleted rows are its events.
       if (this.#overrideOf(idOf(table)) !== undefined) continue;
       if ((await this.#connection.query(`select from ${quoteTable(table)} limit 1`)).length > 0) ids.push(table.id);
     }
@@ -121,7 +134,7 @@ export class Snapshot {
     return this.#connection.close();
   }
 
-  /** Returns the number of rows. With exactly once, they are sorted, and the offset at the end of each batch names its last row. */
+  /** Yields the rows of one table, and returns their count. With exactly-once, the rows are sorted, and each batch's final offset records its last row. */
   async *#batchesOf(
     table: Table,
     published: Published | undefined,
@@ -169,7 +182,7 @@ export class Snapshot {
     return count;
   }
 
-  /** Gives the last record the state of the queue as its offset. */
+  /** Returns the records as a batch whose last source offset includes the current snapshot progress. */
   #withCheckpoint(records: readonly Draft[], stream: ChangeStream): SourceItem[] {
     const batch: SourceItem[] = records.slice(0, -1);
     stream.extras = this.#parts.queue.offsetFields();
@@ -177,7 +190,7 @@ export class Snapshot {
     return batch;
   }
 
-  /** Returns the tables that are not finished. One that is begun comes first. */
+  /** Returns the tables that remain to be read, starting with a partly read one. It also locks them if `snapshot.locking.mode` is `shared`. */
   async #tables(): Promise<ListedTable[]> {
     const { context, catalog, queue } = this.#parts;
     const { settings } = context;
@@ -187,7 +200,7 @@ export class Snapshot {
       queue.isInitialPending ? isChosen(id) : queue.blocking.some((request) => request.table === id);
     const captured = await catalog.capturedTables(this.#connection);
     const tables = captured.filter((table) => isPending(idOf(table)) && !finished.has(table.id));
-    // As in Debezium, table.include.list also gives the order.
+    // As in Debezium, tables are read in the order of `table.include.list`.
     const patterns = patternsOf(settings['table.include.list']);
     const rank = new Map(tables.map((table) => [table, patterns.findIndex((pattern) => pattern.test(idOf(table)))]));
     const direction = { disabled: 0, ascending: 1, descending: -1 }[settings['snapshot.tables.order.by.row.count']];
@@ -201,7 +214,7 @@ export class Snapshot {
     return tables;
   }
 
-  /** Returns the query that a signal or a setting gives for a table. A signal cannot narrow the first snapshot. */
+  /** Returns the custom query for a table, from a signal or from `snapshot.select.statement.overrides`. Signals do not affect the initial snapshot. */
   #overrideOf(tableId: string): string | undefined {
     const { context, queue } = this.#parts;
     const signalled = queue.isInitialPending

@@ -19,11 +19,11 @@ import { StreamingTask } from './streaming-task.ts';
 import type { TaskParts } from './task-parts.ts';
 import { Wakeup } from './wakeup.ts';
 
-/** Transforms and converters need a few milliseconds for so many records. */
+/** The cap on a batch. Transforms and converters take a few milliseconds for this many records, and block the event loop meanwhile. */
 const MAX_BATCH_LENGTH = 256;
 const DROP_TIMEOUT_MS = 10_000;
 
-/** Errors: `PermanentError` if changes were lost, `RetriableError` if the database is away, and `DatabaseError` if it refuses something. */
+/** Starts the source task. Errors: `PermanentError` if changes were lost; `RetriableError` if the database is unavailable; `DatabaseError` if it rejects a request. */
 export async function startTask(context: TaskParts['context']): Promise<SourceTask> {
   const { settings } = context;
   const capture = captureOf(context);
@@ -58,7 +58,7 @@ export async function startTask(context: TaskParts['context']): Promise<SourceTa
   );
   const { streams, takesSnapshot } = snapshotPolicy(settings, offset);
   if (!streams) return { batches: () => snapshotOnly(parts, takesSnapshot), close: () => closing.abort() };
-  // The stream outlives the context's signal, so that it can confirm the last offsets.
+  // The context's signal aborts the replication connection only during startup. Afterwards, it must stay open to confirm the final offsets.
   const stopStart = (): void => closing.abort();
   context.signal.addEventListener('abort', stopStart);
   try {
@@ -150,10 +150,7 @@ async function prepareTables({ context, catalog }: TaskParts, session: Connectio
   warnOfUnpublished(tables, await catalog.published(session), logger);
 }
 
-/**
- * Returns where the stream starts, and the snapshot if one is due. With a slot that exists, the changes before the snapshot are streamed first. They
- * may delete rows that an interrupted snapshot has delivered.
- */
+/** Creates or reuses the slot, and returns the starting LSN and the snapshot, if one is due. With an existing slot, changes from before the snapshot are streamed first, because they may delete rows that an interrupted snapshot delivered. */
 async function prepareSlot(
   parts: TaskParts,
   connection: Connection,

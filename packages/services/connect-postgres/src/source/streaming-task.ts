@@ -1,4 +1,4 @@
-/** The loop of a task: it passes the stream's messages to the core, and runs each snapshot when the stream has reached its position. */
+/** The main loop of the source task. It passes replication messages to `ChangeStream`, and emits each snapshot when the stream reaches that snapshot's LSN. */
 import type { Timer } from '@skarab/base';
 import { type SourceItem, type SourcePosition, type SourceTask, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
@@ -16,7 +16,7 @@ import { Snapshot } from './snapshot.ts';
 import type { TaskParts } from './task-parts.ts';
 import type { Wakeup } from './wakeup.ts';
 
-/** What the start of a task has opened. */
+/** The connections and objects that `startTask` has opened for the task. */
 export interface Opened {
   /** The session for the catalog and other short queries. */
   readonly session: Connection;
@@ -41,7 +41,7 @@ export class StreamingTask implements SourceTask {
   #snapshot: Snapshot | undefined;
   #messages: Message[] = [];
   #next = 0;
-  /** The position of the latest checkpoint that was made without a change. */
+  /** The LSN of the last offset that was emitted without a change event. */
   #checkpointed: Lsn | undefined;
   readonly #due = { checkpoint: true, heartbeat: false, xmin: false };
 
@@ -54,7 +54,7 @@ export class StreamingTask implements SourceTask {
     this.#wakeup = opened.wakeup;
     this.#incremental = new IncrementalSnapshot(parts, opened.stream);
     parts.signal.addEventListener('abort', opened.wakeup.notify);
-    // A shutdown of the database ends this session first, and then waits until the stream has been read and confirmed. That must not depend on Kafka.
+    // Close the stream when this connection is lost. A database shutdown closes this one first and then waits for the stream to be confirmed, which must not depend on Kafka being available.
     void opened.session.lost.then((error) => this.#replication.fail(error));
     const { settings } = parts.context;
     if (settings['signal.enabled.channels'].includes('kafka'))
@@ -75,7 +75,7 @@ export class StreamingTask implements SourceTask {
         const message = this.#messages[this.#next];
         if (this.#hasReachedSnapshot(message)) yield* this.#deliverSnapshot();
         else if (this.#hasChores() && !(hasDoneChores && message)) {
-          // Chores that take longer than their intervals must not keep the stream waiting.
+          // Alternate with reading messages, so that maintenance that takes longer than its interval cannot starve the stream.
           hasDoneChores = true;
           yield* this.#doChores();
         } else if (message === undefined) await this.#wakeup.wait();
@@ -123,7 +123,7 @@ export class StreamingTask implements SourceTask {
     );
   }
 
-  /** Passes a batch of messages to the core. It stops at a snapshot's position, and between two transactions if there are chores. */
+  /** Converts one batch of messages to records. It stops early at a snapshot's LSN, or between transactions if maintenance is due. */
   async #read(): Promise<SourceItem[]> {
     const batch: SourceItem[] = [];
     const end = Math.min(this.#messages.length, this.#next + this.#parts.batchLength);
@@ -190,7 +190,7 @@ export class StreamingTask implements SourceTask {
     const { context, queue, signal } = this.#parts;
     const snapshot = this.#snapshot;
     if (snapshot === undefined) return yield* this.#incremental.closeWindow();
-    // The rows of the window would be older than those of the snapshot.
+    // Also discard an open incremental window, because its rows would be older than this snapshot's.
     this.#snapshot = this.#incremental.window = this.#stream.unread = undefined;
     const isInitial = queue.isInitialPending;
     try {
@@ -205,7 +205,7 @@ export class StreamingTask implements SourceTask {
     if (isInitial) await sleep(context.clock, context.settings['streaming.delay.ms'], signal);
   }
 
-  /** A bad query in a signal, or a lack of slots, would otherwise fail each start of the task. */
+  /** Logs the error and drops the blocking snapshot. Otherwise a bad query in a signal, or a lack of free slots, would fail the task at every restart. */
   async #giveUpBlocking(error: unknown): Promise<undefined> {
     if (!(error instanceof DatabaseError)) throw error;
     this.#parts.context.logger.error({}, `the blocking snapshot is given up: ${error.message}`);
@@ -223,7 +223,7 @@ export class StreamingTask implements SourceTask {
     return this.#snapshot === undefined && (this.#parts.queue.blocking.length > 0 || this.#incremental.wantsChunk);
   }
 
-  /** Does what must happen between two transactions. */
+  /** Does the work that is allowed only between transactions: Kafka signals, starting snapshots, heartbeats and idle offsets. */
   async *#doChores(): AsyncGenerator<SourceItem[]> {
     const { context, records, queue } = this.#parts;
     const batch: SourceItem[] = [];

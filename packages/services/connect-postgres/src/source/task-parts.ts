@@ -1,4 +1,4 @@
-/** What the hosts of one task share. */
+/** The objects that the components of one source task share. */
 import type { SourceTaskContext } from '@skarab/connector';
 import type { Capture } from '../core/capture.ts';
 import type { RecordFactory } from '../core/record-factory.ts';
@@ -12,8 +12,8 @@ export interface TaskParts {
   readonly catalog: Catalog;
   readonly records: RecordFactory;
   readonly queue: SnapshotQueue;
-  /** The most changes or rows in a batch. */
+  /** The maximum number of changes or rows in a batch. */
   readonly batchLength: number;
-  /** Is aborted when the task stops or closes, and ends all sessions but that of the stream. */
+  /** Aborts when the task stops or closes. That closes all connections except the streaming one. */
   readonly signal: AbortSignal;
 }

@@ -1,4 +1,4 @@
-/** Lets one loop wait until something that it checks may have changed. */
+/** A condition variable for a single waiter: the loop waits, and any event that may give it work calls `notify`. */
 export class Wakeup {
   #resolve: (() => void) | undefined;
 

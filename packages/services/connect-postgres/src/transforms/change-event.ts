@@ -1,4 +1,4 @@
-/** What Debezium's transforms need to know about a change event. */
+/** Helpers with which Debezium's single message transforms (SMTs) read change events. */
 import { type ConnectRecord, DataError, type Schema, type StructSchema } from '@skarab/connector';
 
 export type Struct = Readonly<Record<string, unknown>>;

@@ -1,4 +1,4 @@
-/** Turns the inserts into an outbox table into the events that they describe. */
+/** Debezium's outbox event router. It turns each insert into an outbox table into the event that the row describes. */
 
 import { getOrInsert } from '@skarab/base';
 import {
@@ -105,7 +105,7 @@ class Outbox {
     readonly name: string;
     readonly schema: Schema;
   }[];
-  /** Equal schemas are the same object, so that converters can remember their work. */
+  /** Interns schemas, so that equal schemas are the same object and converters can cache by identity. */
   readonly #schemas = new Map<string, Schema>();
 
   constructor(schema: Schema, given: Settings, logger: Logger) {
@@ -173,7 +173,7 @@ class Outbox {
       });
       return { schema: this.#shared(schema), value };
     } catch (error) {
-      // The message of a SyntaxError quotes the payload.
+      // Do not log a SyntaxError's message, because it quotes the payload.
       this.#logger.warn(
         {},
         `a payload stays a text: ${error instanceof TypeError ? error.message : 'it is no valid JSON'}`,

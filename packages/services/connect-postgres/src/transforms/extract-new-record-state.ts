@@ -1,4 +1,4 @@
-/** Replaces a change event by its row. */
+/** Debezium's ExtractNewRecordState transform, which flattens a change event to its row. */
 import {
   type ConnectRecord,
   DataError,
@@ -44,7 +44,7 @@ const settings = {
 };
 type Settings = SettingsOf<typeof settings>;
 
-/** A field of the event that is copied. */
+/** An envelope field that `add.fields` or `add.headers` copies to the output. */
 interface Reference extends Field {
   readonly read: (event: Struct) => unknown;
 }
@@ -64,7 +64,7 @@ function parseReference(entry: string, prefix: string) {
   };
 }
 
-/** A field that the event lacks is left out. */
+/** Resolves the entries of `add.fields` or `add.headers` against the envelope's schema. Fields that it lacks are skipped. */
 function resolve(entries: readonly string[], prefix: string, envelope: StructSchema): Reference[] {
   return entries.flatMap((entry) => {
     const { struct, field, name } = parseReference(entry, prefix);
@@ -102,7 +102,7 @@ function planFor(envelope: StructSchema, given: Settings) {
   return { row, schema, extend, headers: resolve(given['add.headers'], given['add.headers.prefix'], envelope) };
 }
 
-/** Removes the fields that a header names. */
+/** Returns a function that removes the fields listed in the header `drop.fields.header.name`. */
 function fieldDropper(given: Settings): (record: ConnectRecord) => ConnectRecord {
   const variants = perSchema(() => new Map<string, StructSchema>());
   const drop = (
@@ -148,7 +148,7 @@ export const extractNewRecordState = defineTransform({
     const tombstoneHeaders = given['add.headers']
       .map((entry) => parseReference(entry, given['add.headers.prefix']))
       .flatMap(({ field, name }) => (field === 'op' ? { name, schema: schemaOf.string(), value: 'd' } : []));
-    // In Debezium, a tombstone shares the headers of its delete, and so it also has those that were added.
+    // In Debezium, a tombstone shares the header list of the preceding delete, so it also gets the added headers. Remember that delete to do the same.
     let lastDelete: Pick<ConnectRecord, 'key' | 'headers'> | undefined;
     const extract = (record: ChangeEvent): ConnectRecord | null => {
       const event = record.value;

@@ -1,4 +1,4 @@
-/** Infers a schema from the JSON text of an outbox event. */
+/** Infers a Connect schema and value from the JSON payload of an outbox event. */
 import { type JsonSyntax, parseJsonTree, toBigintOrDouble } from '@skarab/base/json';
 import { type Data, type Field, type Schema, schemaOf } from '@skarab/connector';
 import { type AdjustmentMode, adjustFieldName } from '../core/name-adjustment.ts';
@@ -51,7 +51,7 @@ function arraySchemaFor(
   return schemaOf.array(schemas.reduce(merge), OPTIONAL);
 }
 
-/** Returns a schema for the values of both. Bytes stand for a null. */
+/** Merges the schemas of two array elements. A `bytes` schema represents a JSON null, and yields to the other one. */
 function merge(left: Schema, right: Schema): Schema {
   if (left.type === 'bytes' || right.type === 'bytes') return left.type === 'bytes' ? right : left;
   if (left.type === 'array' && right.type === 'array') return { ...left, items: merge(left.items, right.items) };
@@ -73,7 +73,7 @@ function valueFor(node: unknown, schema: Schema, options: ExpansionOptions): unk
   );
 }
 
-/** Returns the value of a JSON object or array with its schema, which is called `name`. Errors: `SyntaxError` or `TypeError` if it has no schema. */
+/** Converts a JSON object or array to a Connect value, with an inferred schema called `name`. Errors: `SyntaxError` or `TypeError` if no schema can be inferred. */
 export function expandJson(text: string, name: string, options: ExpansionOptions): Data & { readonly schema: Schema } {
   const node = /^[{[]/.test(text) ? parse(text) : undefined;
   const schema = node === undefined ? undefined : schemaFor(node, name, options);

@@ -15,7 +15,7 @@ import { ADJUSTMENT_MODES, adjustSchemaName } from '../core/name-adjustment.ts';
 import { renamed } from '../core/patterns.ts';
 import { isChangeEvent } from './change-event.ts';
 
-/** A sink's topics can be many, so the cache is emptied at this size. */
+/** The size at which the route cache is cleared, because a sink may see any number of topics. */
 const MAX_ROUTES = 10_000;
 
 const settingsWith = (keyField: string) => ({
@@ -41,7 +41,7 @@ const settingsWith = (keyField: string) => ({
   ),
 });
 
-/** Prepares the records of one topic. The new topic is empty if they stay where they are. */
+/** Computes the new topic name and schema mappings for one original topic. The new name is empty if `topic.regex` does not match. */
 function routeOf(old: string, settings: SettingsOf<ReturnType<typeof settingsWith>>) {
   const [keyRegex, keyReplacement] = [settings['key.field.regex'], settings['key.field.replacement']];
   const added = settings['key.enforce.uniqueness']

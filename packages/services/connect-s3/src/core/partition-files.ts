@@ -1,5 +1,5 @@
 /**
- * Divides the records of one partition into files. All open files are closed together, so that each set has one range of offsets.
+ * Distributes the records of one partition to files, one per directory. All open files are closed together, so each set of files covers one contiguous offset range. core/plan.ts explains how this gives exactly-once delivery.
  *
  * Shape: pure state, with the time as an argument. The host uploads the sets in `closed`, in order, and removes them.
  */
@@ -10,7 +10,7 @@ import type { Place, Placement } from './placement.ts';
 import type { FoundPlan, Plan } from './plan.ts';
 import { type Formats, partsOf, RecordFile } from './record-file.ts';
 
-/** What all partitions of a task share. */
+/** The settings, partitioner and formats that all partitions of a task share. */
 export interface Layout {
   readonly settings: S3Settings;
   readonly placement: Placement;
@@ -20,7 +20,7 @@ export interface Layout {
 /** Files that are ready to be uploaded. */
 export interface ClosedFiles {
   readonly fromOffset: number;
-  /** The plan to store first. It is undefined if the files complete a plan that is stored already. */
+  /** The plan to store before uploading the files. It is undefined if the files complete a plan that is already stored. */
   readonly plan: Plan | undefined;
   readonly files: readonly RecordFile[];
   readonly size: number;
@@ -30,21 +30,21 @@ interface OpenFiles {
   readonly fromOffset: number;
   /** The time of the first record, if the partitioner uses times. */
   readonly firstTimeMs: number | undefined;
-  /** When the clock closes the files. */
+  /** The wall-clock time at which the files are rotated. */
   readonly dueMs: number;
   readonly byDirectory: Map<string, RecordFile>;
   recordCount: number;
 }
 
-/** S3 allows 1,024 bytes, and the longest extension must fit too. */
+/** The maximum size of an object key without its extension. S3 allows 1,024 bytes, including the extension. */
 const MAX_STEM_SIZE = 1000;
 
 export class PartitionFiles {
   readonly closed: ClosedFiles[] = [];
-  /** How many records were passed over because the bucket has them. */
+  /** The number of records that were skipped because they are already in the bucket. */
   skippedCount = 0;
   readonly #layout: Layout;
-  /** The plan of the former owner, until the records have passed its end. */
+  /** The plan stored by the partition's previous owner. It is cleared once consumption has passed its end. */
   #found: FoundPlan | undefined;
   #open: OpenFiles | undefined;
   #startOffset: number | undefined;
@@ -56,19 +56,19 @@ export class PartitionFiles {
     this.#found = found;
   }
 
-  /** The memory of the open files, in bytes. */
+  /** The memory used by the open files, in bytes. */
   get openSize(): number {
     let size = 0;
     for (const file of this.#open?.byDirectory.values() ?? []) size += file.size;
     return size;
   }
 
-  /** Whether `close` would close something. The files of a found plan close only at its end. */
+  /** Whether there are open files that `close` may rotate. Files that are rebuilt for a recovered plan close only at that plan's end. */
   get canClose(): boolean {
     return this.#open !== undefined && this.#found === undefined;
   }
 
-  /** When `advance` must be called, in milliseconds since the epoch. */
+  /** The time at which the open files are due for rotation, or Infinity. Call `advance` then. */
   get dueMs(): number {
     return this.canClose ? this.#open!.dueMs : Number.POSITIVE_INFINITY;
   }
@@ -78,7 +78,7 @@ export class PartitionFiles {
     return (this.closed[0] ?? this.#open)?.fromOffset;
   }
 
-  /** Takes a record. Errors: `DataError`, after which the record counts as taken. */
+  /** Adds a record to its file. Errors: `DataError`; the record's offset still counts as consumed. */
   add(record: SinkRecord, nowMs: number): void {
     const { offset } = record.origin;
     if (offset < this.#nextOffset) this.#startAgain();
@@ -97,13 +97,13 @@ export class PartitionFiles {
     this.advance(offset + 1, isFull ? Number.POSITIVE_INFINITY : nowMs);
   }
 
-  /** Closes the files if their time has come, or if the consumer's position has passed the end of the found plan. */
+  /** Closes the open files if they are due for rotation, or if the consumer's position has reached the end of the recovered plan. */
   advance(position: number, nowMs: number): void {
     if (this.#found !== undefined && position >= this.#found.plan.nextOffset) this.#leaveFoundPlan(position);
     if (nowMs >= this.dueMs) this.close();
   }
 
-  /** Closes the open files, if `canClose`. */
+  /** Closes the open files and creates their plan. It does nothing unless `canClose` is true. */
   close(): void {
     if (!this.canClose) return;
     const { fromOffset, byDirectory } = this.#open!;
@@ -112,7 +112,7 @@ export class PartitionFiles {
     this.#finish({ startOffset, fromOffset, nextOffset: this.#nextOffset, maxTimestamp: this.#maxTimestamp, files });
   }
 
-  /** Offsets go back if the topic was truncated or created again. The files so far keep their records. */
+  /** Starts a new offset range after the offsets have gone backwards, which means that the topic was truncated or recreated. The open files are closed and kept. */
   #startAgain(): void {
     if (this.#found !== undefined) this.#leaveFoundPlan(0);
     this.close();
@@ -126,7 +126,7 @@ export class PartitionFiles {
     this.#open = undefined;
   }
 
-  /** A position before the plan's end means that the records are other ones, and then the plan says nothing about the bucket. */
+  /** Finishes the recovered plan. If `position` is before the plan's end, the topic has different records now, so the plan's offset range is forgotten. */
   #leaveFoundPlan(position: number): void {
     const { plan } = this.#found!;
     this.#finish(undefined);
@@ -154,14 +154,14 @@ export class PartitionFiles {
     this.#keep(file, record, place, nowMs);
   }
 
-  /** Adds a record of the found plan to its missing file, if it has one. */
+  /** Handles a record that the recovered plan covers: adds it to its file if that is missing from the bucket, and otherwise skips it. */
   #repeat({ plan, missing }: FoundPlan, record: SinkRecord, place: Place): void {
     const { settings, formats } = this.#layout;
-    // With the wall clock, a plan has one file, and its directory cannot be computed again.
+    // Do not look up a single file by directory: with wall-clock partitioning, a plan has one file, and its directory cannot be recomputed.
     const planned =
       plan.files.length === 1 ? plan.files[0] : plan.files.find((one) => one.directory === place.directory);
     if (record.origin.offset < plan.fromOffset || missing.length === 0 || (planned && !missing.includes(planned))) {
-      // A record that cannot be encoded must be rejected again, because the first rejection may not have reached the dead letter queue.
+      // Encode the record anyway, so that a bad record is rejected again. Its first rejection may not have reached the dead letter queue.
       partsOf(record, formats);
       this.skippedCount++;
       return;
@@ -198,7 +198,7 @@ export class PartitionFiles {
     return timeMs - firstTimeMs >= intervalMs || (isNewDirectory && settings['rotate.file.on.partition.change']);
   }
 
-  /** The name has the topic from before the transforms, so that two topics that are routed to one directory cannot replace each other's files. */
+  /** Builds the object key without its extension. It uses the original topic name, so two topics that transforms route to one directory cannot overwrite each other's files. */
   #stemOf({ origin }: SinkRecord, { directory }: Place): string {
     const { settings } = this.#layout;
     const offset = String(origin.offset).padStart(settings['filename.offset.zero.pad.width'], '0');
@@ -208,7 +208,7 @@ export class PartitionFiles {
   }
 }
 
-/** Returns the key of a path below the prefix of all objects. */
+/** Joins path segments into an object key under `topics.dir`. */
 export function keyOf(settings: S3Settings, ...path: string[]): string {
   return (settings['topics.dir'] === '' ? path : [settings['topics.dir'], ...path]).join(settings['directory.delim']);
 }

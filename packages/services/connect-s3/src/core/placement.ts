@@ -1,16 +1,16 @@
-/** Selects the directory of a record, and the time at which its file closes. Source: the partitioners of Confluent's storage connectors. */
+/** The partitioner: it selects the directory for each record, and the rotation time of its file. Source: the partitioners of Confluent's storage connectors. */
 import { DAY_MS, dateFormat, HOUR_MS, zoneOffsets } from '@skarab/base/dates';
 import { fieldOf, isFields, timeMsOf } from '@skarab/connect-plugins/data';
 import { ConfigError, type Data, DataError, type SinkRecord } from '@skarab/connector';
 import { extractorNameOf, partitionerNameOf, type S3Settings } from '../s3-settings.ts';
 
-/** The range of `Date`. */
+/** The largest timestamp that `Date` supports. */
 const MAX_TIME_MS = 8.64e15;
 
 export interface Place {
-  /** The path below the prefix of all objects, beginning with the topic. */
+  /** The path under `topics.dir`, starting with the topic name. */
   readonly directory: string;
-  /** The record's time, if the directory depends on one. */
+  /** The record's timestamp, if the partitioner is time-based. */
   readonly timeMs: number | undefined;
 }
 
@@ -23,7 +23,7 @@ export class Placement {
   readonly #fields: readonly string[];
   readonly #zoneOffsetAt: (timeMs: number) => number;
 
-  /** Errors: `ConfigError` for an invalid `path.format`. */
+  /** Creates the partitioner. Errors: `ConfigError` for an invalid `path.format`. */
   constructor(settings: S3Settings) {
     this.#settings = settings;
     this.#zoneOffsetAt = zoneOffsets(settings.timezone);
@@ -33,7 +33,7 @@ export class Placement {
     this.usesWallClock = this.#periodOf !== undefined && this.#extractor === 'Wallclock';
   }
 
-  /** Errors: `DataError` if the record lacks what the partitioner needs. */
+  /** Returns the directory for a record. Errors: `DataError` if the record lacks the field or timestamp that the partitioner needs. */
   placeOf(record: SinkRecord, nowMs: number): Place {
     const { 'directory.delim': delimiter, 's3.schema.partition.affix.type': affix } = this.#settings;
     if (record.value === null)
@@ -53,7 +53,7 @@ export class Placement {
     return { directory: `${record.topic}${delimiter}${path}`, timeMs };
   }
 
-  /** Returns when the clock closes files that are opened now. The schedule counts from midnight. */
+  /** Returns the rotation time for files opened at `nowMs`. `rotate.schedule.interval.ms` is aligned to local midnight. */
   closingTimeOf(nowMs: number): number {
     const { 'rotate.interval.ms': intervalMs, 'rotate.schedule.interval.ms': scheduleMs } = this.#settings;
     const afterIntervalMs = intervalMs > 0 ? nowMs + intervalMs : Number.POSITIVE_INFINITY;
@@ -82,7 +82,7 @@ export class Placement {
   }
 }
 
-/** Returns the function that names the period of a local time, or undefined if the partitioner does not use times. */
+/** Returns a function that maps a local time to its directory name, or undefined if the partitioner is not time-based. */
 function periodsOf(settings: S3Settings): ((timeMs: number) => string) | undefined {
   const delimiter = settings['directory.delim'];
   const day = ["'year'=YYYY", "'month'=MM", "'day'=dd"].join(delimiter);
@@ -103,7 +103,7 @@ function periodsOf(settings: S3Settings): ((timeMs: number) => string) | undefin
   };
 }
 
-/** Confluent's patterns are those of Joda-Time, whose Y is the calendar year. */
+/** Compiles `path.format`. Confluent uses Joda-Time patterns, where Y is the calendar year, so Y is translated to y. */
 function formatOf(pattern: string): (localMs: number) => string {
   try {
     return dateFormat(
@@ -115,7 +115,7 @@ function formatOf(pattern: string): (localMs: number) => string {
   }
 }
 
-/** A slash in a value would add a directory, so it is escaped as in Hive. */
+/** Escapes slashes as Hive does, so that a field value cannot add a directory level. */
 const escaped = (text: string): string => text.replaceAll('/', '%2F');
 
 function nestedField({ valueSchema, value }: SinkRecord, path: string): Data {
@@ -135,6 +135,6 @@ function timeIn({ schema, value }: Data): number | undefined {
   if (typeof value !== 'string') return timeMsOf(undefined, value);
   if (/^-?\d+$/.test(value)) return Number(value);
   if (!/^\d{4}-\d\d/.test(value)) return undefined;
-  // Without a zone, JavaScript would use that of the machine, and two workers could disagree.
+  // Treat a time without a zone as UTC. JavaScript would use the machine's zone, and two workers could then disagree.
   return Date.parse(/T[\d:.]+$/.test(value) ? `${value}Z` : value);
 }

@@ -1,4 +1,4 @@
-/** The records of one directory in one plan: a file with their values, and those with their keys and headers. */
+/** Buffers the records of one directory. Their values, keys and headers each become a separate object. */
 import { javaText } from '@skarab/connect-plugins/data';
 import { type Data, type Schema, type SinkRecord, schemaOf } from '@skarab/connector';
 import type { FileWriter, Format } from '../formats/format.ts';
@@ -6,27 +6,27 @@ import { projectionOf } from '../formats/projection.ts';
 import type { S3Settings } from '../s3-settings.ts';
 import type { PlannedFile } from './plan.ts';
 
-/** The formats of the files. Keys and headers have none unless they are stored. */
+/** The formats for values, keys and headers. The last two are undefined unless `store.kafka.keys` or `store.kafka.headers` is set. */
 export interface Formats {
   readonly value: Format;
   readonly key?: Format | undefined;
   readonly headers?: Format | undefined;
 }
 
-/** What a record adds to one file. */
+/** The encoded value, key or headers of one record. */
 export interface Part {
-  /** The end of the file's name. */
+  /** The suffix of the object's key, such as `.keys.avro`. */
   readonly suffix: string;
   readonly format: Format;
   readonly schema: Schema | undefined;
   readonly row: unknown;
 }
 
-/** An estimate of the memory of an empty file, so that many small files count too. */
+/** The estimated memory of an empty file in bytes, so that many small files count towards the limit. */
 const FILE_OVERHEAD = 1024;
 const HEADERS = schemaOf.array(schemaOf.struct({ key: schemaOf.string(), value: schemaOf.string({ optional: true }) }));
 
-/** Encodes a record for each of its files. A tombstone has no part for the values. Errors: `DataError`. */
+/** Encodes a record's value, and its key and headers if those are stored. A tombstone has no value part. Errors: `DataError`. */
 export function partsOf(record: SinkRecord, formats: Formats): Part[] {
   const parts: Part[] = [];
   const add = (infix: string, format: Format, data: Data): number =>
@@ -47,12 +47,12 @@ export function partsOf(record: SinkRecord, formats: Formats): Part[] {
 export class RecordFile implements PlannedFile {
   readonly directory: string;
   readonly stem: string;
-  /** The writers by the ends of their names. */
+  /** The writers for values, keys and headers, by object key suffix. */
   readonly #writers = new Map<string, FileWriter>();
   readonly #valueSchema: Schema | undefined;
   readonly #keySchema: Schema | undefined;
 
-  /** The file takes the schemas of its first record. */
+  /** Creates a file with the key and value schemas of its first record. */
   constructor(directory: string, stem: string, { valueSchema, keySchema }: SinkRecord) {
     this.directory = directory;
     this.stem = stem;
@@ -64,14 +64,14 @@ export class RecordFile implements PlannedFile {
     return Array.from(this.#writers.keys(), (suffix) => this.stem + suffix);
   }
 
-  /** The memory that the files take, in bytes. */
+  /** The memory used by the buffered data, in bytes. */
   get size(): number {
     let size = 0;
     for (const writer of this.#writers.values()) size += FILE_OVERHEAD + writer.size;
     return size;
   }
 
-  /** Returns the record with the schemas of this file, or undefined if it needs another file. */
+  /** Projects a record to this file's schema. Returns undefined if the schemas are incompatible, so the file must be rotated. */
   fitted(record: SinkRecord, settings: S3Settings): SinkRecord | undefined {
     if (settings['store.kafka.keys'] && !projectionOf(record.keySchema, this.#keySchema, 'NONE')) return undefined;
     if (record.valueSchema === this.#valueSchema || record.value === null) return record;
@@ -86,7 +86,7 @@ export class RecordFile implements PlannedFile {
     }
   }
 
-  /** Returns the writers by the keys of their objects. */
+  /** Returns each object's key with its writer. */
   objects(): [key: string, writer: FileWriter][] {
     return Array.from(this.#writers, ([suffix, writer]) => [this.stem + suffix, writer]);
   }

@@ -1,10 +1,10 @@
 /** Collects the bytes of a file in chunks, so that a file is never copied as a whole and holds on to no fetch response. */
 import { Buffer } from 'node:buffer';
 
-/** Chunks begin small, because a task may have thousands of files with a few records. */
+/** Chunks start small and grow, because a task may have thousands of files with only a few records each. */
 const [FIRST_CHUNK_SIZE, MAX_CHUNK_SIZE] = [512, 1 << 17];
 
-/** Some consecutive rows. */
+/** The bytes of consecutive rows. A row never spans two chunks. */
 export interface Chunk {
   readonly bytes: Buffer;
   readonly rowCount: number;
@@ -18,7 +18,7 @@ export class Chunks {
   #used = 0;
   #rowCount = 0;
 
-  /** Copies a row and the bytes that follow it into one chunk. */
+  /** Appends a row, followed by the optional separator `end`. Both go into the same chunk. */
   append(row: string | Uint8Array, end?: Uint8Array): void {
     const size = (typeof row === 'string' ? Buffer.byteLength(row) : row.length) + (end?.length ?? 0);
     if (this.#used + size > this.#last.length) this.#begin(size);

@@ -1,19 +1,19 @@
-/** The port between records and the bytes of a file. */
+/** The interface that each file format implements. */
 import type { Data, Schema } from '@skarab/connector';
 
 export interface Format<Row = unknown> {
-  /** The end of a file's name, such as `.json.gz`. */
+  /** The file extension, such as `.json.gz`. */
   readonly extension: string;
-  /** Converts a value before any file has it, so that a record is in all of its files or in none. Errors: `DataError`. */
+  /** Encodes a value without adding it to a file. All parts of a record are encoded first, so a failure leaves no file with only some of them. Errors: `DataError`. */
   encode(data: Data): Row;
-  /** Begins a file for values of one schema, one of which `encode` has accepted. */
+  /** Starts a file for values of one schema. `encode` must already have accepted a value with this schema. */
   open(schema: Schema | undefined): FileWriter<Row>;
 }
 
 export interface FileWriter<Row = unknown> {
-  /** The memory that the file takes, in bytes. */
+  /** The memory used by the buffered data, in bytes. */
   readonly size: number;
   append(row: Row): void;
-  /** Returns the bytes of the file. It is called once, and does its heavy work outside the event loop. */
+  /** Returns the file's bytes. It is called once, and must not block the event loop with work such as compression. */
   finish(): Promise<readonly Uint8Array[]>;
 }

@@ -9,7 +9,7 @@ import { ParquetFormat } from './parquet-format.ts';
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 
-/** Returns the formats, and the function that releases what they have opened. */
+/** Creates the formats for values, keys and headers. Call `release` to stop the Parquet thread. */
 export async function openFormats({
   settings,
   clock,

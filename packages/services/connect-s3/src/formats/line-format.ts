@@ -7,7 +7,7 @@ import type { Format } from './format.ts';
 
 type Line = string | Uint8Array;
 
-/** Without `gzipLevel`, the files are not compressed. */
+/** Creates a separator-delimited format. Files are gzip-compressed unless `gzipLevel` is undefined. */
 export function lineFormat(
   extension: string,
   separator: string,

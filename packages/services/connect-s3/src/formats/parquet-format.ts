@@ -1,4 +1,4 @@
-/** Parquet files. Their rows wait in V8's serialization, and a thread turns them into columns, because the library cannot yield to the event loop. */
+/** The Parquet format. Rows are buffered in V8's serialization format. A worker thread converts them to columns, because the Parquet library would block the event loop. */
 import { serialize } from 'node:v8';
 import { ConcurrencyLimit, startThread } from '@skarab/base';
 import { type Data, DataError, perSchema, type Schema } from '@skarab/connector';
@@ -14,7 +14,7 @@ export interface ParquetRequest {
   readonly codec: Codec;
   readonly elements: SchemaElement[];
   readonly names: string[];
-  /** Each is a serialized array of rows. */
+  /** The file's rows. Each block is an array of rows, serialized by `v8.serialize`. */
   readonly blocks: Uint8Array[];
 }
 
@@ -23,7 +23,7 @@ export interface ParquetThread {
   write(request: ParquetRequest): Uint8Array;
 }
 
-/** Blocks begin small, so that the size of the rows that are not serialized yet can be estimated from those before them. */
+/** The maximum number of rows per block. Blocks start with one row and double, so the size of unserialized rows can be estimated from the previous block. */
 const MAX_BLOCK_ROWS = 128;
 
 export class ParquetFormat implements Format<unknown[]> {

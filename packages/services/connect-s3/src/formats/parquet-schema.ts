@@ -6,7 +6,7 @@ import type { ParquetWriter } from 'hyparquet-writer';
 export type SchemaElement = ParquetWriter['schema'][number];
 type Leaf = Omit<SchemaElement, 'name'>;
 
-/** A field with all fields below it. */
+/** The Parquet schema elements and value converter for one field, including its nested fields. */
 interface Node {
   readonly elements: SchemaElement[];
   /** Checks a value and converts it for the writer. Errors: `DataError`. */
@@ -21,7 +21,7 @@ export interface Table {
   readonly rowOf: (value: unknown) => unknown[];
 }
 
-/** The most digits that common readers keep exact. It applies to a decimal whose schema names no precision. */
+/** The precision for a decimal whose schema declares none. It is the highest that common Parquet readers keep exact. */
 const USUAL_PRECISION = 38;
 
 const PRIMITIVES: Readonly<Record<string, Leaf>> = {
@@ -36,14 +36,14 @@ const PRIMITIVES: Readonly<Record<string, Leaf>> = {
   bytes: { type: 'BYTE_ARRAY' },
 };
 
-/** By the type and name of a schema. Debezium's own types of time stay numbers, as they do with Confluent's sink. */
+/** The Parquet types for Connect's logical types, keyed by schema type and name. As in Confluent's sink, Debezium's time types stay plain numbers. */
 const LOGICAL: Readonly<Record<string, Leaf>> = {
   [`int32 ${LogicalType.date}`]: { type: 'INT32', converted_type: 'DATE' },
   [`int32 ${LogicalType.time}`]: { type: 'INT32', converted_type: 'TIME_MILLIS' },
   [`int64 ${LogicalType.timestamp}`]: { type: 'INT64', converted_type: 'TIMESTAMP_MILLIS' },
 };
 
-/** A struct has a column for each field, and any other value the one column `value`. Errors: `DataError` for a struct without fields. */
+/** Maps a value schema to Parquet columns: one per field for a struct, and otherwise a single column named `value`. Errors: `DataError` for a struct without fields. */
 export function tableOf(schema: Schema): Table {
   const isStruct = schema.type === 'struct';
   const fields = isStruct ? schema.fields : [{ name: 'value', schema }];
@@ -104,12 +104,12 @@ function presentNodeOf(element: SchemaElement, schema: Schema): Node {
   }
   if (schema.name === LogicalType.decimal) return decimalNodeOf(element, schema);
   const leaf = LOGICAL[`${schema.type} ${schema.name}`] ?? PRIMITIVES[schema.type];
-  // Bytes are a view of a fetch response, which must not stay in memory.
+  // Copy byte arrays. They are views into the fetch response, and would keep all of it in memory.
   const convert = (value: unknown): unknown => (value instanceof Uint8Array ? new Uint8Array(value) : value);
   return { elements: [{ ...element, ...leaf }], convert };
 }
 
-/** Parquet has no negative scales, and no scales above the precision. */
+/** Maps a decimal. The scale and precision are adjusted, because Parquet allows neither a negative scale nor one above the precision. */
 function decimalNodeOf(element: SchemaElement, schema: Schema): Node {
   const declared = Number(schema.parameters?.['connect.decimal.precision'] ?? Number.NaN);
   const scale = Math.max(0, scaleOf(schema));

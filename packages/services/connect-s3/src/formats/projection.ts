@@ -8,10 +8,10 @@ export type Project = (value: unknown) => unknown;
 
 const same: Project = (value) => value;
 
-/** The conversions by their source and target schemas. Null stands for none. */
+/** Caches the conversion for each pair of source and target schemas. Null means that they are incompatible. */
 const conversions = perSchema((from: Schema) => perSchema((to: Schema) => conversionOf(from, to) ?? null));
 
-/** Returns the conversion of a record's value to the schema of a file, or undefined if the record needs another file. */
+/** Returns a function that projects values from a record's schema to a file's schema, or undefined if `compatibility` does not allow it. */
 export function projectionOf(
   from: Schema | undefined,
   to: Schema | undefined,
@@ -25,7 +25,7 @@ export function projectionOf(
   return (compatibility === 'FORWARD' ? from.version > to.version : from.version < to.version) ? project : undefined;
 }
 
-/** Only the fields of structs may differ. */
+/** Builds the conversion between two schemas, or returns undefined. Only structs are converted, by adding and dropping fields. */
 function conversionOf(from: Schema, to: Schema): Project | undefined {
   if (isDeepStrictEqual(from, to)) return same;
   if (from.type !== 'struct' || to.type !== 'struct' || from.name !== to.name) return undefined;

@@ -1,4 +1,4 @@
-/** Arrays with one dimension. */
+/** Parses one-dimensional PostgreSQL arrays. */
 import { DataError, schemaOf } from '@skarab/connector';
 import type { ColumnType } from './column-type.ts';
 import { unescaped } from './texts.ts';
@@ -29,7 +29,7 @@ function parseArray(text: string, delimiter: string, parse: (text: string) => un
 
 export function arrayOf(element: ColumnType, allowsNulls: boolean, delimiter = ','): ColumnType {
   const { type, name } = element.schema;
-  // As in Debezium, an array of numbers has one element for each byte of the placeholder.
+  // The value for an unchanged TOAST array. As in Debezium, a numeric array gets one element for each byte of the placeholder.
   const placeholder = (bytes: Buffer): unknown[] => {
     if (type === 'int64') return Array.from(new Int8Array(bytes), BigInt);
     if (/^(int|float)/.test(type)) return [...new Int8Array(bytes)];

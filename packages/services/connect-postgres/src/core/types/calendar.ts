@@ -1,4 +1,4 @@
-/** Dates and times as PostgreSQL prints them in the style ISO. They have microseconds and years that a `Date` cannot hold. */
+/** Parses and formats dates and times in PostgreSQL's ISO style. `Date` is not used, because it lacks microseconds and PostgreSQL's range of years. */
 
 /** A date and a time of day. The year 1 BC is 0. */
 export interface Moment {
@@ -9,14 +9,14 @@ export interface Moment {
   minute: number;
   second: number;
   micros: number;
-  /** East of UTC. */
+  /** The UTC offset in seconds, positive to the east. */
   offsetSeconds: number;
 }
 
 const twoDigits = (text: string, at: number): number => text.charCodeAt(at) * 10 + text.charCodeAt(at + 1) - 528;
 const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
 
-/** Reads a date, a time or both, with or without an offset: `0044-03-15 12:00:00.5+05:30 BC`. What the text lacks is that of 1970-01-01 00:00 UTC. */
+/** Parses a date, a time or a timestamp, with an optional UTC offset, such as `0044-03-15 12:00:00.5+05:30 BC`. Missing parts default to 1970-01-01 00:00 UTC. */
 export function parseMoment(text: string): Moment {
   const moment = { year: 1970, month: 1, day: 1, hour: 0, minute: 0, second: 0, micros: 0, offsetSeconds: 0 };
   let at = 0;
@@ -62,13 +62,13 @@ export function epochMicros(moment: Moment): bigint {
 
 const padded = (value: number, width = 2): string => String(value).padStart(width, '0');
 
-/** Prints the date as Java does, with a sign before a year that has not four digits. */
+/** Formats a date as Java's `LocalDate` does: negative years and years above 9999 get a sign. */
 export function isoDate({ year, month, day }: Moment): string {
   const sign = year > 9999 ? '+' : '';
   return `${year < 0 ? '-' : sign}${padded(Math.abs(year), 4)}-${padded(month)}-${padded(day)}`;
 }
 
-/** Prints a time of day, which wraps around at midnight. The fraction has `digits` digits, or as many as it needs if that is 0. */
+/** Formats microseconds since midnight as a time of day, modulo 24 hours. The fraction has `digits` digits, or as many as needed if `digits` is 0. */
 export function isoTime(microsOfTheDay: number, digits = 0): string {
   const micros = (microsOfTheDay + 86_400e6) % 86_400e6;
   const seconds = Math.floor(micros / 1e6);

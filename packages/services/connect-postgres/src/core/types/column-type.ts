@@ -1,4 +1,4 @@
-/** How the values of a PostgreSQL type become those of Connect. Snapshot and stream both deliver PostgreSQL's texts, and so they share all of this. */
+/** The mapping from a PostgreSQL type to a Connect schema and value. Snapshots and the stream both deliver values in text format, so they use the same mappings. */
 import type { Schema, SchemaDetails } from '@skarab/connector';
 import type { SourceSettings } from '../settings.ts';
 
@@ -9,38 +9,38 @@ export interface CatalogType {
   readonly base?: { readonly type: CatalogType; readonly modifier: number } | undefined;
   /** For an array, the type of its elements. */
   readonly element?: CatalogType | undefined;
-  /** What separates values of this type in an array. Default: a comma. */
+  /** The delimiter between array elements of this type. Default: a comma. */
   readonly delimiter?: string | undefined;
   /** For an enum, its values in their order. */
   readonly labels?: readonly string[] | undefined;
-  /** For `money`, the digits after the point in the database's locale. */
+  /** For `money`, the number of fractional digits in the database's locale. */
   readonly scale?: number | undefined;
 }
 
 export interface ColumnType {
-  /** The schema of a column that has no default and cannot be null. */
+  /** The field schema for a NOT NULL column without a default. */
   readonly schema: Schema;
-  /** Converts PostgreSQL's text. Errors: `DataError` if the schema cannot hold the value. */
+  /** Converts a value from PostgreSQL's text format. Errors: `DataError` if the schema cannot represent it. */
   readonly parse: (text: string) => unknown;
-  /** The text of the value that Debezium gives a column that cannot be null, if the old row of a delete lacks it. */
+  /** The type's zero value, in text format. As in Debezium, it fills a NOT NULL column that the old row of a delete omits. */
   readonly zero: string;
-  /** That value, where it is not what `parse` makes of the zero. */
+  /** The value for such an omitted column, if it differs from `parse(zero)`. */
   readonly absent?: unknown;
-  /** Returns the value that stands for an unchanged TOAST value. Default: the zero. */
+  /** Converts the configured placeholder bytes to the value that marks an unchanged TOAST column. Without it, the zero value is used. */
   readonly placeholder?: ((bytes: Buffer) => unknown) | undefined;
 }
 
-/** Returns the mapping of a type with a modifier, which is -1 if the column has none. */
+/** Returns the mapping for a type with a given type modifier, which is -1 if the column has none. */
 export type TypeMapper = (modifier: number, settings: SourceSettings, type: CatalogType) => ColumnType;
 
-/** Names one of Debezium's logical types, such as `time.Date`. */
+/** Returns the schema name and version for a Debezium logical type, such as `time.Date`. */
 export function debezium(name: string, more?: SchemaDetails): SchemaDetails {
   return { name: `io.debezium.${name}`, version: 1, ...more };
 }
 
 export const OPTIONAL = { optional: true } as const;
 
-/** Follows domains down to their base type. */
+/** Resolves a domain, recursively, to its base type and type modifier. */
 export function rootOf(type: CatalogType, modifier: number): { type: CatalogType; modifier: number } {
   return type.base === undefined
     ? { type, modifier }

@@ -8,7 +8,7 @@ const HAS_SRID = 0x20000000;
 
 const numbersOf = (text: string): number[] => (text.match(/[^()[\]{}<>,]+/g) ?? []).map(Number);
 
-/** Writes little-endian WKB: the type and the counts, then the coordinates. */
+/** Encodes little-endian WKB. `header` holds the geometry type and the element counts, which precede the coordinates. */
 function wkbOf(header: readonly number[], coordinates: readonly number[]): Buffer {
   const bytes = Buffer.alloc(1 + 4 * header.length + 8 * coordinates.length, 1);
   let at = 1;
@@ -58,7 +58,7 @@ function shape(type: string, zero: string, encode: (coordinates: number[]) => Bu
   };
 }
 
-/** PostGIS prints extended WKB in hexadecimal. */
+/** The PostGIS `geometry` type, whose text format is extended WKB in hexadecimal. */
 const geometry: ColumnType = {
   schema: geometrySchema,
   parse: (text) => {

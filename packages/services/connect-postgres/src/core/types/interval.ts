@@ -5,7 +5,7 @@ import { precisionOf } from './times.ts';
 
 const INTERVAL =
   /^(?:([+-]?\d+) years? ?)?(?:([+-]?\d+) mons? ?)?(?:([+-]?\d+) days? ?)?(?:([+-])?(\d+):(\d+):(\d+)(?:\.(\d+))?)?$/;
-/** A month counts as a twelfth of 365.25 days. */
+/** As in Debezium, a month counts as one twelfth of 365.25 days. */
 const MONTH_SECONDS = 2_629_800n;
 const zero = '00:00:00';
 
@@ -13,7 +13,7 @@ function parseInterval(text: string) {
   const match = INTERVAL.exec(text);
   if (match === null) throw new DataError(`The field of an interval cannot hold ${text}`);
   const part = (index: number): number => Number(match[index] ?? 0);
-  // Subtracting from zero avoids the number -0.
+  // Use `0 - value`, because `-value` would produce -0.
   const signed = (value: number): number => (match[4] === '-' ? 0 - value : value);
   const [hours, minutes, seconds] = [signed(part(5)), signed(part(6)), signed(part(7))];
   return {

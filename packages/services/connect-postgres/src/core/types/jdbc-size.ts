@@ -1,4 +1,4 @@
-/** The length and the scale that PostgreSQL's JDBC driver reports for a column. Debezium shows them in schemas, and truncates by them. */
+/** The length and scale that PostgreSQL's JDBC driver reports for a column. Debezium puts them into schema parameters, and uses them for truncation. */
 import { type CatalogType, rootOf } from './column-type.ts';
 import { precisionAndScale } from './numbers.ts';
 import { precisionOf } from './times.ts';
@@ -12,7 +12,7 @@ const UNLIMITED = 2 ** 31 - 1;
 const LENGTHS = new Map(
   Object.entries({ bool: 1, char: 1, int2: 5, int4: 10, oid: 10, int8: 19, float4: 8, float8: 17, date: 13 }),
 );
-/** Without the fraction of a second. */
+/** The JDBC lengths of the time types, without fractional seconds. */
 const TIME_LENGTHS = new Map(Object.entries({ time: 8, timetz: 14, timestamp: 22, timestamptz: 28 }));
 
 export function jdbcSizeOf(declared: CatalogType, declaredModifier: number): JdbcSize {
@@ -29,7 +29,7 @@ export function jdbcSizeOf(declared: CatalogType, declaredModifier: number): Jdb
   if (/^(vector|halfvec|sparsevec)$/.test(name)) return { length: modifier === -1 ? undefined : modifier, scale: 0 };
   const digits = precisionOf(modifier);
   if (name === 'interval') return { length: 49, scale: digits };
-  // The driver counts two digits where there is one.
+  // For a precision of 1, the JDBC driver counts two fractional digits.
   if (TIME_LENGTHS.has(name))
     return { length: TIME_LENGTHS.get(name)! + (digits && Math.max(digits, 2) + 1), scale: digits };
   const length = LENGTHS.get(name) ?? UNLIMITED;

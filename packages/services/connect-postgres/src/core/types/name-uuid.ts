@@ -1,6 +1,6 @@
 import { crypto } from '@skarab/base';
 
-/** Java's `UUID.nameUUIDFromBytes`, which gives an array of UUIDs its placeholder. */
+/** Equivalent to Java's `UUID.nameUUIDFromBytes`. Debezium uses it for the TOAST placeholder of UUID arrays. */
 export function nameUuid(bytes: Uint8Array): string {
   const hash = crypto().createHash('md5').update(bytes).digest();
   hash[6] = (hash[6]! & 0x0f) | 0x30;

@@ -16,12 +16,12 @@ export const float32: ColumnType = {
   zero: '0',
 };
 
-/** Reads the modifier of `numeric`. Its scale has 11 bits with a sign. */
+/** Decodes the type modifier of `numeric`. The scale is a signed 11-bit integer. */
 export function precisionAndScale(modifier: number): [precision: number, scale: number] {
   return [(modifier - 4) >> 16, ((modifier - 4) << 21) >> 21];
 }
 
-/** PostgreSQL prints no exponent, so this is faster than `Decimal.parse`. */
+/** Parses a `numeric` value. It is faster than `Decimal.parse`, because PostgreSQL's output never has an exponent. */
 function parseDecimal(text: string): Decimal {
   if (text.charCodeAt(text.length - 1) > 0x39)
     throw new DataError(`A precise decimal cannot be ${text}. Set decimal.handling.mode to string or double`);
@@ -68,7 +68,7 @@ function roundedHalfUp({ unscaled, scale }: Decimal, wanted: number): Decimal {
   return new Decimal((unscaled + (unscaled < 0n ? -factor : factor) / 2n) / factor, wanted);
 }
 
-/** The text of money depends on the locale, but it always has all digits. */
+/** Maps `money`. Its text format depends on the locale, but always includes every fractional digit, so the parser keeps just the digits and the sign. */
 export const money: TypeMapper = (_, settings, { scale = 2 }) => {
   const read = (text: string): Decimal =>
     new Decimal(BigInt(`${/[-(]/.test(text) ? '-' : ''}${text.replace(/\D/g, '')}`), scale);

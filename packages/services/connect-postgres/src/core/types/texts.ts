@@ -1,4 +1,4 @@
-/** Texts, bytes and bits. */
+/** Mappings for string, binary, bit string and hstore types. */
 import { Buffer } from 'node:buffer';
 import { inHashSetOrder } from '@skarab/base/java';
 import { type SchemaDetails, schemaOf } from '@skarab/connector';
@@ -36,10 +36,10 @@ function binaryType(settings: SourceSettings, bytesOf: (text: string) => Buffer)
 
 export const bytea: TypeMapper = (_, settings) => binaryType(settings, (text) => Buffer.from(text.slice(2), 'hex'));
 
-/** A type that Debezium does not know becomes the bytes of its text. */
+/** The mapping for `include.unknown.datatypes`: a value becomes the UTF-8 bytes of its text format. */
 export const unknownType = (settings: SourceSettings): ColumnType => binaryType(settings, (text) => Buffer.from(text));
 
-/** Bits become bytes in little-endian order, without the zeros at the end. */
+/** Maps `bit` and `varbit` to little-endian bytes without trailing zero bytes. A single bit becomes a boolean. */
 export const bits: TypeMapper = (modifier, _, { name }) => {
   const length = modifier === -1 && name === 'varbit' ? 2 ** 31 - 1 : modifier;
   if (length <= 1) return { schema: schemaOf.boolean(), parse: (text) => text === '1', zero: '0' };
@@ -53,10 +53,10 @@ export const bits: TypeMapper = (modifier, _, { name }) => {
 
 const HSTORE_PAIR = /"([^"\\]*(?:\\.[^"\\]*)*)"=>(?:"([^"\\]*(?:\\.[^"\\]*)*)"|NULL)/gs;
 
-/** Removes the backslashes with which arrays and hstore protect quotes. */
+/** Removes the backslash escapes from a quoted array element or hstore string. */
 export const unescaped = (text: string): string => (text.includes('\\') ? text.replace(/\\(.)/gs, '$1') : text);
 
-/** The pairs are in the order of Java's HashMap, because Debezium's JSON text has that order. */
+/** Parses an hstore value. The pairs are put into Java's HashMap order, because Debezium's JSON string has that order. */
 function parseHstore(text: string): Map<string, string | null> {
   const pairs = new Map<string, string | null>();
   for (const [, key, value] of text.matchAll(HSTORE_PAIR))

@@ -5,15 +5,15 @@ import { epochDays, epochMicros, isoDate, isoTime, type Moment, microsOfDay, par
 import { type ColumnType, debezium, OPTIONAL, type TypeMapper } from './column-type.ts';
 
 const INT64_LIMITS = [-(2n ** 63n), 2n ** 63n - 1n] as const;
-/** What PostgreSQL's JDBC driver takes for -infinity and infinity. */
+/** The millisecond values that PostgreSQL's JDBC driver uses for -infinity and infinity. */
 const JDBC_INFINITE_MS = [-9_223_372_036_832_400_000n, 9_223_372_036_825_200_000n] as const;
 const JDBC_INFINITE_TEXTS = ['-292275055-05-16T23:00:00Z', '+292278994-08-16T23:00:00Z'] as const;
 const INFINITE_TEXTS = ['-infinity', 'infinity'] as const;
 
-/** Returns the digits after the point of a time, a timestamp or an interval. */
+/** Returns the number of fractional second digits for the type modifier of a time, timestamp or interval. */
 export const precisionOf = (modifier: number): number => Math.min(modifier & 0xffff, 6);
 
-/** `infinite` has the values of -infinity and infinity. */
+/** Builds the mapping for a date or time type. `infinite` has the values for -infinity and infinity, if the type supports them. */
 function momentType(
   schema: Schema,
   convert: (moment: Moment) => unknown,
@@ -126,7 +126,7 @@ export const timestamp: TypeMapper = (modifier, settings) => {
   }
 };
 
-/** The sessions of the source have the time zone UTC. */
+/** Maps `timestamptz`. Values arrive in UTC, because every connection sets that time zone. */
 export const timestamptz: TypeMapper = (modifier, settings) => {
   const fields = {
     ...DATE_FIELDS,

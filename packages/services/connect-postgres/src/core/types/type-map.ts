@@ -1,4 +1,4 @@
-/** Debezium's mapping of every type that it knows. */
+/** The table of PostgreSQL types that Debezium supports, with their mappings. */
 import { schemaOf } from '@skarab/connector';
 import type { SourceSettings } from '../settings.ts';
 import { arrayOf } from './array.ts';
@@ -54,7 +54,7 @@ const TYPES = new Map<string, ColumnType | TypeMapper>(
   }),
 );
 
-/** Returns how a column of a type is converted, or undefined if it is left out. */
+/** Returns the mapping for a column type, or undefined if the column is omitted because its type is unknown. */
 export function mapType(
   declared: CatalogType,
   declaredModifier: number,
@@ -69,7 +69,7 @@ export function mapType(
   return typeof known === 'function' ? known(modifier, settings, type) : known;
 }
 
-/** As in Debezium, an array of a domain is unknown, and only the elements of standard types are optional. */
+/** Maps an array type. As in Debezium, an array of a domain counts as an unknown type, and only arrays of built-in types may contain nulls. */
 function mapArray(element: CatalogType, modifier: number, settings: SourceSettings): ColumnType | undefined {
   if (WITHOUT_ARRAYS.has(element.name)) return undefined;
   const mapped = mapType(element.base === undefined ? element : { name: '' }, modifier, settings);

@@ -1,15 +1,15 @@
-/** Turns records into changes of tables. A value is a row, or Debezium's envelope around one. */
+/** Converts sink records to table changes. A record's value is either a plain row or a Debezium envelope. */
 import { Buffer } from 'node:buffer';
 import { type Fields, fieldOf, isFields } from '@skarab/connect-plugins/data';
 import { DataError, type Field, type Schema, type SinkRecord, type StructSchema, schemaOf } from '@skarab/connector';
 import { quoteName } from '../../connection/sql.ts';
 import type { SinkOptions } from './sink-options.ts';
 
-/** The table and the columns of changes. Consecutive records of a topic with the same schemas share one object. */
+/** The target table and columns of a change. Consecutive records with the same topic and schemas share one instance. */
 export interface Shape {
   /** The quoted name of the table. */
   readonly table: string;
-  /** The columns of the primary key come first. */
+  /** The columns to write. The first `keyCount` of them are the primary key. */
   readonly columns: readonly Field[];
   readonly keyCount: number;
 }
@@ -18,20 +18,20 @@ export interface Change {
   readonly record: SinkRecord;
   readonly kind: 'write' | 'delete' | 'truncate';
   readonly shape: Shape;
-  /** The values of the shape's columns. A delete has only the key, and a truncation has none. */
+  /** The values for `shape.columns`. A delete has only the key columns, and a truncate has none. */
   readonly values: readonly unknown[];
 }
 
-/** Where the columns of a shape are in a record. */
+/** A shape, together with the record schemas and field names from which it was derived. */
 interface Layout extends Shape {
   readonly keySchema: Schema | undefined;
   readonly rowSchema: StructSchema | undefined;
-  /** The names of the fields, which may differ in case from those of the columns. */
+  /** The record's field name for each column. It may differ from the column name in case. */
   readonly fields: readonly string[];
 }
 
 const MAX_NAME_SIZE = 63;
-/** The names of tables can come from the records, so nothing else limits their number. */
+/** The size limit of the layout cache. Table names can come from record contents, so their number is otherwise unbounded. */
 const MAX_LAYOUTS = 10_000;
 const KAFKA_KEY: readonly Field[] = [
   { name: '__connect_topic', schema: schemaOf.string() },
@@ -41,19 +41,19 @@ const KAFKA_KEY: readonly Field[] = [
 
 export class ChangeReader {
   readonly #options: SinkOptions;
-  /** The last layout by kind, table and topic. */
+  /** The most recent layout for each combination of change kind, topic and table. */
   readonly #layouts = new Map<string, Layout>();
 
   constructor(options: SinkOptions) {
     this.#options = options;
   }
 
-  /** Returns undefined for a record that the settings or its kind leave out. Errors: `DataError`. */
+  /** Converts a record to a change. Returns undefined if the record is skipped, such as a delete without `delete.enabled`. Errors: `DataError`. */
   read(record: SinkRecord): Change | undefined {
     const { kind, row, rowSchema, source } = unwrap(record);
     const { deletes, truncates, tableFormat, replacesDots } = this.#options;
     if (kind === undefined || (kind === 'delete' && !deletes) || (kind === 'truncate' && !truncates)) return undefined;
-    // A tombstone names no source, but it only repeats the delete before it.
+    // A tombstone has no `source` field to build the table name from. Skipping it is safe, because it only repeats the preceding delete event.
     if (record.value === null && tableFormat.includes('${source.')) return undefined;
     const table = tableFormat.replace(/\$\{(?:topic|source\.(\w+))\}/g, (_, name?: string) => {
       if (name === undefined) return replacesDots ? record.topic.replaceAll('.', '_') : record.topic;
@@ -145,7 +145,7 @@ export class ChangeReader {
     }
   }
 
-  /** PostgreSQL would shorten a long name, and two names could then be the same. */
+  /** Validates an identifier, and lowercases it if configured. Long names are rejected, because PostgreSQL would truncate them and two could collide. */
   #nameOf(name: string): string {
     if (name === '' || name.includes('\0') || Buffer.byteLength(name) > MAX_NAME_SIZE)
       throw new DataError(`The name "${name.slice(0, 200)}" does not have 1 to ${MAX_NAME_SIZE} bytes without NUL`);
@@ -154,9 +154,9 @@ export class ChangeReader {
 }
 
 interface Unwrapped {
-  /** Undefined for an event that changes no row, such as a logical message. */
+  /** The kind of change, or undefined for an event that changes no row, such as a logical decoding message. */
   readonly kind: Change['kind'] | undefined;
-  /** Only a write has a row, because a delete takes its key from the record's key. */
+  /** The new row, for writes only. A delete takes its key from the record key. */
   readonly row?: Fields;
   readonly rowSchema?: StructSchema;
   readonly source?: unknown;

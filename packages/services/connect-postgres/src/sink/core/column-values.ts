@@ -1,10 +1,10 @@
-/** The type of the column that the sink creates for a schema, and the text that PostgreSQL reads for a value. */
+/** Maps Connect schemas to PostgreSQL column types, and formats Connect values in PostgreSQL's text format. */
 import { Buffer } from 'node:buffer';
 import { jsonText, scaleOf } from '@skarab/connect-plugins/data';
 import { DataError, Decimal, LogicalType, type Schema } from '@skarab/connector';
 import { dateText, isoText, timestampText, timeText } from './time-texts.ts';
 
-/** Returns the text of a value that is not null. */
+/** Formats a non-null value in PostgreSQL's text format. */
 export type Print = (value: never) => string;
 
 type Mapping = readonly [type: string, print: Print];
@@ -21,7 +21,7 @@ const element = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
 /** The bit in the type of PostGIS's extended WKB which says that an SRID follows. */
 const HAS_SRID = 0x20;
 
-/** The SRID is part of the bytes, because the type `geography` takes none before them. */
+/** Formats a geometry as hexadecimal extended WKB. The SRID is embedded in the bytes, because `geography` does not accept an `SRID=…;` prefix. */
 function geometry({ wkb, srid }: Geometry): string {
   const isLittleEndian = wkb[0] === 1;
   const flagsAt = isLittleEndian ? 4 : 1;
@@ -38,7 +38,7 @@ function hstore(pairs: Iterable<[unknown, unknown]>): string {
   return Array.from(pairs, pair).join(',');
 }
 
-/** Errors: `DataError`. */
+/** Converts a JSON object to an hstore literal. Errors: `DataError`. */
 function hstoreOfJson(json: string): string {
   try {
     return hstore(Object.entries(JSON.parse(json)));
@@ -47,7 +47,7 @@ function hstoreOfJson(json: string): string {
   }
 }
 
-/** With `decimal.handling.mode=string`, Debezium has its own words for the infinities. */
+/** Converts Debezium's POSITIVE_INFINITY and NEGATIVE_INFINITY (from `decimal.handling.mode=string`) to PostgreSQL's spelling. */
 const numericOfText = (text: string): string =>
   text.replace(/^POSITIVE_(?=INFINITY$)/, '').replace(/^NEGATIVE_(?=INFINITY$)/, '-');
 
@@ -67,7 +67,7 @@ const DATE: Mapping = ['date', dateText];
 const MILLI_TIME: Mapping = ['time', (time: number) => timeText(time, 3)];
 const MILLI_TIMESTAMP: Mapping = ['timestamp', timestampText(3)];
 
-/** By the type of a schema, and its name without `io.debezium.`. */
+/** The column type and formatter for each logical type. A key is the Connect schema type and the schema name without the prefix `io.debezium.`, such as `int32 time.Date`. */
 const NAMED: Readonly<Record<string, Mapping>> = {
   [`int32 ${LogicalType.date}`]: DATE,
   [`int32 ${LogicalType.time}`]: MILLI_TIME,
@@ -112,16 +112,16 @@ const NAMED: Readonly<Record<string, Mapping>> = {
   'struct data.geometry.Geography': ['geography', geometry],
 };
 
-/** The types of PostgreSQL that a source may have named with `column.propagate.source.type`, and whose values Debezium passes on as they are. */
+/** The PostgreSQL types that the sink recreates exactly if the source names them with `column.propagate.source.type`. */
 const SOURCE_TYPES =
   /^(jsonb|hstore|varbit|citext|inet|cidr|macaddr8?|(int4|int8|num|date|ts|tstz)range|money|oid|point|lseg|path|polygon|box)$/;
-/** Debezium has these as WKB: little-endian, with the coordinates after the type and the counts. */
+/** The size of the WKB header (byte order, type and counts) before the coordinates, for each geometric type that Debezium encodes as WKB. */
 const SHAPE_HEADER_SIZES: Readonly<Record<string, number>> = { lseg: 9, path: 9, polygon: 13, box: 13 };
 
-/** The types of arrays whose elements are not separated by commas. */
+/** The element delimiters of array types that do not use a comma. */
 const DELIMITERS: Readonly<Record<string, string>> = { _box: ';', _geometry: ':', _geography: ':' };
 
-/** Returns the type for a new column. */
+/** Returns the PostgreSQL type with which the sink creates a column for this schema. */
 export function columnTypeOf(schema: Schema): string {
   const { '__debezium.source.column.type': named = '', '__debezium.source.column.length': length } =
     schema.parameters ?? {};
@@ -131,7 +131,7 @@ export function columnTypeOf(schema: Schema): string {
   return isLimited ? `varchar(${length})` : mappingOf(schema, undefined)[0];
 }
 
-/** Returns the printer of a schema's values for a column. `target` is the name of the column's type in `pg_type`, or of its base type. */
+/** Returns the function that formats values of a schema for an existing column. `target` is the `pg_type` name of the column's type, or of its base type for a domain. */
 export function printerOf(schema: Schema, target: string): Print {
   return mappingOf(schema, target)[1];
 }
@@ -150,7 +150,7 @@ function mappingOf(schema: Schema, target: string | undefined): Mapping {
   return NAMED[`${schema.type} ${name}`] ?? PRIMITIVES[schema.type] ?? compositeMapping(schema, target);
 }
 
-/** What is not an array of simple values becomes JSON, unless the column has the type hstore. */
+/** Maps arrays, maps and structs. An array of simple values becomes a PostgreSQL array, a map can go into an hstore column, and everything else becomes JSON. */
 function compositeMapping(schema: Schema, target: string | undefined): Mapping {
   if (schema.type === 'map' && target === 'hstore') return [target, hstore];
   const json: Mapping = [
@@ -171,7 +171,7 @@ function numericOf(schema: Schema): string {
     : 'numeric';
 }
 
-/** Debezium's bytes are little-endian. It does not say how many leading zeros a value of `varbit` had. */
+/** Maps Debezium's `Bits`, which are little-endian bytes. The leading zeros of a `varbit` value are lost, because its length is not recorded. */
 function bitsMapping(length: number, target: string | undefined): Mapping {
   const isFixed = length < 2 ** 20 && target !== 'varbit';
   const print = (bytes: Uint8Array): string =>
@@ -187,7 +187,7 @@ function shapeText(shape: Geometry & { readonly extensions?: Map<string, string>
   for (let at = SHAPE_HEADER_SIZES[type]!; at + 16 <= bytes.length; at += 16)
     points.push(point({ x: bytes.readDoubleLE(at), y: bytes.readDoubleLE(at + 8) }));
   if (type === 'box') return `${points[0]},${points[2]}`;
-  // A ring of WKB repeats its first point.
+  // A WKB ring ends with a copy of its first point, which PostgreSQL's `polygon` omits.
   if (type === 'polygon' && points.length > 1) points.pop();
   return type === 'polygon' || shape.extensions?.get('closed') === 'true'
     ? `(${points.join(',')})`

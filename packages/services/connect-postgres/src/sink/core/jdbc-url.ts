@@ -1,4 +1,4 @@
-/** Reads the URLs of PostgreSQL's JDBC driver, and those of libpq. */
+/** Parses PostgreSQL connection URLs, in JDBC or libpq form. */
 import type { ConnectionOptions } from '../../connection/connection.ts';
 import { SSL_MODES } from '../../connection/tls.ts';
 
@@ -9,7 +9,7 @@ export interface Database extends Pick<ConnectionOptions, 'host' | 'port' | 'dat
   readonly currentSchema: string | null;
 }
 
-/** Returns undefined unless the text is the URL of one PostgreSQL, with a known `sslmode`. */
+/** Parses a URL. Returns undefined unless it is a PostgreSQL URL with a single host and a valid `sslmode`. */
 export function parseJdbcUrl(text: string): Database | undefined {
   const url = URL.parse(text.replace(/^jdbc:/, ''));
   if (url === null || !/^postgres(ql)?:$/.test(url.protocol) || url.hostname.includes(',')) return undefined;

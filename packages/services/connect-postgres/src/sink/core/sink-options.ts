@@ -1,29 +1,29 @@
-/** What the sink does, whichever connector's settings have said it. */
+/** The sink's options, in a form that is independent of whether Debezium's or Confluent's setting names were used. */
 
 export type KeyMode = 'none' | 'kafka' | 'record_key' | 'record_value' | 'record_header';
 
 export interface SinkOptions {
   readonly insertMode: 'insert' | 'upsert' | 'update';
   readonly keyMode: KeyMode;
-  /** The columns of the primary key. If it is empty, all fields of the key mode's source are. */
+  /** The primary key fields. If the list is empty, all fields of the record key, value or headers (as `keyMode` says) are used. */
   readonly keyFields: readonly string[];
   readonly deletes: boolean;
   readonly truncates: boolean;
   readonly createsTables: boolean;
   readonly widensTables: boolean;
-  /** The name of a table, with `${topic}` and `${source.FIELD}`. A dot separates the name of its schema. */
+  /** The template for the table name, with the placeholders `${topic}` and `${source.FIELD}`. It may be schema-qualified with a dot. */
   readonly tableFormat: string;
   /** Whether a dot in the name of a topic becomes an underscore. */
   readonly replacesDots: boolean;
   /** Whether names keep their case. Otherwise they become lower case, as they would without quotes. */
   readonly keepsCase: boolean;
-  /** Fields as `FIELD` or `TOPIC:FIELD`. If `includedFields` is empty, all are included. */
+  /** The fields to write, each as `FIELD` or `TOPIC:FIELD`. An empty list means all fields. */
   readonly includedFields: readonly string[];
   readonly excludedFields: readonly string[];
-  /** What stands for a TOAST value that an update has not changed. After `hex:`, it is bytes. */
+  /** The placeholder for an unchanged TOAST value. With the prefix `hex:`, the rest is hexadecimal bytes. */
   readonly placeholder: string;
-  /** The zone of the columns that have none, for values that are instants. */
+  /** The time zone in which instants are written to columns without a time zone. */
   readonly timeZone: string;
-  /** The most records in one transaction. */
+  /** The maximum number of records in one database transaction. */
   readonly batchSize: number;
 }

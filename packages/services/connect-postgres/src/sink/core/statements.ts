@@ -1,7 +1,7 @@
 /**
- * Turns changes into SQL, in their order. Consecutive changes share a statement as long as that has the same effect as running them one by one.
+ * Generates the SQL for a list of changes, preserving their order. Consecutive changes share a statement if that has the same effect as running them one by one.
  *
- * Values are literals without a type, which PostgreSQL reads as the type of their column. A cast would shorten a text that is too long without an error.
+ * Values are untyped literals, which PostgreSQL coerces to the column's type. An explicit cast would silently truncate a string that is too long.
  */
 import { DataError } from '@skarab/connector';
 import { quoteName, quoteText } from '../../connection/sql.ts';
@@ -11,7 +11,7 @@ import type { SinkOptions } from './sink-options.ts';
 import type { Column } from './table-changes.ts';
 import { localTimes } from './time-texts.ts';
 
-/** A shape whose table is ready. */
+/** A shape whose table exists with all its columns, with a literal formatter for each column. */
 export interface Target {
   readonly shape: Shape;
   /** The quoted names of the columns. */
@@ -26,10 +26,10 @@ export interface Row {
   readonly literals: readonly (string | undefined)[];
 }
 
-/** The name of the parameter in which a transaction notes the table of a row that it has inserted without an unchanged value. */
+/** A transaction-local PostgreSQL parameter. A statement sets it to the table name when it inserts a row without its unchanged TOAST value. */
 export const INCOMPLETE = 'skarab.incomplete_row';
 
-/** `columns` must have all columns of the shape. */
+/** Creates the literal formatters for a shape. `columns` are the table's actual columns, and must include all columns of the shape. */
 export function targetOf(shape: Shape, columns: readonly Column[], timeZone = 'UTC'): Target {
   const literals = shape.columns.map(({ name, schema }) => {
     const { typeName } = columns.find((column) => column.name === name)!;
@@ -44,7 +44,7 @@ export function targetOf(shape: Shape, columns: readonly Column[], timeZone = 'U
   return { shape, names: shape.columns.map(({ name }) => quoteName(name)), literals };
 }
 
-/** Errors: `DataError` if a value cannot be stored. */
+/** Formats the values of a change as SQL literals. Errors: `DataError` if a value cannot be stored. */
 export function rowOf(change: Change, target: Target, isPlaceholder: (value: unknown) => boolean): Row {
   const { keyCount } = target.shape;
   const literals = change.values.map((value, index) =>
@@ -65,7 +65,7 @@ export function statementsOf(rows: readonly Row[], mode: SinkOptions['insertMode
 const isPartial = ({ literals }: Row): boolean => literals.includes(undefined);
 const keyOf = ({ literals, target }: Row): string => literals.slice(0, target.shape.keyCount).join(',');
 
-/** One statement cannot change a row twice. */
+/** Returns the end of the run of rows from `start` that can share one statement. An upsert run ends at a repeated key, because one statement cannot change a row twice. */
 function endOfRun(rows: readonly Row[], start: number, mode: SinkOptions['insertMode']): number {
   const first = rows[start]!;
   const isWrite = first.change.kind === 'write';
@@ -84,7 +84,7 @@ function endOfRun(rows: readonly Row[], start: number, mode: SinkOptions['insert
   return end;
 }
 
-/** All rows of a run have the same target, and so the same kind. */
+/** Builds one statement for a run of rows, which all have the same target and kind of change. */
 function statementOf(run: readonly Row[], mode: SinkOptions['insertMode']): string {
   const first = run[0]!;
   const { shape, names } = first.target;
@@ -100,14 +100,14 @@ function statementOf(run: readonly Row[], mode: SinkOptions['insertMode']): stri
   return `${insert} on conflict (${key}) do ${assignments.length > 0 ? `update set ${assignments.join(',')}` : 'nothing'}`;
 }
 
-/** Leaves the columns with placeholders as they are. */
+/** Builds an UPDATE that omits the columns whose value is the TOAST placeholder. */
 function updateOf({ target: { shape, names }, literals }: Row): string {
   const pairs = names.flatMap((name, index) => (literals[index] === undefined ? [] : `${name}=${literals[index]}`));
   const [key, others] = [pairs.slice(0, shape.keyCount), pairs.slice(shape.keyCount)];
   return `update ${shape.table} set ${(others.length > 0 ? others : key).join(',')} where ${key.join(' and ')}`;
 }
 
-/** An upsert would check the constraints of the missing columns even if the row exists, so this updates first. */
+/** Builds the write for a row with TOAST placeholders. It updates first and inserts only if no row matched, because ON CONFLICT would check the omitted columns' constraints even for an existing row. */
 function partialWriteOf(row: Row, mode: 'insert' | 'upsert'): string {
   const { shape, names } = row.target;
   const present = names.filter((_, index) => row.literals[index] !== undefined);

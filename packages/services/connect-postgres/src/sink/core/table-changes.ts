@@ -1,4 +1,4 @@
-/** Decides how a table must be created or widened, so that it holds the changes of a shape. */
+/** Schema evolution: generates the DDL that creates or alters a table to fit a shape. */
 import { DataError } from '@skarab/connector';
 import { quoteName } from '../../connection/sql.ts';
 import type { Shape } from './changes.ts';
@@ -14,13 +14,13 @@ export interface Column {
   readonly typeName: string;
 }
 
-/** Each type holds all values of those before it. */
+/** The allowed widenings of numeric types. Each type can hold all values of the types before it in its list. */
 const LADDERS = [
   ['smallint', 'integer', 'bigint', 'numeric'],
   ['real', 'double precision'],
 ];
 
-/** Returns the statements that the table needs. `columns` is undefined if it does not exist. Errors: `DataError` if the settings forbid them. */
+/** Returns the DDL statements that the table needs. `columns` is undefined if the table does not exist. Errors: `DataError` if schema evolution is disabled. */
 export function tableChanges(shape: Shape, columns: readonly Column[] | undefined, options: SinkOptions): string[] {
   const { table } = shape;
   const wanted = shape.columns.map(({ name, schema }) => ({
@@ -33,7 +33,7 @@ export function tableChanges(shape: Shape, columns: readonly Column[] | undefine
       throw new DataError(
         `The table ${table} does not exist. Create it, or set schema.evolution=basic (auto.create=true in Confluent's settings).`,
       );
-    // Other columns may be null, so that the table still takes rows after the source has dropped one of them.
+    // Non-key columns are created as nullable, so that the table still accepts rows after the source drops a column.
     const parts = wanted.map(({ quoted, type }) => `${quoted} ${type}`);
     const key = wanted.slice(0, shape.keyCount).map(({ quoted }) => quoted);
     return [
@@ -52,7 +52,7 @@ export function tableChanges(shape: Shape, columns: readonly Column[] | undefine
   });
 }
 
-/** Returns the type that holds the values of both, or undefined if the present one does or no such type is known. A limit that a text does not declare stays. */
+/** Returns a type that holds the values of both types, or undefined if no change is needed or possible. A `varchar(n)` column is not widened for a string schema without a declared length. */
 function widerType(present: string, needed: string): string | undefined {
   const [presentLength, neededLength] = [
     /^character varying\((\d+)\)$/.exec(present),

@@ -1,10 +1,10 @@
-/** Prints Connect's and Debezium's dates and times so that PostgreSQL reads them without loss. */
+/** Formats Connect's and Debezium's dates and times so that PostgreSQL parses them without loss. */
 import { DAY_MS, zoneOffsets } from '@skarab/base/dates';
 import { LogicalType, type Schema } from '@skarab/connector';
 
-/** The years 1 to 9999, and all dates of PostgreSQL, in days since 1970. */
+/** The range of the years 1 to 9999, and the range of PostgreSQL's `date` type, in days since the Unix epoch. */
 const [FIRST_ISO_DAY, LAST_ISO_DAY, FIRST_DAY, LAST_DAY] = [-719_162, 2_932_896, -2_440_588, 2_145_042_905];
-/** What Debezium gives an infinite timestamp, in any unit. */
+/** Debezium's values for -infinity and infinity. Timestamps at or beyond them count as infinite, in any unit. */
 const [MINUS_INFINITY, INFINITY] = [-9_223_372_036_832_400_000n, 9_223_372_036_825_200_000n];
 
 export function dateText(days: number): string {
@@ -13,7 +13,7 @@ export function dateText(days: number): string {
   return `J${days - FIRST_DAY}`;
 }
 
-/** Prints a time of day that counts units of 10^-`digits` seconds. */
+/** Formats a time of day. `digits` gives its unit: 3 for milliseconds, 6 for microseconds, 9 for nanoseconds. */
 export function timeText(time: number, digits: number): string {
   const unit = 10 ** digits;
   const seconds = Math.floor(time / unit);
@@ -21,7 +21,7 @@ export function timeText(time: number, digits: number): string {
   return `${parts.map((part) => String(part).padStart(2, '0')).join(':')}.${String(time % unit).padStart(digits, '0')}`;
 }
 
-/** Returns the printer of timestamps that count units of 10^-`digits` seconds since 1970. */
+/** Returns a formatter for timestamps since the Unix epoch. `digits` gives their unit, as in `formatTime`. */
 export function timestampText(digits: number): (time: bigint) => string {
   const perDay = 86_400n * 10n ** BigInt(digits);
   return (time) => {
@@ -31,7 +31,7 @@ export function timestampText(digits: number): (time: bigint) => string {
   };
 }
 
-/** PostgreSQL reads ISO 8601, except for years with a sign and the year 0. */
+/** Rewrites an ISO 8601 date for PostgreSQL, which does not accept signed years or the year 0. */
 export function isoText(text: string): string {
   const [, year, rest] = /^([+-]\d+|0000)(-.*)$/.exec(text) ?? [];
   if (year === undefined) return text;
@@ -41,7 +41,7 @@ export function isoText(text: string): string {
 /** The range of JavaScript's dates. */
 const MAX_TIME_MS = 8_640_000_000_000_000n;
 
-/** Returns a function that moves Connect's instants to the clock of a zone, if the type `target` has no zone. Debezium's own types are no instants, and stay. */
+/** Returns a function that converts Connect's `Timestamp` and `Time` values to local time in `timeZone`, if the column type `target` has no time zone. Debezium's own time types are not converted. */
 export function localTimes(schema: Schema, target: string, timeZone: string): (value: never) => unknown {
   if (timeZone === 'UTC') return (value) => value;
   if (schema.type === 'array' && target.startsWith('_')) {
