@@ -2,7 +2,7 @@
 import { AccessTokens, loadTls, type TokenRequest } from '@skarab/connect-plugins/http';
 import { RetriableError, type SinkTaskContext, sleep } from '@skarab/connector';
 import { HttpClient, type TlsFiles } from '@skarab/http-client';
-import { retryAfterMs, verdictOf } from './core/responses.ts';
+import { classifyStatus, retryAfterMs } from './core/responses.ts';
 import type { HttpSettings, settings } from './settings.ts';
 
 export type Context = SinkTaskContext<typeof settings>;
@@ -11,7 +11,7 @@ export type Context = SinkTaskContext<typeof settings>;
 const MAX_WAIT_MS = 10_000;
 const MAX_TOKEN_RESPONSE_SIZE = 1 << 20;
 
-function tokenRequestOf(values: HttpSettings): TokenRequest {
+function buildTokenRequest(values: HttpSettings): TokenRequest {
   const [id, secret] = [values['oauth2.client.id'], values['oauth2.client.secret']];
   const isInForm = values['oauth2.client.authorization.mode'] === 'URL';
   return {
@@ -29,7 +29,7 @@ function tokenRequestOf(values: HttpSettings): TokenRequest {
   };
 }
 
-function headersOf(values: HttpSettings): Record<string, string> {
+function buildHeaders(values: HttpSettings): Record<string, string> {
   const additional = values['http.headers.additional'].map((header) =>
     header.split(/:(.*)/, 2).map((part) => part.trim()),
   );
@@ -56,12 +56,12 @@ export class Endpoint {
     const timeoutMs = 1000 * values['http.timeout'];
     this.#context = context;
     this.#name = `The endpoint at ${new URL(values['http.url']).host}`;
-    this.#headers = headersOf(values);
+    this.#headers = buildHeaders(values);
     this.#http = new HttpClient({ timeoutMs, tls, maxResponseBytes: 'discard' });
     this.#provider = new HttpClient({ timeoutMs, tls, maxResponseBytes: MAX_TOKEN_RESPONSE_SIZE });
     this.#tokens =
       values['http.authorization.type'] === 'oauth2'
-        ? new AccessTokens(this.#provider, clock, tokenRequestOf(values))
+        ? new AccessTokens(this.#provider, clock, buildTokenRequest(values))
         : undefined;
   }
 
@@ -114,13 +114,13 @@ export class Endpoint {
       this.#tokens.forget();
       response = await this.#send(body);
     }
-    const [verdict, reason] = [
-      verdictOf(response.status),
+    const [outcome, reason] = [
+      classifyStatus(response.status),
       `${this.#name} responded with the status ${response.status}`,
     ];
-    if (verdict === 'misconfigured')
+    if (outcome === 'misconfigured')
       throw new Error(`${reason}. Check http.url, the authorization and the headers. Redirects are not followed.`);
-    if (verdict !== 'retry') return verdict === 'refused' ? reason : undefined;
+    if (outcome !== 'retry') return outcome === 'rejected' ? reason : undefined;
     this.#delay(retryAfterMs(response.headers['retry-after'], clock.nowMs()));
     throw new RetriableError(reason);
   }

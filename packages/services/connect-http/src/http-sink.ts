@@ -3,7 +3,7 @@ import { loadTls } from '@skarab/connect-plugins/http';
 import { ConfigError, defineSink } from '@skarab/connector';
 import { Endpoint } from './endpoint.ts';
 import { HttpTask } from './http-task.ts';
-import { problemsOf, settings } from './settings.ts';
+import { findProblems, settings } from './settings.ts';
 
 /** Posts each record, or each batch of records, at least once and in the order of its partition. */
 export const httpSink = defineSink({
@@ -13,15 +13,15 @@ export const httpSink = defineSink({
   async validate(context) {
     try {
       await loadTls('http.', context.settings);
-      return problemsOf(context);
+      return findProblems(context);
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
-      return [...problemsOf(context), { setting: `http.${error.option}`, message: error.message }];
+      return [...findProblems(context), { setting: `http.${error.option}`, message: error.message }];
     }
   },
   alterOffsets: () => true,
   async start(context) {
-    const [problem] = problemsOf(context);
+    const [problem] = findProblems(context);
     if (problem !== undefined) throw new ConfigError(problem.setting, '[hidden]', problem.message);
     return new HttpTask(context, await Endpoint.open(context));
   },

@@ -11,7 +11,7 @@ interface Item {
 
 const keyOf = ({ topic, partition }: TopicPartition): string => `${topic} ${partition}`;
 
-function bytesOf({ valueSchema: schema, value }: SinkRecord, options: JsonOptions): Uint8Array {
+function serializeValue({ valueSchema: schema, value }: SinkRecord, options: JsonOptions): Uint8Array {
   if (value === null || value === undefined)
     throw new DataError(
       'Record value must not be null. Drop tombstones with the transform Filter and the predicate RecordIsTombstone.',
@@ -51,7 +51,7 @@ export class HttpTask implements SinkTask {
     const batch: Item[] = [];
     for (const record of records) {
       if (record.origin.offset <= (this.#finished.get(keyOf(record.origin)) ?? -1)) continue;
-      const item = this.#itemOf(record);
+      const item = this.#toItem(record);
       if (!(item instanceof DataError)) batch.push(item);
       if (item instanceof DataError || batch.length >= this.#batchSize) await this.#send(batch.splice(0));
       if (item instanceof DataError) this.#reject(record, item);
@@ -68,9 +68,9 @@ export class HttpTask implements SinkTask {
     this.#endpoint.close();
   }
 
-  #itemOf(record: SinkRecord): Item | DataError {
+  #toItem(record: SinkRecord): Item | DataError {
     try {
-      return { record, bytes: bytesOf(record, this.#json) };
+      return { record, bytes: serializeValue(record, this.#json) };
     } catch (error) {
       if (error instanceof DataError) return error;
       throw error;
@@ -82,9 +82,9 @@ export class HttpTask implements SinkTask {
     if (batch.length === 0) return;
     const [prefix, separator, suffix] = this.#frame;
     const parts = batch.flatMap(({ bytes }, index) => [index === 0 ? prefix! : separator!, bytes]);
-    const refusal = await this.#endpoint.post(Buffer.concat([...parts, suffix!]));
-    if (refusal === undefined) for (const { record } of batch) this.#finish(record);
-    else if (batch.length === 1) this.#reject(batch[0]!.record, new DataError(refusal));
+    const rejection = await this.#endpoint.post(Buffer.concat([...parts, suffix!]));
+    if (rejection === undefined) for (const { record } of batch) this.#finish(record);
+    else if (batch.length === 1) this.#reject(batch[0]!.record, new DataError(rejection));
     else {
       await this.#send(batch.slice(0, batch.length >> 1));
       await this.#send(batch.slice(batch.length >> 1));

@@ -34,14 +34,14 @@ export const settings = {
     check: headerValueProblem,
   }),
   'http.headers.additional': setting.list('Further headers, each as `name:value`.', { ...connection, default: '' }),
-  'http.timeout': setting.int('The seconds to wait for a response.', {
+  'http.timeout': setting.int('The response timeout in seconds.', {
     ...connection,
     default: 30,
     min: 1,
     max: 86_400,
   }),
   'http.ssl.trust.all.certs': setting.boolean(
-    'Whether any certificate is accepted. Anyone on the way can then read and change the requests.',
+    'Whether any certificate is accepted. An attacker on the network can then read and change the requests.',
     {
       group: 'TLS',
       default: false,
@@ -54,8 +54,8 @@ export const settings = {
     default: null,
     check: urlProblem,
   }),
-  'oauth2.client.id': setting.string('The ID of this client at the provider.', { ...oauth, default: null }),
-  'oauth2.client.secret': setting.password('The secret of this client at the provider.', { ...oauth, default: null }),
+  'oauth2.client.id': setting.string('The OAuth client ID.', { ...oauth, default: null }),
+  'oauth2.client.secret': setting.password('The OAuth client secret.', { ...oauth, default: null }),
   'oauth2.client.scope': setting.string('The scope of the requested token.', { ...oauth, default: null }),
   'oauth2.client.authorization.mode': setting.choice(
     'Whether ID and secret are sent in a header, or as fields of the form.',
@@ -63,15 +63,15 @@ export const settings = {
     { ...oauth, default: 'HEADER' },
   ),
   'oauth2.grant.type': setting.string('The grant type that is requested.', { ...oauth, default: 'client_credentials' }),
-  'oauth2.request.grant.type.property': setting.string('The field of the form for the grant type.', {
+  'oauth2.request.grant.type.property': setting.string('The form field for the grant type.', {
     ...oauth,
     default: 'grant_type',
   }),
-  'oauth2.request.client.id.property': setting.string('The field of the form for the ID.', {
+  'oauth2.request.client.id.property': setting.string('The form field for the ID.', {
     ...oauth,
     default: 'client_id',
   }),
-  'oauth2.request.client.secret.property': setting.string('The field of the form for the secret.', {
+  'oauth2.request.client.secret.property': setting.string('The form field for the secret.', {
     ...oauth,
     default: 'client_secret',
   }),
@@ -89,33 +89,36 @@ export const settings = {
     },
   ),
   'batching.enabled': setting.boolean('Whether a request has several records.', { ...batching, default: false }),
-  'batch.max.size': setting.int('The most records in one request.', {
+  'batch.max.size': setting.int('The maximum number of records in one request.', {
     ...batching,
     default: 500,
     min: 1,
     max: 1_000_000,
   }),
-  'batch.prefix': setting.string('The text before the first record of a request.', { ...batching, default: '' }),
-  'batch.separator': setting.string('The text between two records. Without it, that is a line break.', {
+  'batch.prefix': setting.string('The string before the first record of a request.', { ...batching, default: '' }),
+  'batch.separator': setting.string('The string between two records. Default: a line break.', {
     ...batching,
     default: null,
   }),
-  'batch.suffix': setting.string('The text after the last record of a request. Without it, that is a line break.', {
+  'batch.suffix': setting.string('The string after the last record of a request. Default: a line break.', {
     ...batching,
     default: null,
   }),
-  'max.retries': setting.int('How often a request is repeated before the task hands the retry to the worker.', {
-    ...delivery,
-    default: 1,
-    min: 0,
-  }),
-  'retry.backoff.ms': setting.int('The wait before a request is repeated, unless Retry-After asks for more.', {
+  'max.retries': setting.int(
+    'How many times a request is retried before the task hands the retry over to the worker.',
+    {
+      ...delivery,
+      default: 1,
+      min: 0,
+    },
+  ),
+  'retry.backoff.ms': setting.int('The backoff before a request is retried, unless Retry-After asks for more.', {
     ...delivery,
     default: 3000,
     min: 0,
   }),
   'kafka.retry.backoff.ms': setting.long(
-    'The least wait after `max.retries` is used up. Without it, that is `retry.backoff.ms`.',
+    'The minimum backoff after `max.retries` is exhausted. Default: `retry.backoff.ms`.',
     { ...delivery, default: null, min: 0, max: 86_400_000 },
   ),
   'decimal.format': setting.choice(
@@ -138,7 +141,7 @@ const NEEDED = {
 } as const;
 
 /** Validates rules that involve several settings, and rules whose error messages must not quote a secret value. */
-export function problemsOf({ settings: values, properties }: ConnectorContext<typeof settings>): Problem[] {
+export function findProblems({ settings: values, properties }: ConnectorContext<typeof settings>): Problem[] {
   const type = values['http.authorization.type'];
   const problems: Problem[] = NEEDED[type]
     .filter((name) => !values[name])

@@ -143,7 +143,7 @@ test('Retry-After is obeyed, and a long wait returns to the worker in between', 
   );
 });
 
-test('only the records that the endpoint refuses are rejected, and the rest of their batch keeps its order', async (t) => {
+test('only the records that the endpoint does not accept are rejected, and the rest of their batch keeps its order', async (t) => {
   const { start, bodies } = await endpoint(t, ({ body }) => (body.includes('bad') ? 422 : 200));
   await using run = await start({ ...BATCHES, 'errors.tolerance': 'all' });
   await run.put(records('1', 'bad', '3', '4', null, '6'));
@@ -167,7 +167,7 @@ test('a status that concerns all records fails the task, even if errors are tole
   assert.deepEqual(run.rejected, []);
 });
 
-test('a token is kept until it is refused or about to expire', async (t) => {
+test('a token is kept until it is rejected or about to expire', async (t) => {
   let tokens = 0;
   const { start, url, received, waits } = await endpoint(t, ({ path, headers, body }) => {
     if (path === '/token')

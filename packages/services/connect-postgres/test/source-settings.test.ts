@@ -50,7 +50,7 @@ test("settings as users of Debezium write them are accepted, also those of forme
   for (const settings of found) captureWith(settings);
 });
 
-test('a bad setting is refused with its name and what is allowed', async () => {
+test('a bad setting is rejected with its name and what is allowed', async () => {
   const cases: [name: string, value: string, reason: RegExp][] = [
     ['plugin.name', 'decoderbufs', /Only pgoutput/],
     ['slot.name', 'My-Slot', /lowercase/],
@@ -84,20 +84,20 @@ test('a bad setting is refused with its name and what is allowed', async () => {
 });
 
 test('patterns match whole names in any case, may contain commas, and never exclude the signal table', () => {
-  const { selection } = captureWith({
+  const { filters } = captureWith({
     'table.include.list': 'public.A{1,2}, .*\\.b',
     'signal.data.collection': 'x.signals',
   });
   const ids = ['public.aa', 'public.aaa', 'x.b', 'x.bb', 'pg_catalog.b', 'x.signals'];
   assert.deepEqual(
-    ids.filter((id) => selection.hasTable({ schema: id.split('.')[0]!, name: id.split('.')[1]! })),
+    ids.filter((id) => filters.hasTable({ schema: id.split('.')[0]!, name: id.split('.')[1]! })),
     ['public.aa', 'x.b', 'x.signals'],
   );
 });
 
 test('topic names follow the strategy and the delimiter', () => {
   const topicWith = (settings: Properties): string =>
-    captureWith(settings).selection.topicOf({ schema: 's', name: 'a_é' });
+    captureWith(settings).filters.topicOf({ schema: 's', name: 'a_é' });
   assert.equal(topicWith({ 'topic.delimiter': '-' }), 'p-s-a__');
   assert.equal(
     topicWith({ 'topic.naming.strategy': 'io.debezium.schema.DefaultUnicodeTopicNamingStrategy' }),

@@ -1,7 +1,7 @@
 /** Builds the source's core for tests that need no database. */
 import { silentLogger } from '@skarab/base';
 import { type Properties, readSettings } from '@skarab/connector';
-import { type Capture, captureOf } from '../src/core/capture.ts';
+import { type CaptureConfig, createCaptureConfig } from '../src/core/capture.ts';
 import type { RowChange, Tuple } from '../src/core/pgoutput.ts';
 import { sourceSettings } from '../src/core/settings.ts';
 import { Table } from '../src/core/table.ts';
@@ -14,10 +14,10 @@ export const REQUIRED = {
   'topic.prefix': 'p',
 };
 
-export function captureWith(more: Properties = {}, warnings: string[] = []): Capture {
+export function captureWith(more: Properties = {}, warnings: string[] = []): CaptureConfig {
   const properties = { ...REQUIRED, ...more };
   const logger = { ...silentLogger, warn: (_: unknown, message: string) => void warnings.push(message) };
-  return captureOf({ settings: readSettings(sourceSettings, properties), properties, logger });
+  return createCaptureConfig({ settings: readSettings(sourceSettings, properties), properties, logger });
 }
 
 /** `type` may end with `[]`. */
@@ -27,7 +27,7 @@ export function column(name: string, type: string, more: Partial<ColumnInfo> = {
 }
 
 /** The table `public.t` with the oid 1, the key `id`, and further columns. */
-export function tableWith(capture: Capture, columns: readonly ColumnInfo[] = [column('v', 'text')]): Table {
+export function tableWith(capture: CaptureConfig, columns: readonly ColumnInfo[] = [column('v', 'text')]): Table {
   return new Table(
     {
       schema: 'public',
@@ -44,14 +44,14 @@ export function change(
   lsn: number,
   before: Tuple | undefined,
   after: Tuple | undefined,
-  isBeforeWhole = false,
+  isBeforeComplete = false,
 ): RowChange {
   return {
     kind: after === undefined ? 'DELETE' : 'UPDATE',
     lsn: BigInt(lsn),
     relationId: 1,
     before,
-    isBeforeWhole,
+    isBeforeComplete,
     after,
   };
 }

@@ -22,7 +22,7 @@ const table = tableWith(
   ['aggregatetype', 'aggregateid', 'payload'].map((name) => column(name, 'text')),
 );
 const records = new RecordFactory(capture.settings, 'run');
-const created: ConnectRecord = records.ofChange(table, insert(1, '1', 'order', 'k', '{"a": 1}'), {})[0]!;
+const created: ConnectRecord = records.createChangeRecords(table, insert(1, '1', 'order', 'k', '{"a": 1}'), {})[0]!;
 const create = (plugin: unknown, settings: Properties) =>
   (plugin as TransformPlugin).create(pluginContext(plugin as TransformPlugin, settings));
 
@@ -53,7 +53,7 @@ test('ExtractNewRecordState routes by a column, and drops the optional fields th
 });
 
 test('EventRouter fails on an update if it is told to, and on a column that is missing', () => {
-  const [updated] = records.ofChange(table, change(1, undefined, ['1', 'order', 'k', '']), {});
+  const [updated] = records.createChangeRecords(table, change(1, undefined, ['1', 'order', 'k', '']), {});
   assert.throws(() => create(eventRouter, { 'table.op.invalid.behavior': 'fatal' })(updated!), { name: 'DataError' });
   const placement = { 'table.fields.additional.placement': 'nowhere:header' };
   assert.throws(() => create(eventRouter, placement)(created), /nowhere is not a valid field name/);
@@ -76,7 +76,7 @@ test('expanded JSON keeps the order of its names, and all fields of the objects 
   assert.deepEqual(value, { b: '":', 1: [{ x: { p: 1, q: null } }, { x: { p: null, q: 2 } }] });
 });
 
-test('ByLogicalTableRouter leaves other topics alone, and refuses a key that is no struct', () => {
+test('ByLogicalTableRouter leaves other topics alone, and rejects a key that is no struct', () => {
   const transform = create(byLogicalTableRouter, {
     'topic.regex': 'p\\.public\\.(t)',
     'topic.replacement': 'all_$1',

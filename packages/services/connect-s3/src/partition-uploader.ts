@@ -5,7 +5,7 @@ import type { ClosedFiles, PartitionFiles } from './core/partition-files.ts';
 import type { Bucket, PlanStore } from './plan-store.ts';
 
 /** What all uploaders of a task share. */
-export interface Uploads extends Bucket {
+export interface UploadContext extends Bucket {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limit: ConcurrencyLimit;
@@ -21,11 +21,11 @@ export class PartitionUploader {
   readonly files: PartitionFiles;
   /** Resolves when no closed files are left, or the uploader has stopped. It is undefined while the uploader is idle. */
   running: Promise<void> | undefined;
-  readonly #uploads: Uploads;
+  readonly #uploads: UploadContext;
   readonly #plans: PlanStore;
   readonly #stop = new AbortController();
 
-  constructor(files: PartitionFiles, plans: PlanStore, uploads: Uploads) {
+  constructor(files: PartitionFiles, plans: PlanStore, uploads: UploadContext) {
     this.files = files;
     this.#plans = plans;
     this.#uploads = uploads;
@@ -62,15 +62,15 @@ export class PartitionUploader {
 
   async #upload({ plan, files }: ClosedFiles): Promise<void> {
     const { signal } = this.#stop;
-    if (plan !== undefined) await this.#persist(() => this.#plans.replace(plan, signal));
+    if (plan !== undefined) await this.#withRetries(() => this.#plans.replace(plan, signal));
     for (const [key, writer] of files.flatMap((file) => file.objects())) {
       const parts = await writer.finish();
-      const { size } = await this.#persist(() => this.#uploads.store.put(key, parts, { signal }));
+      const { size } = await this.#withRetries(() => this.#uploads.store.put(key, parts, { signal }));
       this.#uploads.onUploaded(size);
     }
   }
 
-  async #persist<Result>(call: () => Promise<Result>): Promise<Result> {
+  async #withRetries<Result>(call: () => Promise<Result>): Promise<Result> {
     const { clock, logger, settings } = this.#uploads;
     const { signal } = this.#stop;
     for (let failures = 0; ; failures++) {

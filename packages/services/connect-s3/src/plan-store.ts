@@ -3,7 +3,7 @@ import { ConcurrencyLimit } from '@skarab/base';
 import { PermanentError, type TopicPartition } from '@skarab/connector';
 import { type ObjectStore, ObjectStoreError } from '@skarab/object-store';
 import { keyOf } from './core/partition-files.ts';
-import { decodePlan, encodePlan, type FoundPlan, type Plan } from './core/plan.ts';
+import { decodePlan, encodePlan, type Plan, type RecoveredPlan } from './core/plan.ts';
 import type { S3Settings } from './s3-settings.ts';
 
 /** The object store client and connector identity that all bucket operations need. */
@@ -35,7 +35,7 @@ export class PlanStore {
   }
 
   /** Reads the stored plan, and checks which of its files exist. Errors: `ObjectStoreError`; `PermanentError` if the plan cannot be parsed. */
-  async find(signal: AbortSignal): Promise<FoundPlan | undefined> {
+  async find(signal: AbortSignal): Promise<RecoveredPlan | undefined> {
     const { store } = this.#bucket;
     const object = await store.get(this.#key, signal);
     this.#version = object?.version ?? null;

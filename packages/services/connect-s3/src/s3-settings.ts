@@ -62,7 +62,7 @@ export const s3Settings = {
     { ...store, default: true },
   ),
   'aws.access.key.id': setting.string(
-    'The access key. By default, the SDK of AWS finds credentials in the environment, a profile, a web identity, the container or the instance.',
+    'The access key. By default, the AWS SDK finds credentials in the environment, a profile, a web identity, the container or the instance.',
     { ...store, default: '' },
   ),
   'aws.secret.access.key': setting.password('The secret key that belongs to the access key.', {
@@ -81,7 +81,7 @@ export const s3Settings = {
     },
   ),
   's3.proxy.url': setting.string(
-    'The sink cannot use a proxy, and refuses this setting instead of going around the proxy.',
+    'The sink cannot use a proxy, and rejects this setting instead of bypassing the proxy.',
     {
       ...store,
       default: '',
@@ -92,7 +92,7 @@ export const s3Settings = {
     ...store,
     default: '',
   }),
-  's3.sse.kms.key.id': setting.string('The key of KMS with which the server encrypts objects.', {
+  's3.sse.kms.key.id': setting.string('The KMS key with which the server encrypts objects.', {
     ...store,
     default: '',
   }),
@@ -111,7 +111,7 @@ export const s3Settings = {
     { ...store, default: 200, min: 1 },
   ),
   'enable.conditional.writes': setting.boolean(
-    'Whether a task replaces the plan of a partition only if nobody else has. This keeps a task that has lost its partition from writing records twice. Turn it off only for a server that refuses If-Match.',
+    'Whether a task replaces the plan of a partition only if nobody else has. This keeps a task that has lost its partition from writing records twice. Turn it off only for a server that rejects If-Match.',
     { ...store, default: true },
   ),
 
@@ -133,7 +133,7 @@ export const s3Settings = {
     { ...files, default: true },
   ),
   'partitioner.max.open.files': setting.int(
-    'The most open files of one partition. -1 leaves it to the limit on memory.',
+    'The maximum number of open files per partition. With -1, only the memory limit applies.',
     { ...files, default: -1, min: -1 },
   ),
   's3.buffer.max.bytes': setting.long(
@@ -167,7 +167,7 @@ export const s3Settings = {
     ...files,
     default: 'none',
   }),
-  's3.compression.level': setting.int('The level of gzip, or -1 for its default.', {
+  's3.compression.level': setting.int('The gzip level, or -1 for its default.', {
     ...files,
     default: -1,
     min: -1,
@@ -199,17 +199,17 @@ export const s3Settings = {
     default: '.bin',
   }),
   'format.bytearray.separator': setting.string(
-    'The text after each byte array. It may contain \\n, \\r, \\t and \\uXXXX.',
+    'The separator after each byte array. It may contain \\n, \\r, \\t and \\uXXXX.',
     { ...files, default: '\\n' },
   ),
 
   'topics.dir': setting.string('The prefix of all objects.', { ...names, default: 'topics' }),
-  'directory.delim': setting.string('The text between the parts of a path.', { ...names, default: '/' }),
-  'file.delim': setting.string('The text between topic, partition and offset in the name of a file.', {
+  'directory.delim': setting.string('The delimiter between the parts of a path.', { ...names, default: '/' }),
+  'file.delim': setting.string('The delimiter between topic, partition and offset in a file name.', {
     ...names,
     default: '+',
   }),
-  'filename.offset.zero.pad.width': setting.int('The least number of digits of the offset in the name of a file.', {
+  'filename.offset.zero.pad.width': setting.int('The minimum number of digits of the offset in a file name.', {
     ...names,
     default: 10,
     min: 0,
@@ -220,11 +220,11 @@ export const s3Settings = {
     [...CONFLUENT_PARTITIONERS, ...PARTITIONERS],
     { ...names, default: 'default' },
   ),
-  'partition.field.name': setting.list('The fields for the partitioner by field. A dot selects a nested field.', {
+  'partition.field.name': setting.list('The fields for the field partitioner. A dot selects a nested field.', {
     ...names,
     default: '',
   }),
-  'partition.duration.ms': setting.long('The length of a period for the partitioner by time.', {
+  'partition.duration.ms': setting.long('The length of a period for the time-based partitioner.', {
     ...names,
     default: -1,
   }),
@@ -242,7 +242,7 @@ export const s3Settings = {
     { ...names, default: 'Wallclock' },
   ),
   'timestamp.field': setting.string(
-    'The field for RecordField. It has milliseconds since the epoch, or a text of ISO 8601.',
+    'The field for RecordField. It holds milliseconds since the epoch, or an ISO 8601 string.',
     { ...names, default: 'timestamp' },
   ),
   'tombstone.encoded.partition': setting.string('The directory of tombstones.', { ...names, default: 'tombstone' }),
@@ -256,24 +256,24 @@ export const s3Settings = {
 export type S3Settings = SettingsOf<typeof s3Settings>;
 
 /** Validates the rules that involve several settings. */
-export function problemsOf(settings: S3Settings): Problem[] {
+export function findProblems(settings: S3Settings): Problem[] {
   const partitioner = partitionerNameOf(settings['partitioner.class']);
   const isSelfCompressed = ['avro', 'parquet'].includes(formatNameOf(settings['format.class']));
   const rules: [isBroken: boolean, setting: keyof S3Settings, message: string][] = [
     [
       partitioner === 'field' && settings['partition.field.name'].length === 0,
       'partition.field.name',
-      'The partitioner by field needs at least one field.',
+      'The field partitioner needs at least one field.',
     ],
     [
       partitioner === 'timebased' && settings['partition.duration.ms'] <= 0,
       'partition.duration.ms',
-      'The partitioner by time needs a positive duration.',
+      'The time-based partitioner needs a positive duration.',
     ],
     [
       partitioner === 'timebased' && settings['path.format'] === '',
       'path.format',
-      'The partitioner by time needs a format.',
+      'The time-based partitioner needs a format.',
     ],
     [
       settings['behavior.on.null.values'] === 'write' && !settings['store.kafka.keys'],

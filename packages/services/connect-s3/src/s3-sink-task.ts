@@ -10,21 +10,21 @@ import {
   type TopicPartition,
 } from '@skarab/connector';
 import { type ObjectStore, ObjectStoreError } from '@skarab/object-store';
-import { type Layout, PartitionFiles } from './core/partition-files.ts';
-import { PartitionUploader, type Uploads } from './partition-uploader.ts';
+import { type FileLayout, PartitionFiles } from './core/partition-files.ts';
+import { PartitionUploader, type UploadContext } from './partition-uploader.ts';
 import { PlanStore } from './plan-store.ts';
 import type { s3Settings } from './s3-settings.ts';
 
 const CONCURRENT_UPLOADS = 8;
 /** The longest that `put` waits for free memory, and `flush` for uploads. It is short, because the worker must return to its consumer. */
-const PATIENCE_MS = 3000;
+const UPLOAD_WAIT_MS = 3000;
 
 const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 export class S3SinkTask implements SinkTask {
   readonly #context: SinkTaskContext<typeof s3Settings>;
-  readonly #layout: Layout;
-  readonly #uploads: Uploads;
+  readonly #layout: FileLayout;
+  readonly #uploads: UploadContext;
   /** The uploader of each partition. It is created when the partition's first record arrives. */
   readonly #partitions = new Map<string, PartitionUploader>();
   readonly #release: () => void;
@@ -34,7 +34,12 @@ export class S3SinkTask implements SinkTask {
   #isSuperseded = false;
 
   /** `release` closes what the formats have opened. */
-  constructor(context: SinkTaskContext<typeof s3Settings>, store: ObjectStore, layout: Layout, release: () => void) {
+  constructor(
+    context: SinkTaskContext<typeof s3Settings>,
+    store: ObjectStore,
+    layout: FileLayout,
+    release: () => void,
+  ) {
     const { settings, name, clock, logger, metrics } = context;
     let [fileCount, byteCount] = [0, 0];
     this.#context = context;
@@ -64,7 +69,7 @@ export class S3SinkTask implements SinkTask {
 
   /** Adds records to their files. If it throws `RetriableError`, it has added none of them, so the worker can retry the same list. */
   async put(records: readonly SinkRecord[]): Promise<void> {
-    await this.#takeUp(records);
+    await this.#recoverPartitions(records);
     await this.#makeRoom();
     const nowMs = this.#context.clock.nowMs();
     for (const record of records) {
@@ -109,7 +114,7 @@ export class S3SinkTask implements SinkTask {
   }
 
   /** Reads the plans of the partitions that have no uploader yet. */
-  async #takeUp(records: readonly SinkRecord[]): Promise<void> {
+  async #recoverPartitions(records: readonly SinkRecord[]): Promise<void> {
     const wanted = new Map<string, TopicPartition>();
     for (const { origin } of records) if (!this.#partitions.has(nameOf(origin))) wanted.set(nameOf(origin), origin);
     for (const [name, partition] of wanted) {
@@ -146,7 +151,7 @@ export class S3SinkTask implements SinkTask {
   async #awaitUploads(uploads: Promise<unknown>): Promise<boolean> {
     const hasEnded = await withDeadline(
       this.#context.clock,
-      PATIENCE_MS,
+      UPLOAD_WAIT_MS,
       uploads.then(() => true),
       () => false,
     );
@@ -183,7 +188,7 @@ export class S3SinkTask implements SinkTask {
     if (files.skippedCount === 0) return;
     this.#context.logger.info(
       { topic, partition, count: files.skippedCount },
-      'passed over records that the bucket has already; to write them again, reset the offsets through the REST API',
+      'skipped records that are already in the bucket; to write them again, reset the offsets through the REST API',
     );
     files.skippedCount = 0;
   }

@@ -1,9 +1,9 @@
 /** The S3 sink connector. Its task, the formats and the AWS SDK are loaded on first use. */
 import { ConfigError, type ConnectorContext, defineSink, type Problem, type SinkConnector } from '@skarab/connector';
 import { type ObjectStore, ObjectStoreError } from '@skarab/object-store';
-import { Placement } from './core/placement.ts';
+import { Partitioner } from './core/partitioner.ts';
 import { PlanStore } from './plan-store.ts';
-import { problemsOf, s3Settings } from './s3-settings.ts';
+import { findProblems, s3Settings } from './s3-settings.ts';
 
 type Context = ConnectorContext<typeof s3Settings>;
 type OpenStore = (context: Context) => ObjectStore | Promise<ObjectStore>;
@@ -19,8 +19,8 @@ export function objectSink(openStore: OpenStore): SinkConnector<typeof s3Setting
     taskClass: 'io.confluent.connect.s3.S3SinkTask',
     settings: s3Settings,
     async validate(context) {
-      const problems = problemsOf(context.settings);
-      return problems.length > 0 ? problems : await withStore(context, (store) => accessProblems(context, store));
+      const problems = findProblems(context.settings);
+      return problems.length > 0 ? problems : await withStore(context, (store) => validateAccess(context, store));
     },
     alterOffsets: (context, changes) =>
       withStore(context, async (store) => {
@@ -29,23 +29,23 @@ export function objectSink(openStore: OpenStore): SinkConnector<typeof s3Setting
       }),
     async start(context) {
       const { settings } = context;
-      const [problem] = problemsOf(settings);
+      const [problem] = findProblems(settings);
       if (problem !== undefined) throw new ConfigError(problem.setting, null, '', problem.message);
-      const placement = new Placement(settings);
+      const partitioner = new Partitioner(settings);
       const [{ S3SinkTask }, { openFormats }] = [
         await import('./s3-sink-task.ts'),
         await import('./formats/formats.ts'),
       ];
       const { formats, release } = await openFormats(context);
-      return new S3SinkTask(context, await openStore(context), { settings, placement, formats }, release);
+      return new S3SinkTask(context, await openStore(context), { settings, partitioner, formats }, release);
     },
   });
 }
 
 /** Validates `path.format` and access to the bucket. An unavailable store does not fail validation, because the tasks will retry. */
-async function accessProblems(context: Context, store: ObjectStore): Promise<Problem[]> {
+async function validateAccess(context: Context, store: ObjectStore): Promise<Problem[]> {
   try {
-    new Placement(context.settings);
+    new Partitioner(context.settings);
     await new PlanStore({ ...context, store }, { topic: '', partition: 0 }).find(context.signal);
   } catch (error) {
     if (error instanceof ConfigError) return [{ setting: error.option, message: error.message }];

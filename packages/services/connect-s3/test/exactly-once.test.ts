@@ -126,7 +126,7 @@ test('a thousand partitions stay within one limit on memory, also while the stor
   assert.ok(buffered() < 1.2 * limit);
 });
 
-test('a store that refuses an upload fails the task, and nothing is committed', async () => {
+test('a store that rejects an upload fails the task, and nothing is committed', async () => {
   const sink = new MemorySink();
   sink.store.onPut = () => Promise.reject(new ObjectStoreError('REFUSED', 'access is denied'));
   await using run = await sink.start();

@@ -25,7 +25,7 @@ test('files have the names of Confluent’s sink, and only the offsets of upload
   });
 });
 
-test('the partitioner by field uses nested fields, and a value cannot leave its directory', async () => {
+test('the field partitioner uses nested fields, and a value cannot leave its directory', async () => {
   const byField = {
     'partitioner.class': 'io.confluent.connect.storage.partitioner.FieldPartitioner',
     'partition.field.name': 'a.b,c',
@@ -126,18 +126,18 @@ test('a record that cannot be stored fails the task, or is rejected if errors ar
   assert.deepEqual([run.rejected.map(({ record }) => record.origin.offset), sink.values().length], [[1, 2, 3], 3]);
 });
 
-test('validation names the setting that must change, also for a bucket that refuses access', async () => {
+test('validation names the setting that must change, also for a bucket that rejects access', async () => {
   const { sink, properties, store } = new MemorySink();
-  const problemsOf = async (more: Properties): Promise<string[]> =>
+  const findProblems = async (more: Properties): Promise<string[]> =>
     (await validateConnector(sink, { ...properties, ...more })).map(({ setting }) => setting);
-  assert.deepEqual(await problemsOf({ 'partitioner.class': 'timebased' }), ['partition.duration.ms', 'path.format']);
+  assert.deepEqual(await findProblems({ 'partitioner.class': 'timebased' }), ['partition.duration.ms', 'path.format']);
   assert.deepEqual(
-    await problemsOf({ 'partitioner.class': 'timebased', 'partition.duration.ms': '1', 'path.format': 'qq' }),
+    await findProblems({ 'partitioner.class': 'timebased', 'partition.duration.ms': '1', 'path.format': 'qq' }),
     ['path.format'],
   );
-  assert.deepEqual(await problemsOf({ timezone: 'Mars/Olympus' }), ['timezone']);
+  assert.deepEqual(await findProblems({ timezone: 'Mars/Olympus' }), ['timezone']);
   store.get = () => Promise.reject(new ObjectStoreError('UNAVAILABLE', 'away'));
-  assert.deepEqual(await problemsOf({}), []);
+  assert.deepEqual(await findProblems({}), []);
   store.get = () => Promise.reject(new ObjectStoreError('REFUSED', 'denied'));
-  assert.deepEqual(await problemsOf({}), ['s3.bucket.name']);
+  assert.deepEqual(await findProblems({}), ['s3.bucket.name']);
 });

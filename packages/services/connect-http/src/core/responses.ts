@@ -1,17 +1,17 @@
 /** Decides from an HTTP response whether its records were delivered, should be retried, or were rejected. Source: RFC 9110. */
 
 /** The outcome of a request. `rejected` means that the endpoint does not accept these particular records. `misconfigured` would affect every record, so the task fails instead of dropping them one by one. */
-export type Verdict = 'delivered' | 'retry' | 'refused' | 'misconfigured';
+export type ResponseOutcome = 'delivered' | 'retry' | 'rejected' | 'misconfigured';
 
 const TEMPORARY = new Set([408, 423, 425, 429]);
 const ABOUT_CONTENT = new Set([400, 409, 412, 413, 422]);
 /** The cap on Retry-After, so that an endpoint cannot pause a task indefinitely. */
 const MAX_RETRY_AFTER_MS = 3_600_000;
 
-export function verdictOf(status: number): Verdict {
+export function classifyStatus(status: number): ResponseOutcome {
   if (status >= 200 && status < 300) return 'delivered';
   if (status >= 500 || TEMPORARY.has(status)) return 'retry';
-  return ABOUT_CONTENT.has(status) ? 'refused' : 'misconfigured';
+  return ABOUT_CONTENT.has(status) ? 'rejected' : 'misconfigured';
 }
 
 /** Parses a Retry-After header (seconds or an HTTP date) into a delay in milliseconds. Returns 0 if the header is missing or invalid. */

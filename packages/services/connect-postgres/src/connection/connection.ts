@@ -60,27 +60,28 @@ export class Connection implements AsyncDisposable {
   /** Connects and authenticates. Aborting `signal` at any later time destroys the connection, which rejects all pending calls. */
   static async open(options: ConnectionOptions, clock: Clock, signal: AbortSignal): Promise<Connection> {
     const { Client } = (await import('pg')).default;
-    let refusal: unknown;
+    let rejection: unknown;
     for (const ssl of tlsAttempts(options.tls)) {
       signal.throwIfAborted();
-      const connection = new Connection(new Client(configOf(options, ssl)), options, clock);
+      const connection = new Connection(new Client(buildClientConfig(options, ssl)), options, clock);
       try {
-        await connection.#logIn(signal);
+        await connection.#authenticate(signal);
         return connection;
       } catch (error) {
         connection.destroy();
         if (!(error instanceof DatabaseError)) throw error;
-        if (refusal === undefined || /does not support SSL|no pg_hba.conf entry/.test(String(refusal))) refusal = error;
+        if (rejection === undefined || /does not support SSL|no pg_hba.conf entry/.test(String(rejection)))
+          rejection = error;
       }
     }
-    throw refusal;
+    throw rejection;
   }
 
   /** Runs one or more statements after all earlier queries, and returns the rows of the last statement. With `values`, only one statement is allowed. */
   query(sql: string, values: readonly unknown[] = [], timeoutMs = this.#options.queryTimeoutMs): Promise<TextRow[]> {
     const result = this.#lastQuery.then(async () => {
       const results = this.client.query({ text: sql, values: [...values], rowMode: 'array' });
-      return [await this.within(results, timeoutMs)].flat().at(-1)!.rows as TextRow[];
+      return [await this.withTimeout(results, timeoutMs)].flat().at(-1)!.rows as TextRow[];
     });
     this.#lastQuery = result.catch(() => {});
     return result;
@@ -93,18 +94,18 @@ export class Connection implements AsyncDisposable {
   }
 
   /** Resets the session's text formats. Call it after user statements that may have changed them. */
-  async fixFormats(): Promise<void> {
+  async resetFormats(): Promise<void> {
     await this.query(FORMATS, [], CONNECT_TIMEOUT_MS);
   }
 
   /** Returns the names of the columns of a query, without reading its rows. */
-  async columnsOf(sql: string): Promise<string[]> {
+  async fetchColumnNames(sql: string): Promise<string[]> {
     const result = this.client.query(`select * from (${sql}\n) result limit 0`);
-    return (await this.within(result)).fields.map(({ name }) => name);
+    return (await this.withTimeout(result)).fields.map(({ name }) => name);
   }
 
   /** Awaits a database operation with a timeout, and translates its errors. */
-  within<Result>(work: Promise<Result>, timeoutMs = this.#options.queryTimeoutMs): Promise<Result> {
+  withTimeout<Result>(work: Promise<Result>, timeoutMs = this.#options.queryTimeoutMs): Promise<Result> {
     const translated = work.catch((error) => Promise.reject(this.translate(error)));
     if (timeoutMs === 0) return translated;
     return withDeadline(this.#clock, timeoutMs, translated, () => {
@@ -138,16 +139,16 @@ export class Connection implements AsyncDisposable {
     return this.close();
   }
 
-  async #logIn(signal: AbortSignal): Promise<void> {
+  async #authenticate(signal: AbortSignal): Promise<void> {
     const destroy = (): void => this.destroy();
     signal.addEventListener('abort', destroy);
     void this.#ended.then(() => signal.removeEventListener('abort', destroy));
-    await this.within(this.client.connect(), CONNECT_TIMEOUT_MS);
-    await this.fixFormats();
+    await this.withTimeout(this.client.connect(), CONNECT_TIMEOUT_MS);
+    await this.resetFormats();
   }
 }
 
-function configOf(options: ConnectionOptions, ssl: NonNullable<ClientConfig['ssl']>): ClientConfig {
+function buildClientConfig(options: ConnectionOptions, ssl: NonNullable<ClientConfig['ssl']>): ClientConfig {
   return {
     host: options.host,
     port: options.port,

@@ -1,16 +1,16 @@
 /** Quotes SQL identifiers and string literals. */
 
 /** Quotes an identifier, such as a column or table name. */
-export function quoteName(name: string): string {
+export function quoteIdentifier(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }
 
 /** Returns the quoted, schema-qualified name of a table. */
 export function quoteTable(table: { readonly schema: string; readonly name: string }): string {
-  return `${quoteName(table.schema)}.${quoteName(table.name)}`;
+  return `${quoteIdentifier(table.schema)}.${quoteIdentifier(table.name)}`;
 }
 
 /** Quotes a string literal. Backslashes need no escaping, because every `Connection` enables `standard_conforming_strings`. */
-export function quoteText(text: string): string {
+export function quoteLiteral(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }

@@ -1,18 +1,18 @@
 /** The capture configuration of a source task: its settings, table and column filters, and column rules. */
 import type { Logger, Properties } from '@skarab/connector';
+import { CaptureFilters } from './capture-filters.ts';
 import { columnRules } from './column-rules.ts';
-import { Selection } from './selection.ts';
 import type { SourceSettings } from './settings.ts';
 
-export interface Capture {
+export interface CaptureConfig {
   readonly settings: SourceSettings;
-  readonly selection: Selection;
+  readonly filters: CaptureFilters;
   readonly effectOn: ReturnType<typeof columnRules>;
   readonly logger: Logger;
 }
 
 /** Compiles the filters and column rules. Errors: `ConfigError`. */
-export function captureOf({
+export function createCaptureConfig({
   settings,
   properties,
   logger,
@@ -20,6 +20,6 @@ export function captureOf({
   settings: SourceSettings;
   properties: Properties;
   logger: Logger;
-}): Capture {
-  return { settings, selection: new Selection(settings), effectOn: columnRules(properties), logger };
+}): CaptureConfig {
+  return { settings, filters: new CaptureFilters(settings), effectOn: columnRules(properties), logger };
 }

@@ -19,11 +19,11 @@
  * Two more cases need counters. Rows written by COPY can share an LSN, so `lsn_events_processed` numbers them. And one change can produce up to three records, so `partial_records` says how many of them were delivered.
  */
 import { DataError, type SourceItem, type SourceKey, type SourcePosition } from '@skarab/connector';
-import type { Capture } from './capture.ts';
-import { type Lsn, lsnToText } from './lsn.ts';
+import type { CaptureConfig } from './capture.ts';
+import { formatLsn, type Lsn } from './lsn.ts';
 import { compact, type ResumePoint, recordsSent } from './offset.ts';
 import type { Begin, LogicalMessage, Message, RowChange, Truncate } from './pgoutput.ts';
-import { type Draft, type Provenance, type RecordFactory, sequenceStartOf, timeOf } from './record-factory.ts';
+import { type DraftRecord, type RecordFactory, type SourceInfo, sequenceStartOf, timeOf } from './record-factory.ts';
 import type { Table } from './table.ts';
 import { TransactionCounts } from './transaction-counts.ts';
 import type { UnreadRows } from './unread-rows.ts';
@@ -42,7 +42,7 @@ export interface StreamStart {
 
 interface Transaction {
   readonly xid: number;
-  provenance: Provenance;
+  sourceInfo: SourceInfo;
   readonly timeUs: number | bigint;
   readonly counts: TransactionCounts | undefined;
   /** The LSN of the latest change. `count` is the number of changes so far with this LSN. */
@@ -58,10 +58,10 @@ export class ChangeStream {
   /** The captured tables by OID. The caller must add a table here before passing its changes to `accept`. */
   readonly tables = new Map<number, Table>();
   /** The snapshot state, as extra fields that are added to every source offset. */
-  extras: SourceKey | undefined;
+  snapshotFields: SourceKey | undefined;
   /** The rows that a resumed initial snapshot will still deliver. While it is set, the stream skips writes to those rows. */
   unread: UnreadRows | undefined;
-  readonly #capture: Capture;
+  readonly #capture: CaptureConfig;
   readonly #records: RecordFactory;
   readonly #start: StreamStart;
   #reached: Lsn;
@@ -69,7 +69,7 @@ export class ChangeStream {
   #resume: ResumePoint | undefined;
   #transaction: Transaction | undefined;
 
-  constructor(capture: Capture, records: RecordFactory, start: StreamStart) {
+  constructor(capture: CaptureConfig, records: RecordFactory, start: StreamStart) {
     this.#capture = capture;
     this.#records = records;
     this.#start = start;
@@ -113,13 +113,13 @@ export class ChangeStream {
       lsn_commit: lsn,
       lsn,
       ts_usec: compact(this.#records.now.us),
-      ...this.extras,
+      ...this.snapshotFields,
     };
     return { sourcePartition: this.#records.partition, sourceOffset };
   }
 
   /** Appends the current between-transactions offset to `out`, attached to `record` if one is given. */
-  checkpoint(out: SourceItem[], record?: Draft): void {
+  checkpoint(out: SourceItem[], record?: DraftRecord): void {
     out.push({ ...record, ...this.position() });
     if (this.#start.endsTransactions) out.push({ transaction: 'commit' });
   }
@@ -145,8 +145,8 @@ export class ChangeStream {
         this.#message(message, out);
         break;
       case 'origin':
-        this.#transaction!.provenance = {
-          ...this.#transaction!.provenance,
+        this.#transaction!.sourceInfo = {
+          ...this.#transaction!.sourceInfo,
           origin: message.name,
           originLsn: message.originLsn,
         };
@@ -161,7 +161,7 @@ export class ChangeStream {
   tolerate(error: unknown, table: Table, lsn: Lsn): void {
     if (!(error instanceof DataError)) throw error;
     const mode = this.#capture.settings['event.processing.failure.handling.mode'];
-    const message = `A row of ${table.id} at ${lsnToText(lsn)} cannot become a record. ${error.message}`;
+    const message = `A row of ${table.id} at ${formatLsn(lsn)} cannot become a record. ${error.message}`;
     if (mode === 'fail') throw new DataError(message);
     if (mode === 'warn') this.#capture.logger.warn({}, message);
   }
@@ -172,19 +172,19 @@ export class ChangeStream {
 
   #begin({ xid, lsn, commitTimeUs }: Begin, out: SourceItem[]): void {
     if (this.#resume?.xid !== xid) this.#resume = undefined;
-    const provenance = {
+    const sourceInfo = {
       time: timeOf(commitTimeUs),
       txId: BigInt(xid),
       sequenceStart: sequenceStartOf(this.#lastCommit),
     };
     const counts = this.#capture.settings['provide.transaction.metadata']
-      ? new TransactionCounts(xid, provenance.time.ms)
+      ? new TransactionCounts(xid, sourceInfo.time.ms)
       : undefined;
-    const transaction = { xid, provenance, timeUs: compact(commitTimeUs), counts, lsn, count: 0, offset: {} };
+    const transaction = { xid, sourceInfo, timeUs: compact(commitTimeUs), counts, lsn, count: 0, offset: {} };
     this.#transaction = transaction;
     transaction.offset = this.#offsetAt('BEGIN', lsn, false);
     if (counts !== undefined && this.#resume === undefined)
-      out.push({ ...this.#records.ofTransaction(counts.begin(lsn)), sourceOffset: transaction.offset });
+      out.push({ ...this.#records.createTransactionRecord(counts.begin(lsn)), sourceOffset: transaction.offset });
   }
 
   #commit(lsn: Lsn, out: SourceItem[]): void {
@@ -192,18 +192,22 @@ export class ChangeStream {
     this.#transaction = this.#resume = undefined;
     this.#lastCommit = lsn;
     this.#advance(lsn);
-    this.checkpoint(out, counts && this.#records.ofTransaction(counts.end(lsn)));
+    this.checkpoint(out, counts && this.#records.createTransactionRecord(counts.end(lsn)));
   }
 
   #change(given: RowChange, out: SourceItem[]): void {
-    const { provenance } = this.#count(given.lsn);
+    const { sourceInfo } = this.#count(given.lsn);
     const table = this.tables.get(given.relationId);
     if (table === undefined) return;
-    const change = this.unread === undefined ? given : this.unread.remainderOf(table, given);
+    const change = this.unread === undefined ? given : this.unread.filterChange(table, given);
     if (change === undefined) return;
-    let records: Draft[] = [];
+    let records: DraftRecord[] = [];
     try {
-      records = this.#records.ofChange(table, change, this.#records.source(table.info, provenance, change.lsn));
+      records = this.#records.createChangeRecords(
+        table,
+        change,
+        this.#records.source(table.info, sourceInfo, change.lsn),
+      );
     } catch (error) {
       this.tolerate(error, table, change.lsn);
     }
@@ -212,12 +216,12 @@ export class ChangeStream {
   }
 
   #truncate({ lsn, relationIds }: Truncate, out: SourceItem[]): void {
-    const { provenance } = this.#count(lsn);
+    const { sourceInfo } = this.#count(lsn);
     const records = relationIds.flatMap((id) => {
       const table = this.tables.get(id);
       return table
         ? this.#number(
-            this.#records.ofTruncate(table, this.#records.source(table.info, provenance, lsn)),
+            this.#records.createTruncateRecords(table, this.#records.source(table.info, sourceInfo, lsn)),
             table.id,
             lsn,
           )
@@ -228,14 +232,14 @@ export class ChangeStream {
 
   #message(message: LogicalMessage, out: SourceItem[]): void {
     const { lsn } = message;
-    const provenance = this.#transaction?.provenance ?? {
+    const sourceInfo = this.#transaction?.sourceInfo ?? {
       time: this.#records.now,
       txId: null,
       sequenceStart: sequenceStartOf(lsn),
     };
-    const isCaptured = this.#capture.selection.hasMessage(message.prefix);
+    const isCaptured = this.#capture.filters.hasMessage(message.prefix);
     const record = isCaptured
-      ? this.#records.ofMessage(message, this.#records.source(NO_TABLE, provenance, lsn))
+      ? this.#records.createMessageRecord(message, this.#records.source(NO_TABLE, sourceInfo, lsn))
       : undefined;
     if (message.isTransactional) {
       if (record !== undefined)
@@ -257,7 +261,7 @@ export class ChangeStream {
   }
 
   /** Sets the `transaction` field of each record, if `provide.transaction.metadata` is enabled. */
-  #number(records: Draft[], tableId: string, lsn: Lsn): Draft[] {
+  #number(records: DraftRecord[], tableId: string, lsn: Lsn): DraftRecord[] {
     const { counts } = this.#transaction!;
     if (counts !== undefined)
       for (const { value } of records) if (value !== null) value['transaction'] = counts.add(tableId, lsn);
@@ -265,7 +269,7 @@ export class ChangeStream {
   }
 
   /** Appends the records of one change, skipping those that were already delivered. Only the last record gets the change's own offset. The others get the previous offset plus `partial_*` fields, so that Debezium, which ignores those fields, would repeat the whole change after a switch. */
-  #emit(records: readonly Draft[], type: string, lsn: Lsn, out: SourceItem[]): void {
+  #emit(records: readonly DraftRecord[], type: string, lsn: Lsn, out: SourceItem[]): void {
     const { length } = records;
     if (length === 0) return;
     const transaction = this.#transaction!;
@@ -296,12 +300,12 @@ export class ChangeStream {
       txId: transaction.xid,
       ts_usec: transaction.timeUs,
     };
-    if (!hasSeveralRecords && transaction.counts === undefined && this.extras === undefined) return offset;
+    if (!hasSeveralRecords && transaction.counts === undefined && this.snapshotFields === undefined) return offset;
     return {
       ...offset,
       ...(hasSeveralRecords && { change_complete: true }),
       ...transaction.counts?.offsetFields(),
-      ...this.extras,
+      ...this.snapshotFields,
     };
   }
 }

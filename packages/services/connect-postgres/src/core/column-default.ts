@@ -33,7 +33,7 @@ function textOf({ type, default: expression }: ColumnInfo, zero: string): string
 }
 
 /** Returns the default value for a column's field, or undefined if it has none. */
-export function defaultOf(column: ColumnInfo, type: ColumnType): unknown {
+export function parseColumnDefault(column: ColumnInfo, type: ColumnType): unknown {
   const text = textOf(column, type.zero);
   if (text === undefined || type.schema.type === 'struct') return undefined;
   try {

@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { crypto } from '@skarab/base';
 import { ConfigError, type Properties } from '@skarab/connector';
-import { checkPatterns, matchesAny, patternsOf } from './patterns.ts';
+import { checkPatterns, compilePatterns, matchesAny } from './patterns.ts';
 import type { ColumnInfo } from './table-info.ts';
 import { jdbcSizeOf } from './types/jdbc-size.ts';
 
@@ -114,7 +114,7 @@ export function columnRules(properties: Properties): (tableId: string, column: C
         const reason = checkPatterns(properties[name]!);
         if (reason !== undefined) throw new ConfigError(withoutSalt(name), properties[name]!, reason);
         return {
-          patterns: patternsOf(properties[name]),
+          patterns: compilePatterns(properties[name]),
           isByType: name.startsWith('datatype'),
           effectOf: create(...pattern.exec(name)!.slice(1)),
         };

@@ -4,7 +4,7 @@
  * With such a key, two rows can briefly share a key value, for example while a statement swaps the keys 1 and 2. Row A moves from 1 to 2, and then row B moves from 2 to 1. B's change emits a delete for key 2, which erases A downstream. So these keys are read again by an incremental snapshot.
  */
 import { getOrInsert } from '@skarab/base';
-import { quoteName, quoteText } from '../connection/sql.ts';
+import { quoteIdentifier, quoteLiteral } from '../connection/sql.ts';
 import type { RowChange, Tuple } from './pgoutput.ts';
 import { withOldValues } from './record-factory.ts';
 import type { SnapshotRequest } from './signal.ts';
@@ -32,7 +32,7 @@ export class KeyCollisions {
     const conditionOf = (tuple: Tuple | undefined): string | undefined => {
       const texts = info.key.map((name) => tuple?.[names.indexOf(name)]);
       if (!texts.every((text) => typeof text === 'string')) return undefined;
-      return `(${info.key.map(quoteName)}) = (${texts.map(quoteText)})`;
+      return `(${info.key.map(quoteIdentifier)}) = (${texts.map(quoteLiteral)})`;
     };
     const [left, taken] = [conditionOf(change.before), conditionOf(withOldValues(change))];
     if (left === taken) return;
@@ -47,8 +47,8 @@ export class KeyCollisions {
   commit(pending: number): SnapshotRequest[] {
     if (this.#byTable.size === 0) return [];
     const requests = [...this.#byTable].flatMap(([table, { filter }]) => {
-      const isWhole = filter.length > MAX_FILTER_LENGTH || pending >= MAX_PENDING;
-      return filter === '' ? [] : { table, filter: isWhole ? null : filter, surrogateKey: null };
+      const readsWholeTable = filter.length > MAX_FILTER_LENGTH || pending >= MAX_PENDING;
+      return filter === '' ? [] : { table, filter: readsWholeTable ? null : filter, surrogateKey: null };
     });
     this.#byTable.clear();
     return requests;

@@ -10,6 +10,6 @@ export function parseLsn(text: string): Lsn {
 }
 
 /** Formats an LSN as PostgreSQL does. */
-export function lsnToText(lsn: Lsn): string {
+export function formatLsn(lsn: Lsn): string {
   return `${(lsn >> 32n).toString(16)}/${(lsn & 0xffffffffn).toString(16)}`.toUpperCase();
 }

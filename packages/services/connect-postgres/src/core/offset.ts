@@ -37,7 +37,7 @@ export const SNAPSHOT_RUNNING = {
   last_snapshot_record: false,
 } as const;
 
-function integerOf(offset: SourceKey, name: string): bigint | undefined {
+function readInteger(offset: SourceKey, name: string): bigint | undefined {
   const value = offset[name];
   if (value == null) return undefined;
   if ((typeof value === 'bigint' || Number.isInteger(value)) && (value as number) >= 0) return BigInt(value);
@@ -46,30 +46,30 @@ function integerOf(offset: SourceKey, name: string): bigint | undefined {
 
 /** Parses a stored source offset. Errors: `PermanentError` if it is malformed. */
 export function readOffset(offset: SourceKey): StoredOffset {
-  const commit = integerOf(offset, 'lsn_commit');
-  const lsn = commit ?? integerOf(offset, 'lsn_proc') ?? integerOf(offset, 'lsn');
+  const commit = readInteger(offset, 'lsn_commit');
+  const lsn = commit ?? readInteger(offset, 'lsn_proc') ?? readInteger(offset, 'lsn');
   if (lsn === undefined) throw new PermanentError('The offset must have the field lsn');
   const isSnapshot = Boolean(offset['snapshot']) && offset['snapshot'] !== 'BLOCKING';
   return {
     lsn,
     isExact: commit !== undefined,
-    resume: resumePointOf(offset),
+    resume: parseResumePoint(offset),
     isSnapshotInterrupted:
       isSnapshot && offset['snapshot_completed'] !== true && offset['last_snapshot_record'] !== true,
   };
 }
 
-function resumePointOf(offset: SourceKey): ResumePoint | undefined {
-  const [xid, lsn, type] = [integerOf(offset, 'txId'), integerOf(offset, 'lsn'), String(offset['messageType'])];
+function parseResumePoint(offset: SourceKey): ResumePoint | undefined {
+  const [xid, lsn, type] = [readInteger(offset, 'txId'), readInteger(offset, 'lsn'), String(offset['messageType'])];
   if (xid === undefined || lsn === undefined || !IN_TRANSACTION.includes(type)) return undefined;
   const fixedCount = { BEGIN: -1, MESSAGE: 0, TRUNCATE: 1 }[type];
   return {
     xid: Number(xid),
     lsn: type === 'BEGIN' ? 0n : lsn,
-    count: fixedCount ?? Number(integerOf(offset, 'lsn_events_processed') ?? 1),
+    count: fixedCount ?? Number(readInteger(offset, 'lsn_events_processed') ?? 1),
     isComplete: offset['change_complete'] === true,
-    partialLsn: integerOf(offset, 'partial_lsn'),
-    partialRecords: Number(integerOf(offset, 'partial_records') ?? 0),
+    partialLsn: readInteger(offset, 'partial_lsn'),
+    partialRecords: Number(readInteger(offset, 'partial_records') ?? 0),
   };
 }
 

@@ -5,7 +5,7 @@ import { JavaPattern } from '@skarab/connector';
 const ONE_PATTERN = /(?:\\.|\{\d*,\d*\}|\[[^\]]*\]|[^,])+/gs;
 
 /** Compiles a list of patterns. Each matches whole names, ignoring case. Errors: `SyntaxError`. */
-export function patternsOf(list: string | null | undefined): JavaPattern[] {
+export function compilePatterns(list: string | null | undefined): JavaPattern[] {
   const texts = (list?.match(ONE_PATTERN) ?? []).map((text) => text.trim());
   return texts.filter((text) => text !== '').map((text) => new JavaPattern(text, { ignoreCase: true }));
 }
@@ -16,14 +16,14 @@ export function matchesAny(patterns: readonly JavaPattern[], name: string): bool
 
 /** Returns a filter for an include list and an exclude list. An empty list has no effect. */
 export function nameFilter(include: string | null, exclude: string | null = null): (name: string) => boolean {
-  const [included, excluded] = [patternsOf(include), patternsOf(exclude)];
+  const [included, excluded] = [compilePatterns(include), compilePatterns(exclude)];
   return (name) => (included.length === 0 || matchesAny(included, name)) && !matchesAny(excluded, name);
 }
 
 /** Returns why a list of patterns is invalid, or undefined if it is valid. */
 export function checkPatterns(list: string): string | undefined {
   try {
-    patternsOf(list);
+    compilePatterns(list);
     return undefined;
   } catch (error) {
     return `A comma-separated list of valid regular expressions is expected. ${(error as Error).message}`;
@@ -31,7 +31,7 @@ export function checkPatterns(list: string): string | undefined {
 }
 
 /** Splits `pattern:value` entries at their last colon. An entry without one has an empty value. */
-export function entriesOf(list: string | null, separator: string): [pattern: string, value: string][] {
+export function splitEntries(list: string | null, separator: string): [pattern: string, value: string][] {
   const entries = (list ?? '').split(separator).filter((entry) => entry.trim() !== '');
   return entries.map((entry) => {
     const colon = entry.lastIndexOf(':');

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeCopyRow } from './copy-row.ts';
-import { lsnToText, parseLsn } from './lsn.ts';
+import { formatLsn, parseLsn } from './lsn.ts';
 import { decodeMessage, encodeStatus } from './pgoutput.ts';
 
 const xlogData = (hex: string): Buffer =>
   Buffer.from(`77 0000000100000010 ${'00'.repeat(16)} ${hex}`.replaceAll(' ', ''), 'hex');
 
-test('an update has its old key, and tells a null from an unchanged TOAST value', () => {
+test('an update has its old key, and distinguishes a null from an unchanged TOAST value', () => {
   assert.deepEqual(decodeMessage(xlogData('55 fffffffe 4b 0003 740000000131 6e 6e 4e 0003 7400000002c3a9 75 6e')), {
     kind: 'UPDATE',
     lsn: parseLsn('1/10'),
     relationId: 2 ** 32 - 2,
     before: ['1', null, null],
-    isBeforeWhole: false,
+    isBeforeComplete: false,
     after: ['é', undefined, null],
   });
 });
@@ -43,10 +43,10 @@ test('a status confirms exactly the given position, and not what was received', 
   );
 });
 
-test('a line of COPY tells a null from the text \\N', () => {
+test('a line of COPY distinguishes a null from the text \\N', () => {
   assert.deepEqual(decodeCopyRow(Buffer.from('\\N\t\\\\N\t\ta\\tb\\né\n')), [null, '\\N', '', 'a\tb\né']);
 });
 
-test('a position keeps all 64 bits as a text', () => {
-  assert.equal(lsnToText(parseLsn('7FFFFFFF/FFFFFFFF')), '7FFFFFFF/FFFFFFFF');
+test('a position keeps all 64 bits as a string', () => {
+  assert.equal(formatLsn(parseLsn('7FFFFFFF/FFFFFFFF')), '7FFFFFFF/FFFFFFFF');
 });

@@ -31,7 +31,7 @@ export interface RowChange {
   readonly relationId: number;
   readonly before: Tuple | undefined;
   /** Whether `before` has all columns (REPLICA IDENTITY FULL). Otherwise the columns outside the replica identity are null. */
-  readonly isBeforeWhole: boolean;
+  readonly isBeforeComplete: boolean;
   readonly after: Tuple | undefined;
 }
 
@@ -187,7 +187,7 @@ function decodeRowChange(kind: RowChange['kind'], lsn: Lsn, reader: Reader): Row
   const before = first === 'N' ? undefined : reader.tuple();
   if (before !== undefined && kind === 'UPDATE') reader.letter();
   const after = kind === 'DELETE' ? undefined : reader.tuple();
-  return { kind, lsn, relationId, before, isBeforeWhole: first === 'O', after };
+  return { kind, lsn, relationId, before, isBeforeComplete: first === 'O', after };
 }
 
 function decodeRelation(reader: Reader): Relation {

@@ -10,7 +10,11 @@ const PLACEHOLDER = { 'unavailable.value.placeholder': 'no' };
 
 function recordOf(columns: ColumnInfo[], made: RowChange, settings: Properties = {}, warnings: string[] = []) {
   const capture = captureWith(settings, warnings);
-  const [record] = new RecordFactory(capture.settings, 'run').ofChange(tableWith(capture, columns), made, {});
+  const [record] = new RecordFactory(capture.settings, 'run').createChangeRecords(
+    tableWith(capture, columns),
+    made,
+    {},
+  );
   const { before, after } = record!.value as Record<string, Record<string, unknown>>;
   return { before, after, fields: ((record!.valueSchema as StructSchema).fields[1]!.schema as StructSchema).fields };
 }
@@ -67,7 +71,7 @@ test('a mask applies although another rule matches the column too', () => {
   assert.equal(recordOf([column('v', 'jsonb')], insert(1, '1', 'secret'), settings).after!['v'], '**');
 });
 
-test('columns keep names that objects treat specially, and two with the same adjusted name are refused', () => {
+test('columns keep names that objects treat specially, and two with the same adjusted name are rejected', () => {
   const { after } = recordOf([column('__proto__', 'text'), column('constructor', 'text')], insert(1, '1', 'a', null));
   assert.equal(JSON.stringify(after), '{"id":1,"__proto__":"a","constructor":null}');
   assert.throws(
@@ -82,7 +86,9 @@ test('a delete whose replica identity lacks a column of the key fails, or if tha
   const keysWith = (settings: Properties): unknown[] => {
     const capture = captureWith(settings, warnings);
     const [records, table] = [new RecordFactory(capture.settings, 'run'), tableWith(capture)];
-    return [1, 2].map((lsn) => records.ofChange(table, change(lsn, [null, 'unique'], undefined), {})[0]!.key);
+    return [1, 2].map(
+      (lsn) => records.createChangeRecords(table, change(lsn, [null, 'unique'], undefined), {})[0]!.key,
+    );
   };
   assert.throws(() => keysWith({}), /Set REPLICA IDENTITY FULL/);
   assert.deepEqual(keysWith({ 'event.processing.failure.handling.mode': 'warn' }), [{ id: null }, { id: null }]);

@@ -1,5 +1,6 @@
 /** Creates records in Debezium's format. `ChangeStream` sets their source offsets later, once it knows how many records a change has. */
 import { type Header, type Schema, type SourceKey, schemaOf } from '@skarab/connector';
+import type { TableName } from './capture-filters.ts';
 import {
   DEBEZIUM_VERSION,
   heartbeatSchemas,
@@ -10,12 +11,11 @@ import {
 import type { Lsn } from './lsn.ts';
 import type { LogicalMessage, RowChange, Tuple } from './pgoutput.ts';
 import type { Row } from './row-decoder.ts';
-import type { TableName } from './selection.ts';
 import type { SourceSettings } from './settings.ts';
 import type { Table } from './table.ts';
-import { binaryMode } from './types/texts.ts';
+import { binaryMode } from './types/strings.ts';
 
-export interface Draft {
+export interface DraftRecord {
   readonly topic: string;
   readonly keySchema: Schema | undefined;
   readonly key: Row | null;
@@ -36,7 +36,7 @@ export interface Time {
 export const timeOf = (us: bigint): Time => ({ ms: us / 1000n, us, ns: us * 1000n });
 
 /** The parts of the `source` field that all changes of one transaction or snapshot share. */
-export interface Provenance {
+export interface SourceInfo {
   readonly time: Time;
   readonly txId: bigint | null;
   /** The first half of the `source.sequence` JSON string, which holds the previous transaction's commit LSN. */
@@ -94,7 +94,7 @@ export class RecordFactory {
   }
 
   /** Builds the envelope's `source` field. As in Debezium, streamed changes leave `snapshot` null, so the schema default applies. */
-  source(table: TableName, from: Provenance, lsn: Lsn, snapshot: SnapshotMark | null = null): Row {
+  source(table: TableName, from: SourceInfo, lsn: Lsn, snapshot: SnapshotMark | null = null): Row {
     return {
       version: DEBEZIUM_VERSION,
       connector: 'postgresql',
@@ -116,11 +116,11 @@ export class RecordFactory {
   }
 
   /** Creates the record for a snapshot read (`r`) or an insert (`c`). Errors: `DataError`. */
-  ofRow(op: 'r' | 'c', table: Table, tuple: Tuple, source: Row): Draft {
+  createRowRecord(op: 'r' | 'c', table: Table, tuple: Tuple, source: Row): DraftRecord {
     const key = keyOf(table, tuple);
     const after = table.value.decode(tuple);
     if (key === undefined || after === undefined)
-      return this.ofRow(op, table.lenient(key === undefined), tuple, source);
+      return this.createRowRecord(op, table.lenient(key === undefined), tuple, source);
     return this.#change(
       op,
       table,
@@ -133,18 +133,20 @@ export class RecordFactory {
   }
 
   /** Returns the records of an insert, an update or a delete. Errors: `DataError`. */
-  ofChange(table: Table, change: RowChange, source: Row): Draft[] {
-    const { before: old, isBeforeWhole } = change;
-    if (change.kind === 'INSERT') return this.#skipped.has('c') ? [] : [this.ofRow('c', table, change.after!, source)];
+  createChangeRecords(table: Table, change: RowChange, source: Row): DraftRecord[] {
+    const { before: old, isBeforeComplete } = change;
+    if (change.kind === 'INSERT')
+      return this.#skipped.has('c') ? [] : [this.createRowRecord('c', table, change.after!, source)];
     if (change.kind === 'DELETE' && this.#skipped.has('d')) return [];
     const next = withOldValues(change);
     const isKeyLeft = old !== undefined && (next === undefined || hasNewKey(table, change, next));
     const oldKey = isKeyLeft ? keyOf(table, old) : null;
-    const before = old ? table.value.decode(old, isBeforeWhole) : null;
+    const before = old ? table.value.decode(old, isBeforeComplete) : null;
     const [key, after] = next ? [keyOf(table, next), table.value.decode(next)] : [null, null];
-    if (next === undefined && !isBeforeWhole) table.checkOldKey(old!);
-    if (oldKey === undefined || key === undefined) return this.ofChange(table.lenient(true), change, source);
-    if (before === undefined || after === undefined) return this.ofChange(table.lenient(false), change, source);
+    if (next === undefined && !isBeforeComplete) table.checkOldKey(old!);
+    if (oldKey === undefined || key === undefined) return this.createChangeRecords(table.lenient(true), change, source);
+    if (before === undefined || after === undefined)
+      return this.createChangeRecords(table.lenient(false), change, source);
     if (next === undefined) return this.#deletion(table, oldKey, before, source, this.#headers);
     if (isKeyLeft) {
       const headers = (name: string, value: unknown): Header[] => [
@@ -158,32 +160,32 @@ export class RecordFactory {
     }
     const isUnchanged =
       this.#settings['skip.messages.without.change'] &&
-      isBeforeWhole &&
+      isBeforeComplete &&
       table.value.indexes.every((index) => old![index] === next[index]);
     return isUnchanged || this.#skipped.has('u')
       ? []
       : [this.#change('u', table, key, before, after, source, this.#headers)];
   }
 
-  ofTruncate(table: Table, source: Row): Draft[] {
+  createTruncateRecords(table: Table, source: Row): DraftRecord[] {
     return this.#skipped.has('t')
       ? []
       : [{ ...this.#change('t', table, null, null, null, source, this.#headers), keySchema: undefined }];
   }
 
-  ofMessage({ prefix, content }: LogicalMessage, source: Row): Draft {
+  createMessageRecord({ prefix, content }: LogicalMessage, source: Row): DraftRecord {
     const message = { prefix, content: binaryMode(this.#settings).encode(content) };
     const value = { op: 'm', ts_ms: this.#now.ms, source, transaction: null, message };
     return this.#other(`${this.#prefix}.message`, this.#messageSchemas, { prefix }, value);
   }
 
   /** Creates a transaction metadata record (BEGIN or END). */
-  ofTransaction(value: Row): Draft {
+  createTransactionRecord(value: Row): DraftRecord {
     const topic = [this.#prefix, this.#settings['topic.transaction']].join(this.#settings['topic.delimiter']);
     return this.#other(topic, transactionSchemas, { id: value['id'] }, value);
   }
 
-  heartbeat(): Draft {
+  heartbeat(): DraftRecord {
     const settings = this.#settings;
     const topic =
       settings['topic.heartbeat.name'] ||
@@ -191,7 +193,13 @@ export class RecordFactory {
     return this.#other(topic, heartbeatSchemas, { serverName: this.#prefix }, { ts_ms: this.#now.ms });
   }
 
-  #deletion(table: Table, key: Row | null, before: Row | null, source: Row, headers: Draft['headers']): Draft[] {
+  #deletion(
+    table: Table,
+    key: Row | null,
+    before: Row | null,
+    source: Row,
+    headers: DraftRecord['headers'],
+  ): DraftRecord[] {
     if (this.#skipped.has('d')) return [];
     const record = this.#change('d', table, key, before, null, source, headers);
     return this.#settings['tombstones.on.delete']
@@ -206,8 +214,8 @@ export class RecordFactory {
     before: Row | null,
     after: Row | null,
     source: Row,
-    headers: Draft['headers'],
-  ): Draft {
+    headers: DraftRecord['headers'],
+  ): DraftRecord {
     const now = this.#now;
     const value = { before, after, source, transaction: null, op, ts_ms: now.ms, ts_us: now.us, ts_ns: now.ns };
     const { topic, keySchema, envelopeSchema: valueSchema } = table;
@@ -225,10 +233,10 @@ export class RecordFactory {
 
   #other(
     topic: string,
-    { keySchema, valueSchema }: Pick<Draft, 'keySchema' | 'valueSchema'>,
+    { keySchema, valueSchema }: Pick<DraftRecord, 'keySchema' | 'valueSchema'>,
     key: Row,
     value: Row,
-  ): Draft {
+  ): DraftRecord {
     return {
       topic,
       keySchema,
@@ -252,10 +260,10 @@ export function withOldValues({ before, after }: RowChange): Tuple | undefined {
 }
 
 /** Whether an update changed the row's key. It returns false if the old row lacks a key column, because the old key is then unknown and must not be deleted. */
-function hasNewKey(table: Table, { before, isBeforeWhole }: RowChange, next: Tuple): boolean {
+function hasNewKey(table: Table, { before, isBeforeComplete }: RowChange, next: Tuple): boolean {
   const { indexes } = table.key;
   return (
-    (isBeforeWhole || indexes.every((index) => before![index] !== null)) &&
+    (isBeforeComplete || indexes.every((index) => before![index] !== null)) &&
     indexes.some((index) => before![index] !== next[index])
   );
 }

@@ -1,11 +1,11 @@
 /** Converts the column strings of a row to a Connect struct. Schemas and parsers are prepared once per table. */
 import { Buffer } from 'node:buffer';
 import { DataError, type Field, PermanentError, type Schema } from '@skarab/connector';
-import type { Capture } from './capture.ts';
-import { defaultOf } from './column-default.ts';
+import type { CaptureConfig } from './capture.ts';
+import { idOf } from './capture-filters.ts';
+import { parseColumnDefault } from './column-default.ts';
 import { adjustFieldName } from './name-adjustment.ts';
 import type { Tuple } from './pgoutput.ts';
-import { idOf } from './selection.ts';
 import type { TableInfo } from './table-info.ts';
 import { mapType } from './types/type-map.ts';
 
@@ -17,10 +17,10 @@ interface ColumnDecoder extends Field {
   readonly isRequired: boolean;
   readonly parse: (text: string) => unknown;
   /** The field value for SQL NULL. It is null unless the column is masked. */
-  readonly ofNull: unknown;
+  readonly nullValue: unknown;
   /** The field value for a column that the old row omits because it is not in the replica identity. */
-  readonly ofAbsent: unknown;
-  readonly ofUnchanged: unknown;
+  readonly omittedValue: unknown;
+  readonly unchangedToastValue: unknown;
 }
 
 export class RowDecoder {
@@ -32,7 +32,7 @@ export class RowDecoder {
   readonly #template: Row;
 
   /** Prepares a decoder for the key or the value. Key columns are never masked, and their conversion errors are never tolerated. Errors: `PermanentError` if two fields get the same name. */
-  constructor(table: TableInfo, indexes: readonly number[], part: 'key' | 'value', capture: Capture) {
+  constructor(table: TableInfo, indexes: readonly number[], part: 'key' | 'value', capture: CaptureConfig) {
     this.#columns = indexes.flatMap((index) => columnDecoder(table, index, part, capture) ?? []);
     this.fields = this.#columns.map(({ name, schema }) => ({ name, schema }));
     this.indexes = this.#columns.map(({ index }) => index);
@@ -43,15 +43,15 @@ export class RowDecoder {
       );
   }
 
-  /** Decodes a tuple, or returns undefined if a required field would be null. If `isWhole` is false, a null means that the column was omitted. Errors: `DataError`. */
-  decode(tuple: Tuple, isWhole = true): Row | undefined {
+  /** Decodes a tuple, or returns undefined if a required field would be null. If `isComplete` is false, a null means that the column was omitted. Errors: `DataError`. */
+  decode(tuple: Tuple, isComplete = true): Row | undefined {
     const row = { ...this.#template };
     for (const column of this.#columns) {
       const text = tuple[column.index];
       let value: unknown;
       if (typeof text === 'string') value = column.parse(text);
-      else if (text === undefined) value = column.ofUnchanged;
-      else value = isWhole ? column.ofNull : column.ofAbsent;
+      else if (text === undefined) value = column.unchangedToastValue;
+      else value = isComplete ? column.nullValue : column.omittedValue;
       if (value === null && column.isRequired) return undefined;
       row[column.name] = value;
     }
@@ -63,7 +63,7 @@ function columnDecoder(
   table: TableInfo,
   index: number,
   part: 'key' | 'value',
-  capture: Capture,
+  capture: CaptureConfig,
 ): ColumnDecoder | undefined {
   const { settings, logger } = capture;
   const column = table.columns[index]!;
@@ -79,9 +79,9 @@ function columnDecoder(
   const effect = part === 'value' ? capture.effectOn(idOf(table), column) : undefined;
   const isUseless = effect?.isMask === true && type.schema.type !== 'string';
   if (isUseless)
-    logger.warn({ column: id }, 'only texts can be masked, so this column keeps its values; use column.exclude.list');
+    logger.warn({ column: id }, 'only strings can be masked, so this column keeps its values; use column.exclude.list');
   const change = isUseless ? undefined : effect?.change;
-  const defaultValue = defaultOf(column, type);
+  const defaultValue = parseColumnDefault(column, type);
   const schema: Schema = {
     ...type.schema,
     optional: type.schema.optional === true || !column.isRequired,
@@ -97,9 +97,10 @@ function columnDecoder(
     index,
     isRequired: !schema.optional,
     parse: change === undefined ? parse : (text) => change(parse(text)),
-    ofNull: changed(null),
-    ofAbsent: changed(column.isRequired ? (defaultValue ?? zero) : null),
-    ofUnchanged: changed(null) ?? type.placeholder?.(placeholderOf(settings['unavailable.value.placeholder'])) ?? zero,
+    nullValue: changed(null),
+    omittedValue: changed(column.isRequired ? (defaultValue ?? zero) : null),
+    unchangedToastValue:
+      changed(null) ?? type.placeholder?.(placeholderOf(settings['unavailable.value.placeholder'])) ?? zero,
   };
 }
 
@@ -110,7 +111,7 @@ const placeholderOf = (text: string): Buffer =>
 function tolerant(
   parse: (text: string) => unknown,
   column: string,
-  { settings, logger }: Capture,
+  { settings, logger }: CaptureConfig,
 ): (text: string) => unknown {
   const mode = settings['event.converting.failure.handling.mode'];
   let count = 0;

@@ -5,7 +5,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { crypto } from '@skarab/base';
-import { quoteName, quoteText } from '../connection/sql.ts';
+import { quoteIdentifier, quoteLiteral } from '../connection/sql.ts';
 import type { Tuple } from './pgoutput.ts';
 import type { Table } from './table.ts';
 
@@ -37,7 +37,7 @@ export class RowOrder {
       ({ typeId, isRequired }) => (isRequired && !this.#isHashed && KINDS.get(typeId)) || 'text',
     );
     this.signature = chosen
-      .map(({ name, typeId }, i) => `${quoteName(name)} ${typeId} ${this.#isHashed ? 'hash' : this.#kinds[i]}`)
+      .map(({ name, typeId }, i) => `${quoteIdentifier(name)} ${typeId} ${this.#isHashed ? 'hash' : this.#kinds[i]}`)
       .join();
   }
 
@@ -69,7 +69,7 @@ export class RowOrder {
       ? row([`encode(sha256(${columns.join(" || decode('00', 'hex') || ")}), 'hex')`])
       : columns;
     const names = Array.from({ length }, (_, index) => `c${index}`);
-    const condition = last === undefined ? 'true' : `(${key}) > (${row(last.map(quoteText))})`;
+    const condition = last === undefined ? 'true' : `(${key}) > (${row(last.map(quoteLiteral))})`;
     return `select * from (${query}) sorted (${names}) where ${condition} order by ${key}`;
   }
 }

@@ -2,7 +2,7 @@
 import { type SettingsOf, setting } from '@skarab/connector';
 import { SSL_MODES } from '../connection/tls.ts';
 import { ADJUSTMENT_MODES } from './name-adjustment.ts';
-import { checkPatterns, entriesOf } from './patterns.ts';
+import { checkPatterns, splitEntries } from './patterns.ts';
 import { unsupportedSettings } from './unsupported-settings.ts';
 
 const OFF = { default: false } as const;
@@ -27,7 +27,9 @@ const grouped = <Table extends Record<string, object>>(group: string, table: Tab
 const connection = grouped('Connection', {
   'database.hostname': setting.string('The host of the database.'),
   'database.port': setting.int('The port of the database.', { default: 5432, min: 1, max: 65535 }),
-  'database.user': setting.string('The user, who needs the right REPLICATION and must be able to read the tables.'),
+  'database.user': setting.string(
+    'The database user. It needs the REPLICATION attribute, and the SELECT privilege on the captured tables.',
+  ),
   'database.password': setting.password('The password of the user.', MISSING),
   'database.dbname': setting.string('The database whose changes are read.'),
   'database.sslmode': setting.choice(
@@ -36,31 +38,34 @@ const connection = grouped('Connection', {
     { default: 'prefer' },
   ),
   'database.sslrootcert': setting.string(
-    'The file with the trusted certificates. Without it, those that Node trusts count.',
+    'The file with the trusted CA certificates. Default: the built-in CAs of Node.js.',
     MISSING,
   ),
-  'database.sslcert': setting.string("The file with the user's certificate.", MISSING),
-  'database.sslkey': setting.string("The file with the user's key, in PEM, PKCS #8 or PKCS #12.", MISSING),
-  'database.sslpassword': setting.password("The password of the user's key.", MISSING),
-  'database.tcpKeepAlive': setting.boolean('Whether TCP probes idle connections.', { default: true }),
+  'database.sslcert': setting.string('The client certificate file.', MISSING),
+  'database.sslkey': setting.string('The client key file, in PEM, PKCS #8 or PKCS #12.', MISSING),
+  'database.sslpassword': setting.password('The password of the client key.', MISSING),
+  'database.tcpKeepAlive': setting.boolean('Whether to enable TCP keepalive.', { default: true }),
   'database.query.timeout.ms': setting.int(
-    'How long the database may be silent in a query or in the stream before the task connects again. 0 means for ever.',
+    'The timeout for a query, or for a stream that receives nothing, after which the task reconnects. 0 disables it.',
     { default: 600_000, min: 0 },
   ),
   'database.initial.statements': setting.string(
-    'Statements that run at the start of each session except that of the stream. A semicolon separates them, and two stand for one.',
+    'SQL statements to run on each new connection, except replication connections. Separate them with semicolons, and write `;;` for a literal one.',
     MISSING,
   ),
 });
 
 const replication = grouped('Replication', {
-  'plugin.name': setting.string('The decoder, which is always pgoutput. Every PostgreSQL has it.', {
-    default: 'pgoutput',
-    check: matching(
-      /^pgoutput$/i,
-      'Only pgoutput is supported. A slot of another decoder cannot be read, so also choose a new slot.name',
-    ),
-  }),
+  'plugin.name': setting.string(
+    'The logical decoding output plugin. Only pgoutput, which is built into PostgreSQL, is supported.',
+    {
+      default: 'pgoutput',
+      check: matching(
+        /^pgoutput$/i,
+        'Only pgoutput is supported. A slot of another output plugin cannot be read, so also choose a new slot.name',
+      ),
+    },
+  ),
   'slot.name': setting.string('The replication slot. Each connector needs its own.', {
     default: 'debezium',
     check: matching(
@@ -92,11 +97,11 @@ const replication = grouped('Replication', {
   ),
   'slot.retry.delay.ms': setting.long('See `slot.max.retries`.', { default: 10_000, min: 0 }),
   'slot.guard.interval.ms': setting.long(
-    'How often the guard measures the WAL that the slot retains. 0 turns it off.',
+    'How often the connector measures the WAL that the slot retains. 0 disables the check.',
     { default: 30_000, min: 0 },
   ),
   'slot.guard.warn.bytes': setting.long(
-    'The guard warns if the slot retains more WAL than this, or is near `max_slot_wal_keep_size`.',
+    'The connector warns if the slot retains more WAL than this, or is near `max_slot_wal_keep_size`.',
     { default: 2 ** 30, min: 0 },
   ),
   'offset.mismatch.strategy': setting.choice(
@@ -105,16 +110,16 @@ const replication = grouped('Replication', {
     { default: 'trust_offset' },
   ),
   'lsn.flush.mode': setting.choice(
-    'With `manual`, the connector confirms nothing, and you must advance the slot. The other modes are equal.',
+    'With `manual`, the connector confirms nothing, and you must advance the slot. The other two modes behave the same.',
     ['connector', 'connector_and_driver', 'manual'],
     MISSING,
   ),
-  'flush.lsn.source': setting.boolean('The former way to choose `lsn.flush.mode`: false means `manual`.', {
+  'flush.lsn.source': setting.boolean('The deprecated way to choose `lsn.flush.mode`: false means `manual`.', {
     default: true,
     importance: 'LOW',
   }),
   'status.update.interval.ms': setting.int(
-    'How often the task reports to the database, and stores the position of a stream without changes.',
+    'How often the task sends a status update to the database, and stores its offset while no captured table changes.',
     { default: 10_000, min: 1 },
   ),
   'xmin.fetch.interval.ms': setting.long(
@@ -138,7 +143,7 @@ const replication = grouped('Replication', {
     {
       default: null,
       check: (list) =>
-        entriesOf(list, ',').every(
+        splitEntries(list, ',').every(
           ([pattern, identity]) => !checkPatterns(pattern) && /^(default|full|nothing|index\s+\S+)$/i.test(identity),
         )
           ? undefined
@@ -152,16 +157,16 @@ const selection = grouped('Tables and columns', {
   'schema.exclude.list': patterns('the schemas that are not captured'),
   'table.include.list': patterns('the tables that are captured, as `schema.table`'),
   'table.exclude.list': patterns('the tables that are not captured, as `schema.table`'),
-  'column.include.list': patterns('the columns that values have, as `schema.table.column`'),
-  'column.exclude.list': patterns('the columns that values lack, as `schema.table.column`'),
+  'column.include.list': patterns('the columns to include in record values, as `schema.table.column`'),
+  'column.exclude.list': patterns('the columns to exclude from record values, as `schema.table.column`'),
   'message.prefix.include.list': patterns('the prefixes of the logical messages that are captured'),
   'message.prefix.exclude.list': patterns('the prefixes of the logical messages that are not captured'),
   'message.key.columns': setting.string(
-    'The columns of keys, instead of primary keys, such as `public.orders:shop,number;public.log_.*:id`.',
+    'The columns to use as record keys instead of the primary key, such as `public.orders:shop,number;public.log_.*:id`.',
     {
       default: null,
       check: (list) =>
-        entriesOf(list, ';').every(([table, columns]) => columns !== '' && !checkPatterns(`${table},${columns}`))
+        splitEntries(list, ';').every(([table, columns]) => columns !== '' && !checkPatterns(`${table},${columns}`))
           ? undefined
           : 'Each entry must be a pattern for schema.table, a colon, and columns with commas between them',
     },
@@ -179,11 +184,11 @@ const selection = grouped('Tables and columns', {
     OFF,
   ),
   'guardrail.collections.max': setting.int(
-    'The most tables that the connector is expected to capture. 0 means any number.',
+    'The maximum number of tables that the connector is expected to capture. 0 means any number.',
     { default: 0, min: 0 },
   ),
   'guardrail.collections.limit.action': setting.choice(
-    'What happens at the start if there are more.',
+    'What happens at startup if more tables than `guardrail.collections.max` are captured.',
     ['warn', 'fail'],
     { default: 'warn' },
   ),
@@ -238,15 +243,21 @@ const records = grouped('Records', {
     ADJUSTMENT_MODES,
     { default: 'none' },
   ),
-  'field.name.adjustment.mode': setting.choice('The same for the names of fields.', ADJUSTMENT_MODES, {
-    default: 'none',
-  }),
+  'field.name.adjustment.mode': setting.choice(
+    'Whether characters that Avro forbids in field names become underscores or escapes.',
+    ADJUSTMENT_MODES,
+    {
+      default: 'none',
+    },
+  ),
   'column.propagate.source.type': patterns(
     'the columns whose schemas name their type, length and scale, as `schema.table.column`',
   ),
-  'datatype.propagate.source.type': patterns('the types whose schemas do so, as `schema.table.type`'),
+  'datatype.propagate.source.type': patterns(
+    'the column types whose schemas name their type, length and scale, as `schema.table.type`',
+  ),
   'max.batch.size': setting.int(
-    'The most changes that the task passes to the worker at once. More than 256 have no effect.',
+    'The maximum number of changes that the task passes to the worker at once. Values above 256 have no effect.',
     { default: 2048, min: 1, importance: 'LOW' },
   ),
 });
@@ -273,15 +284,15 @@ const types = grouped('Types', {
     ['bytes', 'base64', 'base64-url-safe', 'hex'],
     { default: 'bytes' },
   ),
-  'hstore.handling.mode': setting.choice('Whether `hstore` becomes a JSON text or a map.', ['json', 'map'], {
+  'hstore.handling.mode': setting.choice('Whether `hstore` becomes a JSON string or a map.', ['json', 'map'], {
     default: 'json',
   }),
   'include.unknown.datatypes': setting.boolean(
-    'Whether a column of another type becomes the bytes of its text. Otherwise it is left out with a warning.',
+    'Whether a column of an unknown type becomes the bytes of its text format. Otherwise it is left out with a warning.',
     OFF,
   ),
   'unavailable.value.placeholder': setting.string(
-    'What stands for a TOAST value that an update has not changed. After `hex:`, it is bytes.',
+    'The placeholder for a TOAST value that an update has not changed. With the prefix `hex:`, the rest is hexadecimal bytes.',
     { default: '__debezium_unavailable_value' },
   ),
   'event.converting.failure.handling.mode': setting.choice(
@@ -298,7 +309,7 @@ const types = grouped('Types', {
 
 const snapshots = grouped('Snapshots', {
   'snapshot.mode': setting.choice(
-    'When the existing rows are read: at the first start, at each start, also after the slot was lost, at the first start without a stream afterwards, or never.',
+    'When to snapshot the existing rows: at the first start (`initial`), at every start (`always`), at the first start and after the slot was lost (`when_needed`), at the first start without streaming afterwards (`initial_only`), or never (`no_data`).',
     ['initial', 'always', 'when_needed', 'initial_only', 'no_data', 'never', 'configuration_based'],
     { default: 'initial' },
   ),
@@ -347,21 +358,24 @@ const snapshots = grouped('Snapshots', {
         : 'The only channels for signals are source and kafka',
   }),
   'signal.kafka.bootstrap.servers': setting.string(
-    'The cluster with the topic of signals. Further properties of its consumer have the prefix `signal.consumer.`.',
+    'The bootstrap servers of the cluster with the signal topic. Further properties of its consumer have the prefix `signal.consumer.`.',
     MISSING,
   ),
   'signal.kafka.topic': setting.topic(
-    'The topic of signals, with one partition. Default: `topic.prefix` and `-signal`.',
+    'The signal topic, with one partition. Default: `topic.prefix` and `-signal`.',
     MISSING,
   ),
   'signal.kafka.groupId': setting.string(
-    'The group that remembers which signals have been read. Connectors that share a topic need different ones.',
+    'The consumer group for the signal topic. Connectors that share a topic need different ones.',
     { default: 'kafka-signal' },
   ),
-  'incremental.snapshot.chunk.size': setting.int('The rows that an incremental snapshot reads with one query.', {
-    default: 1024,
-    min: 1,
-  }),
+  'incremental.snapshot.chunk.size': setting.int(
+    'The number of rows that an incremental snapshot reads with one query.',
+    {
+      default: 1024,
+      min: 1,
+    },
+  ),
 });
 
 export const sourceSettings = {

@@ -1,7 +1,7 @@
 /** Parses Debezium signals, which arrive as rows of the signal table or as records of the signal topic. */
 import { JavaPattern } from '@skarab/connector';
+import { idOf, type TableName } from './capture-filters.ts';
 import type { Tuple } from './pgoutput.ts';
-import { idOf, type TableName } from './selection.ts';
 
 /** A request to snapshot one table. */
 export interface SnapshotRequest {
@@ -23,39 +23,41 @@ export type Signal =
 type Data = Readonly<Record<string, unknown>>;
 
 /** Returns a matcher for one entry of `data-collections`. An entry with quotes, such as `"public"."My Table"`, is a literal name and not a pattern. */
-function matcherOf(pattern: unknown): (table: string) => boolean {
+function compileTableMatcher(pattern: unknown): (table: string) => boolean {
   if (typeof pattern !== 'string') throw new TypeError('a data collection must be a string');
   if (pattern.includes('"')) return (table) => table === pattern.trim().replaceAll('"', '');
   const compiled = new JavaPattern(pattern.trim(), { ignoreCase: true });
   return (table) => compiled.test(table);
 }
 
-function listOf(data: Data, name: string): readonly unknown[] {
+function readList(data: Data, name: string): readonly unknown[] {
   const list = data[name] ?? [];
   if (!Array.isArray(list)) throw new TypeError(`${name} must be an array`);
   return list;
 }
 
-function textOf(data: Data, name: string): string | null {
+function readString(data: Data, name: string): string | null {
   const text = data[name] || null;
   if (text !== null && typeof text !== 'string') throw new TypeError(`${name} must be a string`);
   return text;
 }
 
-function tablesOf(data: Data, captured: readonly TableName[]): string[] {
+function matchTables(data: Data, captured: readonly TableName[]): string[] {
   return [
-    ...new Set(listOf(data, 'data-collections').flatMap((pattern) => captured.map(idOf).filter(matcherOf(pattern)))),
+    ...new Set(
+      readList(data, 'data-collections').flatMap((pattern) => captured.map(idOf).filter(compileTableMatcher(pattern))),
+    ),
   ];
 }
 
 function execute(data: Data, captured: readonly TableName[]): Signal {
-  const kind = textOf(data, 'type')?.toLowerCase() ?? 'incremental';
+  const kind = readString(data, 'type')?.toLowerCase() ?? 'incremental';
   if (kind !== 'incremental' && kind !== 'blocking')
     throw new TypeError('the type of a snapshot must be incremental or blocking');
-  const conditions = listOf(data, 'additional-conditions') as Data[];
-  const requests = tablesOf(data, captured).map((table) => {
-    const condition = conditions.find((each) => matcherOf(each['data-collection'])(table));
-    return { table, filter: textOf(condition ?? {}, 'filter'), surrogateKey: textOf(data, 'surrogate-key') };
+  const conditions = readList(data, 'additional-conditions') as Data[];
+  const requests = matchTables(data, captured).map((table) => {
+    const condition = conditions.find((each) => compileTableMatcher(each['data-collection'])(table));
+    return { table, filter: readString(condition ?? {}, 'filter'), surrogateKey: readString(data, 'surrogate-key') };
   });
   if (requests.length === 0) throw new TypeError('data-collections matches no captured table');
   return { kind, requests };
@@ -73,14 +75,14 @@ export function parseSignal([, type, json]: Tuple, captured: readonly TableName[
       case 'stop-snapshot':
         return {
           kind: 'stop',
-          tables: listOf(data, 'data-collections').length === 0 ? 'all' : tablesOf(data, captured),
+          tables: readList(data, 'data-collections').length === 0 ? 'all' : matchTables(data, captured),
         };
       case 'pause-snapshot':
         return { kind: 'pause' };
       case 'resume-snapshot':
         return { kind: 'resume' };
       case 'log':
-        return { kind: 'log', message: textOf(data, 'message') ?? '' };
+        return { kind: 'log', message: readString(data, 'message') ?? '' };
       default:
         return {
           kind: 'invalid',
@@ -93,7 +95,7 @@ export function parseSignal([, type, json]: Tuple, captured: readonly TableName[
 }
 
 /** Converts a Kafka signal, such as `{"type": "log", "data": {"message": "hello"}}`, to a signal table row. Invalid JSON yields a row of nulls. */
-export function signalRowOf(json: string): Tuple {
+export function parseKafkaSignal(json: string): Tuple {
   try {
     const { id = null, type, data = {} } = JSON.parse(json);
     return [id && String(id), String(type), JSON.stringify(data)];

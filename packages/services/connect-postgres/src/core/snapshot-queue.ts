@@ -34,7 +34,7 @@ function listIn<Item>(offset: SourceKey, name: string): Item[] | undefined {
   try {
     return [...JSON.parse(String(offset[name]))];
   } catch {
-    throw new PermanentError(`The field ${name} of the offset must be the text of a JSON array`);
+    throw new PermanentError(`The field ${name} of the offset must be a string with a JSON array`);
   }
 }
 

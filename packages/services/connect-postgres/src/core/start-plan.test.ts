@@ -26,7 +26,7 @@ test('the first start and one after an interrupted snapshot take a snapshot, and
   assert.equal(plan(undefined, undefined, { 'snapshot.mode': 'configuration_based' }), 'create');
 });
 
-test('a slot that is missing, lost, ahead, or in a database that is behind fails for good and says what to do', () => {
+test('a slot that is missing, lost, ahead, or in a database that is behind fails permanently and says what to do', () => {
   const fails = (offset: SourceKey, slot: SlotState | undefined, reason: string): void =>
     assert.throws(() => plan(offset, slot), {
       name: 'PermanentError',
@@ -52,7 +52,7 @@ test("Debezium's offset in its first transaction may be older than the slot", ()
   assert.equal(plan({ lsn: 90, lsn_proc: 90, txId: 7, messageType: 'INSERT' }, SLOT), 'use,resume');
 });
 
-test('a slot of another decoder or database is refused', () => {
+test('a slot of another decoder or database is rejected', () => {
   assert.throws(
     () => plan(undefined, { ...SLOT, plugin: 'decoderbufs' }),
     /decoder decoderbufs .* Choose another slot.name/,
@@ -60,7 +60,7 @@ test('a slot of another decoder or database is refused', () => {
   assert.throws(() => plan(undefined, { ...SLOT, database: 'other' }), /database other/);
 });
 
-test('a malformed offset is refused with the name of its field', () => {
+test('a malformed offset is rejected with the name of its field', () => {
   assert.throws(() => readOffset({}), /must have the field lsn/);
   assert.throws(() => readOffset({ lsn: '0/16' }), /field lsn of the offset must be a whole number/);
 });

@@ -1,6 +1,6 @@
 /** Decides how a task starts, from its stored offset and the state of its slot. */
 import { PermanentError } from '@skarab/connector';
-import { type Lsn, lsnToText } from './lsn.ts';
+import { formatLsn, type Lsn } from './lsn.ts';
 import type { StoredOffset } from './offset.ts';
 import type { SourceSettings } from './settings.ts';
 
@@ -31,7 +31,7 @@ export function snapshotPolicy(settings: SourceSettings, offset: StoredOffset | 
       takesSnapshot: settings['snapshot.mode.configuration.based.snapshot.data'],
       isRepeated: true,
       streams: settings['snapshot.mode.configuration.based.start.stream'],
-      mendsGaps: settings['snapshot.mode.configuration.based.snapshot.on.data.error'],
+      snapshotsOnGap: settings['snapshot.mode.configuration.based.snapshot.on.data.error'],
     };
   const isFirst = offset === undefined || offset.isSnapshotInterrupted;
   return {
@@ -39,7 +39,7 @@ export function snapshotPolicy(settings: SourceSettings, offset: StoredOffset | 
     /** Whether every start takes a snapshot, so that delivering rows again is intended. */
     isRepeated: mode === 'always',
     streams: mode !== 'initial_only',
-    mendsGaps: mode === 'always' || mode === 'when_needed',
+    snapshotsOnGap: mode === 'always' || mode === 'when_needed',
   };
 }
 
@@ -56,13 +56,13 @@ export function planStart(
       `The slot ${name} belongs to ${slot.plugin === null ? 'a standby' : `the decoder ${slot.plugin} in the database ${slot.database}`}, ` +
         `but this connector needs pgoutput in ${settings['database.dbname']}. Choose another slot.name, and drop this slot if nothing uses it any more.`,
     );
-  const { takesSnapshot, mendsGaps } = snapshotPolicy(settings, offset);
+  const { takesSnapshot, snapshotsOnGap } = snapshotPolicy(settings, offset);
   const existing = slot?.isLost ? 'replace' : 'use';
   const action = slot === undefined ? 'create' : existing;
-  const gap = offset && gapOf(offset, slot, walEnd);
+  const gap = offset && describeGap(offset, slot, walEnd);
   if (gap === undefined) return { slot: action, takesSnapshot, offset };
-  const problem = `The slot ${name} ${gap}, so the changes after the stored offset ${lsnToText(offset!.lsn)} cannot be read.`;
-  if (mendsGaps)
+  const problem = `The slot ${name} ${gap}, so the changes after the stored offset ${formatLsn(offset!.lsn)} cannot be read.`;
+  if (snapshotsOnGap)
     return {
       slot: action,
       takesSnapshot: true,
@@ -81,12 +81,12 @@ export function planStart(
   );
 }
 
-function gapOf(offset: StoredOffset, slot: SlotState | undefined, walEnd: Lsn): string | undefined {
+function describeGap(offset: StoredOffset, slot: SlotState | undefined, walEnd: Lsn): string | undefined {
   if (slot === undefined) return 'does not exist';
   if (slot.isLost) return 'was invalidated by the database, for example because of max_slot_wal_keep_size';
   if (offset.isExact && offset.lsn > walEnd)
-    return `is in a database whose WAL ends at ${lsnToText(walEnd)}, as after a restore or a failover`;
+    return `is in a database whose WAL ends at ${formatLsn(walEnd)}, as after a restore or a failover`;
   // A Debezium offset without `lsn_commit` may point to a change below the slot's LSN whose transaction committed later. That is not a gap.
   const isComparable = offset.isExact || offset.resume === undefined;
-  return isComparable && slot.confirmedLsn > offset.lsn ? `has advanced to ${lsnToText(slot.confirmedLsn)}` : undefined;
+  return isComparable && slot.confirmedLsn > offset.lsn ? `has advanced to ${formatLsn(slot.confirmedLsn)}` : undefined;
 }

@@ -4,7 +4,7 @@ import { column } from '../../test/tables.ts';
 import { describeRelation, type TableInfo } from './table-info.ts';
 
 const TEXT = column('', 'text');
-const today = (key: string[], ...columns: TableInfo['columns']): TableInfo => ({
+const current = (key: string[], ...columns: TableInfo['columns']): TableInfo => ({
   schema: 's',
   name: 'renamed',
   id: 1,
@@ -28,7 +28,7 @@ function described(identity: string, names: string[], catalog: TableInfo | undef
 }
 
 test('the columns are those of the message, and the catalog adds only to those with the same name and type', () => {
-  const catalog = today(
+  const catalog = current(
     ['a'],
     column('a', 'text', { default: "'x'" }),
     column('b', 'numeric', { isRequired: true }),
@@ -44,12 +44,14 @@ test('the columns are those of the message, and the catalog adds only to those w
 
 test("the key has the catalog's order, unless the primary key was another one at the change", () => {
   const columns = ['a', 'b', 'c'].map((name) => column(name, 'text'));
-  assert.deepEqual(described('d', ['a*', 'b*', 'c'], today(['b', 'a'], ...columns)).key, ['b', 'a']);
-  assert.deepEqual(described('d', ['a*', 'b', 'c'], today(['c'], ...columns)).key, ['a']);
+  assert.deepEqual(described('d', ['a*', 'b*', 'c'], current(['b', 'a'], ...columns)).key, ['b', 'a']);
+  assert.deepEqual(described('d', ['a*', 'b', 'c'], current(['c'], ...columns)).key, ['a']);
 });
 
 test('the key survives a renamed column and a dropped table', () => {
-  assert.deepEqual(described('f', ['old*', 'b*'], today(['a'], column('a', 'text'), column('b', 'text'))).key, ['old']);
+  assert.deepEqual(described('f', ['old*', 'b*'], current(['a'], column('a', 'text'), column('b', 'text'))).key, [
+    'old',
+  ]);
   assert.deepEqual(described('d', ['a*', 'b'], undefined).key, ['a']);
   assert.deepEqual(described('f', ['a*', 'b*'], undefined).key, []);
 });

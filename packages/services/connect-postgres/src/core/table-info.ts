@@ -1,6 +1,7 @@
 /** What is known about a table: from the stream's Relation message, and from the catalog. */
+
+import type { TableName } from './capture-filters.ts';
 import type { Relation } from './pgoutput.ts';
-import type { TableName } from './selection.ts';
 import type { CatalogType } from './types/column-type.ts';
 
 export interface ColumnInfo {
@@ -26,11 +27,11 @@ export interface TableInfo extends TableName {
 /** Describes a table as it was at the time of a change. Columns and types come from the Relation message. The catalog entry (`current`) may be newer or missing, so it only adds keys, defaults and NOT NULL, and only to columns whose name and type still match. */
 export function describeRelation(
   relation: Relation,
-  today: TableInfo | undefined,
+  current: TableInfo | undefined,
   typeOf: (id: number) => CatalogType,
 ): TableInfo {
   const columns = relation.columns.map(({ name, typeId, modifier, isIdentity }): ColumnInfo => {
-    const known = today?.columns.find(
+    const known = current?.columns.find(
       (column) => column.name === name && column.typeId === typeId && column.modifier === modifier,
     );
     return (
@@ -43,14 +44,14 @@ export function describeRelation(
     name,
     id,
     columns,
-    key: keyOf(relation, today),
-    ...(today?.isKeyDeferrable && { isKeyDeferrable: true }),
+    key: keyOf(relation, current),
+    ...(current?.isKeyDeferrable && { isKeyDeferrable: true }),
   };
 }
 
-function keyOf(relation: Relation, today: TableInfo | undefined): readonly string[] {
+function keyOf(relation: Relation, current: TableInfo | undefined): readonly string[] {
   const names = relation.columns.map(({ name }) => name);
-  const key = (today?.key ?? []).map((name) => (names.includes(name) ? name : formerName(name, relation, today!)));
+  const key = (current?.key ?? []).map((name) => (names.includes(name) ? name : formerName(name, relation, current!)));
   const identity = relation.columns
     .filter(({ isIdentity }) => isIdentity && relation.identity !== 'f')
     .map(({ name }) => name);
@@ -62,10 +63,11 @@ function keyOf(relation: Relation, today: TableInfo | undefined): readonly strin
 }
 
 /** Returns the name that a since-renamed column has in the Relation message. It is recognized by having the same position and type. */
-function formerName(name: string, relation: Relation, today: TableInfo): string | undefined {
-  const index = today.columns.findIndex((column) => column.name === name);
+function formerName(name: string, relation: Relation, current: TableInfo): string | undefined {
+  const index = current.columns.findIndex((column) => column.name === name);
   const former = relation.columns[index];
   const isRenamed =
-    former?.typeId === today.columns[index]?.typeId && today.columns.every((column) => column.name !== former?.name);
+    former?.typeId === current.columns[index]?.typeId &&
+    current.columns.every((column) => column.name !== former?.name);
   return isRenamed ? former?.name : undefined;
 }

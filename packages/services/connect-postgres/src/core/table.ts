@@ -1,12 +1,12 @@
 /** A captured table with its topic, its schemas and its decoders. */
 import { getOrInsert } from '@skarab/base';
 import { DataError, type StructSchema, schemaOf } from '@skarab/connector';
-import type { Capture } from './capture.ts';
+import type { CaptureConfig } from './capture.ts';
+import { idOf } from './capture-filters.ts';
 import { envelopeSchema } from './envelope.ts';
 import { adjustSchemaName } from './name-adjustment.ts';
 import type { Tuple } from './pgoutput.ts';
 import { RowDecoder } from './row-decoder.ts';
-import { idOf } from './selection.ts';
 import type { TableInfo } from './table-info.ts';
 
 export class Table {
@@ -20,23 +20,23 @@ export class Table {
   /** Undefined if the records of the table have no key. */
   readonly keySchema: StructSchema | undefined;
   readonly envelopeSchema: StructSchema;
-  readonly #capture: Capture;
+  readonly #capture: CaptureConfig;
   readonly #enums: { readonly index: number; readonly labels: Set<string> }[];
   readonly #lenient = new Map<boolean, Table>();
   #hasWarned = false;
 
   /** Builds the schemas and decoders. Errors: `PermanentError` if two columns map to the same field name. */
-  constructor(info: TableInfo, capture: Capture, keyOf?: Table) {
-    const { settings, selection } = capture;
+  constructor(info: TableInfo, capture: CaptureConfig, keyOf?: Table) {
+    const { settings, filters } = capture;
     this.info = info;
     this.#capture = capture;
     this.id = idOf(info);
-    this.topic = selection.topicOf(info);
-    this.isSignalTable = selection.isSignalTable(info) && settings['signal.enabled.channels'].includes('source');
+    this.topic = filters.topicOf(info);
+    this.isSignalTable = filters.isSignalTable(info) && settings['signal.enabled.channels'].includes('source');
     const names = info.columns.map(({ name }) => name);
-    const chosen = selection.keyColumnsOf(info, names);
+    const chosen = filters.keyColumnsOf(info, names);
     const keyIndexes = (chosen.length > 0 ? chosen : info.key).map((name) => names.indexOf(name));
-    const valueIndexes = [...names.keys()].filter((index) => selection.hasColumn(`${this.id}.${names[index]}`));
+    const valueIndexes = [...names.keys()].filter((index) => filters.hasColumn(`${this.id}.${names[index]}`));
     this.key = keyOf?.key ?? new RowDecoder(info, keyIndexes, 'key', capture);
     this.value = new RowDecoder(info, valueIndexes, 'value', capture);
     const nameOf = (part: string): string =>
@@ -78,7 +78,7 @@ export class Table {
   }
 
   /** Returns true the first time a row contains an enum value that the schema does not list. pgoutput does not announce new enum values, so the caller must then reread the catalog. */
-  noticesNewLabel(tuple: Tuple): boolean {
+  detectNewEnumLabel(tuple: Tuple): boolean {
     for (const { index, labels } of this.#enums) {
       const label = tuple[index];
       if (typeof label === 'string' && labels.size < labels.add(label).size) return true;

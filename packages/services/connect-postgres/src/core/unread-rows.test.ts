@@ -22,7 +22,7 @@ test('the stream leaves out only the writes of rows after the last one of the sn
   ];
   const kindsWith = (tableIds: number[], order = new RowOrder(table).signature): string => {
     const unread = new UnreadRows(tableIds, { tableId: 1, order, key: ['9'] });
-    return changes.map((each) => unread.remainderOf(table, each)?.kind[0] ?? '-').join('');
+    return changes.map((each) => unread.filterChange(table, each)?.kind[0] ?? '-').join('');
   };
   assert.deepEqual([kindsWith([1]), kindsWith([2]), kindsWith([1], 'another key')], ['II-DUD', 'IIIUUD', 'IIIUUD']);
 });

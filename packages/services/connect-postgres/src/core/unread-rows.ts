@@ -24,13 +24,14 @@ export class UnreadRows {
   }
 
   /** Returns what the stream must still emit for a change: the whole change, nothing, or only a delete of the old key if the row moved to an unread key. */
-  remainderOf(table: Table, change: RowChange): RowChange | undefined {
+  filterChange(table: Table, change: RowChange): RowChange | undefined {
     const next = this.#tableIds.has(table.info.id) ? withOldValues(change) : undefined;
     if (next === undefined) return change;
     const order = getOrInsert(this.#orders, table, () => new RowOrder(table));
     if (!this.#has(table, order, next)) return change;
-    const { before, isBeforeWhole } = change;
-    const isKnown = before !== undefined && (isBeforeWhole || order.indexes.every((index) => before[index] !== null));
+    const { before, isBeforeComplete } = change;
+    const isKnown =
+      before !== undefined && (isBeforeComplete || order.indexes.every((index) => before[index] !== null));
     return isKnown && !order.isSame(before, next) ? { ...change, kind: 'DELETE', after: undefined } : undefined;
   }
 

@@ -23,7 +23,7 @@ export const unsupportedSettings = {
     /^(org\.postgresql\.ssl\.(jdbc4\.)?(LibPQ|DefaultJavaSSL|NonValidating)Factory)?$/,
   ),
   'database.connection.factory.class': limited(
-    'Java classes for logins cannot run here. Use database.password or a certificate.',
+    'Java classes for authentication cannot run here. Use database.password or a certificate.',
     /^$/,
   ),
   'snapshot.query.mode': limited(

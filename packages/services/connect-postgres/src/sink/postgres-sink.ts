@@ -28,7 +28,7 @@ interface Dialect<Table extends PluginSettings>
   optionsOf(settings: SettingsOf<Table>): SinkOptions;
 }
 
-function sinkOf<Table extends PluginSettings>({
+function definePostgresSink<Table extends PluginSettings>({
   userSetting,
   keyModeSetting,
   optionsOf,
@@ -37,7 +37,7 @@ function sinkOf<Table extends PluginSettings>({
   return defineSink({
     ...identity,
     async validate(context) {
-      const problems = problemsOf(optionsOf(context.settings), keyModeSetting);
+      const problems = findProblems(optionsOf(context.settings), keyModeSetting);
       if (problems.length > 0) return problems;
       // An unavailable database does not fail validation, because the tasks will retry.
       return await connect(context, userSetting).then(
@@ -48,7 +48,7 @@ function sinkOf<Table extends PluginSettings>({
     },
     async start(context) {
       const options = optionsOf(context.settings);
-      const [problem] = problemsOf(options, keyModeSetting);
+      const [problem] = findProblems(options, keyModeSetting);
       if (problem !== undefined) throw new ConfigError(problem.setting, null, '', problem.message);
       const { PostgresSinkTask } = await import('./sink-task.ts');
       return new PostgresSinkTask(context, options, () => connect(context, userSetting));
@@ -56,7 +56,7 @@ function sinkOf<Table extends PluginSettings>({
   });
 }
 
-function problemsOf({ insertMode, keyMode, deletes }: SinkOptions, setting: string): Problem[] {
+function findProblems({ insertMode, keyMode, deletes }: SinkOptions, setting: string): Problem[] {
   if (insertMode !== 'insert' && keyMode === 'none')
     return [{ setting, message: `insert.mode=${insertMode} needs a primary key.` }];
   if (deletes && keyMode !== 'record_key')
@@ -86,7 +86,7 @@ async function connect(context: ConnectorContext<PluginSettings>, userSetting: s
   }
 }
 
-export const debeziumSink = sinkOf({
+export const debeziumSink = definePostgresSink({
   className: 'io.debezium.connector.jdbc.JdbcSinkConnector',
   aliases: ['PostgresSink'],
   taskClass: 'io.debezium.connector.jdbc.JdbcSinkConnectorTask',
@@ -96,7 +96,7 @@ export const debeziumSink = sinkOf({
   optionsOf: debeziumOptions,
 });
 
-export const confluentSink = sinkOf({
+export const confluentSink = definePostgresSink({
   className: 'io.confluent.connect.jdbc.JdbcSinkConnector',
   taskClass: 'io.confluent.connect.jdbc.sink.JdbcSinkTask',
   settings: confluentSinkSettings,

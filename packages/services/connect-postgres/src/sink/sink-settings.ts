@@ -28,7 +28,7 @@ const common = {
   ),
   'connection.password': setting.password('The password of the user.', { ...database, default: null }),
   'query.timeout.ms': setting.int(
-    'How long a statement may take, before the task connects again and repeats it. 0 means for ever.',
+    'How long a statement may take, before the task reconnects and retries it. 0 disables the timeout.',
     { ...database, default: 600_000, min: 0 },
   ),
   'insert.mode': setting.choice(
@@ -51,8 +51,13 @@ const common = {
 };
 
 const batchSize = (fallback: number) =>
-  setting.int('The most records in one transaction.', { ...rows, default: fallback, min: 0, max: 100_000 });
-const user = setting.string('The user that logs in.', { ...database, default: null });
+  setting.int('The maximum number of records in one transaction.', {
+    ...rows,
+    default: fallback,
+    min: 0,
+    max: 100_000,
+  });
+const user = setting.string('The database user.', { ...database, default: null });
 const keyFields = setting.list(
   'The fields of the primary key. By default, these are all fields of the key, the value or the headers.',
   { ...rows, default: '' },
@@ -83,7 +88,7 @@ export const debeziumSinkSettings = {
     `The name of the table, or of a schema and a table. ${TOPIC} is the topic with underscores for its dots, and \${source.FIELD} is a field of the envelope's source.`,
     { ...tables, default: TOPIC },
   ),
-  'table.name.format': setting.string('The former name of collection.name.format.', {
+  'table.name.format': setting.string('The deprecated name of collection.name.format.', {
     ...tables,
     default: null,
     importance: 'LOW',
@@ -98,7 +103,7 @@ export const debeziumSinkSettings = {
     { ...tables, default: false },
   ),
   'use.time.zone': setting.timeZone(TIME_ZONE, { ...rows, default: 'UTC' }),
-  'database.time_zone': setting.timeZone('The former name of use.time.zone.', {
+  'database.time_zone': setting.timeZone('The deprecated name of use.time.zone.', {
     ...rows,
     default: null,
     importance: 'LOW',
@@ -109,7 +114,7 @@ export const debeziumSinkSettings = {
     /Default\w+Strategy$/,
   ),
   'table.naming.strategy': onlyDefault(
-    'The former name of collection.naming.strategy.',
+    'The deprecated name of collection.naming.strategy.',
     'DefaultTableNamingStrategy',
     /Default\w+Strategy$/,
   ),
@@ -161,7 +166,7 @@ export function debeziumOptions(settings: SettingsOf<typeof debeziumSinkSettings
     keyMode: settings['primary.key.mode'],
     keyFields: settings['primary.key.fields'],
     createsTables: evolves,
-    widensTables: evolves,
+    evolvesTables: evolves,
     tableFormat: settings['table.name.format'] ?? settings['collection.name.format'],
     timeZone: settings['database.time_zone'] ?? settings['use.time.zone'],
     replacesDots: true,
@@ -177,7 +182,7 @@ export function confluentOptions(settings: SettingsOf<typeof confluentSinkSettin
     keyMode: settings['pk.mode'],
     keyFields: settings['pk.fields'],
     createsTables: settings['auto.create'],
-    widensTables: settings['auto.evolve'],
+    evolvesTables: settings['auto.evolve'],
     tableFormat: settings['table.name.format'],
     timeZone: settings['db.timezone'],
     replacesDots: false,

@@ -13,13 +13,13 @@ import { DatabaseError } from '../connection/database-error.ts';
 import { ChangeReader } from './core/changes.ts';
 import { placeholderTest } from './core/placeholders.ts';
 import type { SinkOptions } from './core/sink-options.ts';
-import { INCOMPLETE, type Row, rowOf, statementsOf } from './core/statements.ts';
+import { buildStatements, formatRow, INCOMPLETE, type Row } from './core/statements.ts';
 import { Tables } from './tables.ts';
 
 /** The SQLSTATEs that a single bad record can cause: a row changed twice, invalid data, a constraint violation, a size limit, or an exception in a trigger. */
 const CAUSED_BY_RECORD = /^(21|22|23|54|P0001)/;
 /** The SQLSTATEs for a missing table or column, which suggest that the cached table definition is stale. */
-const CAUSED_BY_OLD_CATALOG = /^(42P01|42703)$/;
+const CAUSED_BY_STALE_CATALOG = /^(42P01|42703)$/;
 
 export class PostgresSinkTask implements SinkTask {
   readonly #context: SinkTaskContext<PluginSettings>;
@@ -62,7 +62,7 @@ export class PostgresSinkTask implements SinkTask {
       await this.#put(records);
     } catch (error) {
       await this.close();
-      const isStale = hadSession && error instanceof DatabaseError && CAUSED_BY_OLD_CATALOG.test(error.code ?? '');
+      const isStale = hadSession && error instanceof DatabaseError && CAUSED_BY_STALE_CATALOG.test(error.code ?? '');
       throw isStale ? new RetriableError(`${error.message}; reading the catalog again`) : error;
     }
   }
@@ -87,7 +87,7 @@ export class PostgresSinkTask implements SinkTask {
         const change = this.#reader.read(record);
         const target = change && (tables.known(change.shape) ?? (await tables.prepare(change)));
         if (target === undefined) this.#counts.skipped++;
-        else rows.push(rowOf(change!, target, this.#isPlaceholder));
+        else rows.push(formatRow(change!, target, this.#isPlaceholder));
       } catch (error) {
         if (!(error instanceof DataError)) throw error;
         this.#reject(record, error);
@@ -102,7 +102,7 @@ export class PostgresSinkTask implements SinkTask {
   /** Writes a batch in one transaction. If PostgreSQL rejects a record, the batch is bisected to isolate it. */
   async #write(rows: readonly Row[]): Promise<void> {
     const statements = [
-      ...statementsOf(rows, this.#options.insertMode),
+      ...buildStatements(rows, this.#options.insertMode),
       `select current_setting('${INCOMPLETE}', true)`,
     ];
     let table: string | null | undefined;

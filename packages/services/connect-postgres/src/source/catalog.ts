@@ -1,8 +1,8 @@
 /** Reads tables and types from PostgreSQL's catalog. */
 import type { Connection } from '../connection/connection.ts';
-import type { Capture } from '../core/capture.ts';
+import type { CaptureConfig } from '../core/capture.ts';
+import type { TableName } from '../core/capture-filters.ts';
 import type { Relation } from '../core/pgoutput.ts';
-import type { TableName } from '../core/selection.ts';
 import { Table } from '../core/table.ts';
 import { type ColumnInfo, describeRelation, type TableInfo } from '../core/table-info.ts';
 import type { CatalogType } from '../core/types/column-type.ts';
@@ -62,17 +62,17 @@ const TYPES = `with recursive needed(id) as (
   from pg_type t join needed on t.oid = id`;
 
 export class Catalog {
-  readonly #capture: Capture;
+  readonly #capture: CaptureConfig;
   /** The latest definition of each table, by OID. An unchanged table keeps its schema objects, so that converters can cache by identity. */
   readonly #tables = new Map<number, Table>();
 
-  constructor(capture: Capture) {
+  constructor(capture: CaptureConfig) {
     this.#capture = capture;
   }
 
   /** Returns the captured tables, sorted by their names. */
   async capturedTables(connection: Connection): Promise<ListedTable[]> {
-    return (await connection.objects<ListedTable>(TABLES)).filter((table) => this.#capture.selection.hasTable(table));
+    return (await connection.objects<ListedTable>(TABLES)).filter((table) => this.#capture.filters.hasTable(table));
   }
 
   /** Returns the tables in the connector's publication, keyed by `schema.table`. */
@@ -85,21 +85,25 @@ export class Catalog {
   }
 
   /** Builds the table for a Relation message. If the table has since been dropped, its last known definition replaces the catalog entry. */
-  async ofRelation(connection: Connection, relation: Relation): Promise<Table> {
+  async describeStreamedTable(connection: Connection, relation: Relation): Promise<Table> {
     const [row] = await connection.objects<TableRow>(TABLE, [relation.id]);
     const typeOf = await readTypes(connection, [...relation.columns, ...(row?.columns ?? [])]);
-    const today = row ? infoOf(row, row.columns, typeOf) : this.#tables.get(relation.id)?.info;
-    return this.#tableOf(describeRelation(relation, today, typeOf));
+    const current = row ? buildTableInfo(row, row.columns, typeOf) : this.#tables.get(relation.id)?.info;
+    return this.#tableOf(describeRelation(relation, current, typeOf));
   }
 
   /** Builds the table for a snapshot, with the same columns that the stream delivers. Returns undefined if the table does not exist. */
-  async ofSnapshot(connection: Connection, id: number, published: Published | undefined): Promise<Table | undefined> {
+  async describeSnapshotTable(
+    connection: Connection,
+    id: number,
+    published: Published | undefined,
+  ): Promise<Table | undefined> {
     const [row] = await connection.objects<TableRow>(TABLE, [id]);
     if (row === undefined) return undefined;
     const columns = row.columns.filter(({ name, isGenerated }) =>
       isGenerated && row.version < 180_000 ? false : (published?.attnames?.includes(name) ?? !isGenerated),
     );
-    return this.#tableOf(infoOf(row, columns, await readTypes(connection, columns)));
+    return this.#tableOf(buildTableInfo(row, columns, await readTypes(connection, columns)));
   }
 
   #tableOf(info: TableInfo): Table {
@@ -111,7 +115,7 @@ export class Catalog {
   }
 }
 
-function infoOf(
+function buildTableInfo(
   { schema, name, id, key, isKeyDeferrable }: TableRow,
   columns: TableRow['columns'],
   typeOf: (id: number) => CatalogType,

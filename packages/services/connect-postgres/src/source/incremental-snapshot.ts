@@ -2,20 +2,20 @@
 import { type SourceItem, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { DatabaseError } from '../connection/database-error.ts';
-import { quoteName, quoteTable } from '../connection/sql.ts';
+import { quoteIdentifier, quoteTable } from '../connection/sql.ts';
+import { idOf } from '../core/capture-filters.ts';
 import type { ChangeStream } from '../core/change-stream.ts';
 import { parseLsn } from '../core/lsn.ts';
 import type { Message } from '../core/pgoutput.ts';
 import { sequenceStartOf } from '../core/record-factory.ts';
-import { idOf } from '../core/selection.ts';
 import type { SnapshotRequest } from '../core/signal.ts';
 import { type Chunk, pageKeyOf, SnapshotWindow, seesAll } from '../core/snapshot-window.ts';
 import type { Table } from '../core/table.ts';
 import type { Published } from './catalog.ts';
-import { openSession } from './sessions.ts';
+import { openSession } from './connections.ts';
 import { WAL_END } from './slot.ts';
 import { selectList } from './snapshot.ts';
-import type { TaskParts } from './task-parts.ts';
+import type { TaskDependencies } from './task-dependencies.ts';
 
 /** The number of recently streamed transactions that must be visible to a chunk's query. */
 const RECENT_XIDS = 1024;
@@ -30,20 +30,20 @@ interface Target {
 export class IncrementalSnapshot {
   /** The chunk that has been read, and is waiting for the stream to reach its LSN. */
   window: SnapshotWindow | undefined;
-  readonly #parts: TaskParts;
+  readonly #dependencies: TaskDependencies;
   readonly #stream: ChangeStream;
   readonly #recentXids: number[] = [];
   #transactions = 0;
   #connection: Connection | undefined;
   #target: Target | undefined;
 
-  constructor(parts: TaskParts, stream: ChangeStream) {
-    this.#parts = parts;
+  constructor(dependencies: TaskDependencies, stream: ChangeStream) {
+    this.#dependencies = dependencies;
     this.#stream = stream;
   }
 
   get wantsChunk(): boolean {
-    const { queue } = this.#parts;
+    const { queue } = this.#dependencies;
     return this.window === undefined && queue.current !== undefined && !queue.isPaused;
   }
 
@@ -55,7 +55,7 @@ export class IncrementalSnapshot {
 
   /** Reads the next chunk into `window`. If the table cannot be read, its snapshot is abandoned with an error log, so that streaming continues. */
   async openWindow(): Promise<void> {
-    const { context, queue, signal } = this.#parts;
+    const { context, queue, signal } = this.#dependencies;
     const request = queue.current!;
     this.#connection ??= await openSession(context, 'snapshot', signal);
     try {
@@ -69,7 +69,7 @@ export class IncrementalSnapshot {
       if (!(error instanceof DatabaseError)) throw error;
       context.logger.error(
         { table: request.table },
-        `the incremental snapshot of a table is given up: ${error.message}`,
+        `the incremental snapshot of a table was abandoned: ${error.message}`,
       );
       await this.#connection.query('rollback');
       queue.endCurrent();
@@ -79,22 +79,22 @@ export class IncrementalSnapshot {
 
   /** Emits the rows that remain in the window. Each record's source offset includes its key, so a restart continues after that row. */
   async *closeWindow(): AsyncGenerator<SourceItem[]> {
-    const { context, queue, records, batchLength } = this.#parts;
+    const { context, queue, records, batchLength } = this.#dependencies;
     const [window, stream] = [this.window!, this.#stream];
     this.window = undefined;
     if (window.isStale) return;
     const { table, rows, isLast } = window.chunk;
-    const provenance = { time: records.now, txId: null, sequenceStart: sequenceStartOf(stream.reached) };
+    const sourceInfo = { time: records.now, txId: null, sequenceStart: sequenceStartOf(stream.reached) };
     let batch: SourceItem[] = [];
     for (const { page, tuple } of window.rows()) {
       queue.afterKey = page;
-      stream.extras = queue.offsetFields();
+      stream.snapshotFields = queue.offsetFields();
       try {
-        const record = records.ofRow(
+        const record = records.createRowRecord(
           'r',
           table,
           tuple,
-          records.source(table.info, provenance, stream.reached, 'incremental'),
+          records.source(table.info, sourceInfo, stream.reached, 'incremental'),
         );
         record.sourceOffset = stream.position().sourceOffset;
         batch.push(record);
@@ -116,8 +116,8 @@ export class IncrementalSnapshot {
 
   /** Copies the queue's state into the source offsets. It also discards a window that is no longer wanted, and closes an idle connection. */
   async onQueueChanged(): Promise<void> {
-    const { queue } = this.#parts;
-    this.#stream.extras = queue.offsetFields();
+    const { queue } = this.#dependencies;
+    this.#stream.snapshotFields = queue.offsetFields();
     if (queue.current !== this.#target?.request || queue.isPaused) this.window = undefined;
     if (queue.current !== undefined && !queue.isPaused) return;
     await this.#connection?.close();
@@ -125,7 +125,7 @@ export class IncrementalSnapshot {
   }
 
   async #readChunk(connection: Connection, request: SnapshotRequest): Promise<Chunk> {
-    const { context, catalog, queue } = this.#parts;
+    const { context, catalog, queue } = this.#dependencies;
     if (this.#target?.request !== request) {
       const listed = (await catalog.capturedTables(connection)).find((each) => idOf(each) === request.table);
       this.#target = {
@@ -135,10 +135,10 @@ export class IncrementalSnapshot {
       };
     }
     const { id, published } = this.#target;
-    const table = await catalog.ofSnapshot(connection, id, published);
+    const table = await catalog.describeSnapshotTable(connection, id, published);
     if (table === undefined) throw new DatabaseError('it does not exist or is not captured', undefined);
-    const { pageIndexes, keyIndexes } = pagingOf(table, request.surrogateKey);
-    const names = pageIndexes.map((index) => `t.${quoteName(table.info.columns[index]!.name)}`);
+    const { pageIndexes, keyIndexes } = chooseChunkColumns(table, request.surrogateKey);
+    const names = pageIndexes.map((index) => `t.${quoteIdentifier(table.info.columns[index]!.name)}`);
     const filters = [request.filter, published?.rowfilter].map((filter) => `(${filter ?? 'true'}\n)`).join(' and ');
     const from = `from (select ${selectList(table, pageIndexes)} from ${quoteTable(table.info)} where ${filters}) t`;
     if (queue.lastKey?.length !== names.length) {
@@ -167,7 +167,7 @@ export class IncrementalSnapshot {
 }
 
 /** Chooses the columns that define chunk boundaries: the surrogate key, if any, followed by the table's key. They must be NOT NULL, because range comparisons would skip rows with nulls. */
-function pagingOf(table: Table, surrogateKey: string | null): Pick<Chunk, 'pageIndexes' | 'keyIndexes'> {
+function chooseChunkColumns(table: Table, surrogateKey: string | null): Pick<Chunk, 'pageIndexes' | 'keyIndexes'> {
   const { columns, key } = table.info;
   const indexOf = (name: string): number => columns.findIndex((column) => column.name === name);
   const own = key.map(indexOf);

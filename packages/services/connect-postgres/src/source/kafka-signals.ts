@@ -1,8 +1,8 @@
 /** Reads signals from partition 0 of the signal topic, one at a time. A signal's consumer offset is committed only after its effect is in a stored source offset. */
 import { withoutPrefix } from '@skarab/connector';
 import type { Tuple } from '../core/pgoutput.ts';
-import { signalRowOf } from '../core/signal.ts';
-import type { TaskParts } from './task-parts.ts';
+import { parseKafkaSignal } from '../core/signal.ts';
+import type { TaskDependencies } from './task-dependencies.ts';
 import { Wakeup } from './wakeup.ts';
 
 const COMMIT_TIMEOUT_MS = 5000;
@@ -10,15 +10,15 @@ const COMMIT_TIMEOUT_MS = 5000;
 export class KafkaSignals {
   /** The signal that is waiting to be handled, with the offset of the record after it. */
   next: { readonly row: Tuple; readonly offset: number } | undefined;
-  readonly #parts: TaskParts;
+  readonly #dependencies: TaskDependencies;
   readonly #partition: { readonly topic: string; readonly partition: number };
   readonly #consumer;
   readonly #taken = new Wakeup();
 
   /** Starts the consumer. Errors: `ConfigError` for an invalid consumer property. */
-  constructor(parts: TaskParts, onSignal: () => void, onError: (error: Error) => void) {
-    const { settings, properties, kafka } = parts.context;
-    this.#parts = parts;
+  constructor(dependencies: TaskDependencies, onSignal: () => void, onError: (error: Error) => void) {
+    const { settings, properties, kafka } = dependencies.context;
+    this.#dependencies = dependencies;
     this.#partition = { topic: settings['signal.kafka.topic'] || `${settings['topic.prefix']}-signal`, partition: 0 };
     this.#consumer = kafka({
       'bootstrap.servers': settings['signal.kafka.bootstrap.servers'] ?? '',
@@ -27,7 +27,7 @@ export class KafkaSignals {
       ...withoutPrefix(properties, 'signal.consumer.'),
       'enable.auto.commit': 'false',
     }).consumer();
-    const offset = parts.queue.signalOffset;
+    const offset = dependencies.queue.signalOffset;
     this.#consumer.assign([{ ...this.#partition, ...(offset !== undefined && { offset }) }]);
     void this.#read(onSignal).catch(onError);
   }
@@ -43,7 +43,7 @@ export class KafkaSignals {
     return this.#consumer.commit([{ ...this.#partition, offset }], { timeoutMs: COMMIT_TIMEOUT_MS }).then(
       () => true,
       (error: Error) => {
-        this.#parts.context.logger.warn(
+        this.#dependencies.context.logger.warn(
           this.#partition,
           `the offset of the signals was not committed: ${error.message}`,
         );
@@ -60,8 +60,8 @@ export class KafkaSignals {
   async #read(onSignal: () => void): Promise<void> {
     for await (const { key, value, offset } of this.#consumer) {
       // The topic may also have the signals of other connectors.
-      if (String(key) !== this.#parts.context.settings['topic.prefix']) continue;
-      this.next = { row: signalRowOf(String(value)), offset: offset + 1 };
+      if (String(key) !== this.#dependencies.context.settings['topic.prefix']) continue;
+      this.next = { row: parseKafkaSignal(String(value)), offset: offset + 1 };
       onSignal();
       await this.#taken.wait();
     }

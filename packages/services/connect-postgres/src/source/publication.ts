@@ -1,9 +1,9 @@
 /** Prepares the publication and the replica identities of the captured tables. */
 import { JavaPattern, type Logger, PermanentError } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
-import { quoteName, quoteTable } from '../connection/sql.ts';
-import { entriesOf } from '../core/patterns.ts';
-import { idOf } from '../core/selection.ts';
+import { quoteIdentifier, quoteTable } from '../connection/sql.ts';
+import { idOf } from '../core/capture-filters.ts';
+import { splitEntries } from '../core/patterns.ts';
 import type { SourceSettings } from '../core/settings.ts';
 import type { ListedTable } from './catalog.ts';
 
@@ -31,12 +31,12 @@ export async function preparePublication(
       );
     const content = { all_tables: 'for all tables', no_tables: '', filtered: `for ${list}` }[mode];
     const options = settings['publish.via.partition.root'] ? 'with (publish_via_partition_root = true)' : '';
-    await connection.query(`create publication ${quoteName(name)} ${content} ${options}`);
+    await connection.query(`create publication ${quoteIdentifier(name)} ${content} ${options}`);
   } else if (mode === 'filtered' && !existing.isForAll) {
     const present = new Set(existing.tables);
     // Alter the publication only if its tables differ, because SET TABLE removes existing row filters and column lists.
     if (present.size !== tables.length || tables.some(({ id }) => !present.has(id)))
-      await connection.query(`alter publication ${quoteName(name)} set ${list}`);
+      await connection.query(`alter publication ${quoteIdentifier(name)} set ${list}`);
   }
 }
 
@@ -64,7 +64,7 @@ export async function setReplicaIdentities(
   settings: SourceSettings,
   captured: readonly ListedTable[],
 ): Promise<void> {
-  const rules = entriesOf(settings['replica.identity.autoset.values'], ',').map(([pattern, identity]) => ({
+  const rules = splitEntries(settings['replica.identity.autoset.values'], ',').map(([pattern, identity]) => ({
     pattern: new JavaPattern(pattern, { ignoreCase: true }),
     identity,
   }));
@@ -77,7 +77,7 @@ export async function setReplicaIdentities(
     );
     if (current?.[0] === kind[0]!.toLowerCase() && current[1] === (index ?? null)) continue;
     await connection.query(
-      `alter table ${quoteTable(table)} replica identity ${index === undefined ? kind : `using index ${quoteName(index)}`}`,
+      `alter table ${quoteTable(table)} replica identity ${index === undefined ? kind : `using index ${quoteIdentifier(index)}`}`,
     );
   }
 }

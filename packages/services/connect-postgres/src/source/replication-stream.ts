@@ -4,10 +4,10 @@ import { PermanentError, RetriableError } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { CopyOut } from '../connection/copy-out.ts';
 import { DatabaseError } from '../connection/database-error.ts';
-import { quoteName, quoteText } from '../connection/sql.ts';
-import { type Lsn, lsnToText } from '../core/lsn.ts';
+import { quoteIdentifier, quoteLiteral } from '../connection/sql.ts';
+import { formatLsn, type Lsn } from '../core/lsn.ts';
 import { decodeMessage, encodeStatus, type Message } from '../core/pgoutput.ts';
-import type { SourceContext } from './sessions.ts';
+import type { SourceContext } from './connections.ts';
 
 const UNDEFINED_OBJECT = '42704';
 const MISSING_PUBLICATION =
@@ -65,11 +65,11 @@ export class ReplicationStream {
     const [senderTimeoutMs, version] = server!.map(Number) as [number, number];
     const options = [
       `proto_version '1'`,
-      `publication_names ${quoteText(quoteName(settings['publication.name']))}`,
+      `publication_names ${quoteLiteral(quoteIdentifier(settings['publication.name']))}`,
       ...(version >= 140_000 ? [`messages 'true'`] : []),
       ...(settings['slot.stream.params']?.includes('none') ? [`origin 'none'`] : []),
     ];
-    const sql = `START_REPLICATION SLOT ${quoteName(settings['slot.name'])} LOGICAL ${lsnToText(lsn)} (${options.join(', ')})`;
+    const sql = `START_REPLICATION SLOT ${quoteIdentifier(settings['slot.name'])} LOGICAL ${formatLsn(lsn)} (${options.join(', ')})`;
     // Send status updates well within `wal_sender_timeout`. While the socket is paused, the server's requests for one are not seen.
     const intervalMs = Math.min(
       settings['status.update.interval.ms'],
@@ -81,7 +81,7 @@ export class ReplicationStream {
       started.resolve();
       onChange();
     });
-    await connection.within(started.promise);
+    await connection.withTimeout(started.promise);
     stream.check();
     stream.#tick();
     return stream;

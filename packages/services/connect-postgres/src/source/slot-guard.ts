@@ -1,13 +1,13 @@
 /** Warns before the WAL retained by the slot fills the database's disk. It runs in the connector and not the task, because the risk is greatest when the task has failed. */
 import { sleep } from '@skarab/connector';
-import { inSession, type SourceContext } from './sessions.ts';
+import { inSession, type SourceContext } from './connections.ts';
 import { readSlot, type Slot } from './slot.ts';
 
 const REPEAT_WARNING_MS = 300_000;
 /** The guard warns when this share of `max_slot_wal_keep_size` is used. */
 const WARN_SHARE = 0.75;
 
-function dangerOf(slot: Slot, warnBytes: number): string | undefined {
+function describeRisk(slot: Slot, warnBytes: number): string | undefined {
   if (slot.isLost) return 'the database has invalidated the slot, so changes are lost; the task says what to do';
   if (slot.safeBytes !== null && slot.retainedBytes >= WARN_SHARE * (slot.retainedBytes + slot.safeBytes))
     return 'the slot is near max_slot_wal_keep_size, at which changes are lost; get the task running, or raise that limit';
@@ -24,7 +24,7 @@ export async function guardSlot(context: SourceContext): Promise<void> {
   const { settings, clock, logger, metrics, signal } = context;
   const [name, intervalMs] = [settings['slot.name'], settings['slot.guard.interval.ms']];
   let slot: Slot | undefined;
-  let warned = { danger: '', atMs: 0 };
+  let warned = { risk: '', atMs: 0 };
   const gauge = (metric: string, help: string, read: (known: Slot) => number | null): void =>
     metrics.gauge(`postgres_slot_${metric}`, help, () => {
       const value = slot && read(slot);
@@ -38,17 +38,17 @@ export async function guardSlot(context: SourceContext): Promise<void> {
     (known) => known.safeBytes,
   );
   while (intervalMs > 0 && !signal.aborted) {
-    let danger: string | undefined;
+    let risk: string | undefined;
     try {
       slot = await inSession(context, 'guard', signal, (connection) => readSlot(connection, name));
-      danger = slot && dangerOf(slot, settings['slot.guard.warn.bytes']);
+      risk = slot && describeRisk(slot, settings['slot.guard.warn.bytes']);
     } catch (error) {
       slot = undefined;
-      danger = signal.aborted ? undefined : `the guard cannot measure the slot: ${(error as Error).message}`;
+      risk = signal.aborted ? undefined : `the guard cannot measure the slot: ${(error as Error).message}`;
     }
-    if (danger !== undefined && (danger !== warned.danger || clock.monotonicMs() - warned.atMs >= REPEAT_WARNING_MS)) {
-      logger.warn({ slot: name, retainedBytes: slot?.retainedBytes, safeBytes: slot?.safeBytes }, danger);
-      warned = { danger, atMs: clock.monotonicMs() };
+    if (risk !== undefined && (risk !== warned.risk || clock.monotonicMs() - warned.atMs >= REPEAT_WARNING_MS)) {
+      logger.warn({ slot: name, retainedBytes: slot?.retainedBytes, safeBytes: slot?.safeBytes }, risk);
+      warned = { risk, atMs: clock.monotonicMs() };
     }
     await sleep(clock, intervalMs, signal);
   }

@@ -1,10 +1,10 @@
 /** Reads, creates and drops replication slots. */
 import { RetriableError, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
-import { quoteName } from '../connection/sql.ts';
+import { quoteIdentifier } from '../connection/sql.ts';
 import { type Lsn, parseLsn } from '../core/lsn.ts';
 import type { SlotState } from '../core/start-plan.ts';
-import type { SourceContext } from './sessions.ts';
+import type { SourceContext } from './connections.ts';
 
 export interface Slot extends SlotState {
   /** The PID of the backend that is using the slot, or null if it is idle. */
@@ -91,17 +91,17 @@ export async function readIdleSlot(
 export async function createSlot(
   replication: Connection,
   name: string,
-  kind: 'lasting' | 'failover' | 'temporary',
+  kind: 'permanent' | 'failover' | 'temporary',
 ): Promise<ExportedSnapshot> {
   const definition = {
-    lasting: 'LOGICAL pgoutput EXPORT_SNAPSHOT',
+    permanent: 'LOGICAL pgoutput EXPORT_SNAPSHOT',
     failover: `LOGICAL pgoutput (SNAPSHOT 'export', FAILOVER true)`,
     temporary: 'TEMPORARY LOGICAL pgoutput EXPORT_SNAPSHOT',
   }[kind];
-  const [row] = await replication.query(`CREATE_REPLICATION_SLOT ${quoteName(name)} ${definition}`);
+  const [row] = await replication.query(`CREATE_REPLICATION_SLOT ${quoteIdentifier(name)} ${definition}`);
   return { lsn: parseLsn(row![1]!), name: row![2]! };
 }
 
 export async function dropSlot(replication: Connection, name: string): Promise<void> {
-  await replication.query(`DROP_REPLICATION_SLOT ${quoteName(name)} WAIT`);
+  await replication.query(`DROP_REPLICATION_SLOT ${quoteIdentifier(name)} WAIT`);
 }

@@ -16,23 +16,23 @@ import { RetriableError, type SourceItem } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { CopyOut } from '../connection/copy-out.ts';
 import { DatabaseError } from '../connection/database-error.ts';
-import { quoteName, quoteTable, quoteText } from '../connection/sql.ts';
+import { quoteIdentifier, quoteLiteral, quoteTable } from '../connection/sql.ts';
+import { idOf } from '../core/capture-filters.ts';
 import type { ChangeStream } from '../core/change-stream.ts';
 import { decodeCopyRow } from '../core/copy-row.ts';
 import { type Lsn, parseLsn } from '../core/lsn.ts';
-import { nameFilter, patternsOf } from '../core/patterns.ts';
+import { compilePatterns, nameFilter } from '../core/patterns.ts';
 import type { Tuple } from '../core/pgoutput.ts';
-import { type Draft, type Provenance, sequenceStartOf } from '../core/record-factory.ts';
+import { type DraftRecord, type SourceInfo, sequenceStartOf } from '../core/record-factory.ts';
 import type { Row } from '../core/row-decoder.ts';
 import { RowOrder } from '../core/row-order.ts';
-import { idOf } from '../core/selection.ts';
 import type { SnapshotProgress } from '../core/snapshot-queue.ts';
 import type { Table } from '../core/table.ts';
 import { UnreadRows } from '../core/unread-rows.ts';
 import type { ListedTable, Published } from './catalog.ts';
-import { inSession, openSession } from './sessions.ts';
+import { inSession, openSession } from './connections.ts';
 import { createSlot, type ExportedSnapshot, WAL_END } from './slot.ts';
-import type { TaskParts } from './task-parts.ts';
+import type { TaskDependencies } from './task-dependencies.ts';
 import { Wakeup } from './wakeup.ts';
 
 const BEGIN = 'begin isolation level repeatable read, read only';
@@ -51,7 +51,9 @@ const REWRITTEN = `select from pg_class where oid in (select $1::oid union selec
 export function selectList(table: Table, alsoNeeded: readonly number[] = [], available?: readonly string[]): string {
   const needed = new Set([...table.key.indexes, ...table.value.indexes, ...alsoNeeded]);
   return table.info.columns
-    .map(({ name }, index) => (needed.has(index) && available?.includes(name) !== false ? quoteName(name) : 'null'))
+    .map(({ name }, index) =>
+      needed.has(index) && available?.includes(name) !== false ? quoteIdentifier(name) : 'null',
+    )
     .join(', ');
 }
 
@@ -59,38 +61,38 @@ export class Snapshot {
   /** The snapshot shows exactly the transactions that committed before this position. */
   readonly lsn: Lsn;
   readonly #connection: Connection;
-  readonly #parts: TaskParts;
+  readonly #dependencies: TaskDependencies;
   /** The most recent record, and any before it with the same sort key. They are held back because the last record of a table or snapshot gets a special marker. */
-  #held: Draft[] = [];
+  #held: DraftRecord[] = [];
   /** Returns the snapshot progress that applies once the held records are emitted. */
   #progressOfHeld: (() => SnapshotProgress) | undefined;
 
-  private constructor(connection: Connection, lsn: Lsn, parts: TaskParts) {
+  private constructor(connection: Connection, lsn: Lsn, dependencies: TaskDependencies) {
     this.#connection = connection;
     this.lsn = lsn;
-    this.#parts = parts;
+    this.#dependencies = dependencies;
   }
 
   /** Opens a transaction on the snapshot that a newly created slot has exported. */
-  static async import(parts: TaskParts, exported: ExportedSnapshot): Promise<Snapshot> {
-    const connection = await openSession(parts.context, 'snapshot', parts.signal);
-    await connection.query(`${BEGIN}; set transaction snapshot ${quoteText(exported.name)}`);
-    return new Snapshot(connection, exported.lsn, parts);
+  static async import(dependencies: TaskDependencies, exported: ExportedSnapshot): Promise<Snapshot> {
+    const connection = await openSession(dependencies.context, 'snapshot', dependencies.signal);
+    await connection.query(`${BEGIN}; set transaction snapshot ${quoteLiteral(exported.name)}`);
+    return new Snapshot(connection, exported.lsn, dependencies);
   }
 
   /** Takes a snapshot when the connector's slot already exists. Only creating a slot ties a snapshot to an LSN, so this creates a temporary one. */
-  static besideSlot(parts: TaskParts): Promise<Snapshot> {
-    const name = `skarab_snapshot_${Buffer.from(parts.context.random.bytes(8)).toString('hex')}`;
-    return inSession(parts.context, 'replication', parts.signal, async (replication) =>
-      Snapshot.import(parts, await createSlot(replication, name, 'temporary')),
+  static withTemporarySlot(dependencies: TaskDependencies): Promise<Snapshot> {
+    const name = `skarab_snapshot_${Buffer.from(dependencies.context.random.bytes(8)).toString('hex')}`;
+    return inSession(dependencies.context, 'replication', dependencies.signal, async (replication) =>
+      Snapshot.import(dependencies, await createSlot(replication, name, 'temporary')),
     );
   }
 
   /** Takes a snapshot without a slot, for modes that do not stream afterwards. Its LSN is only approximate. */
-  static async withoutSlot(parts: TaskParts): Promise<Snapshot> {
-    const connection = await openSession(parts.context, 'snapshot', parts.signal);
+  static async withoutSlot(dependencies: TaskDependencies): Promise<Snapshot> {
+    const connection = await openSession(dependencies.context, 'snapshot', dependencies.signal);
     const [row] = await connection.query(`${BEGIN}; select ${WAL_END}`);
-    return new Snapshot(connection, parseLsn(row![0]!), parts);
+    return new Snapshot(connection, parseLsn(row![0]!), dependencies);
   }
 
   /** Returns the rows that `batches` will deliver, so that the stream can skip their changes. Call it before the stream emits any change. */
@@ -101,22 +103,22 @@ export class Snapshot {
       if (this.#overrideOf(idOf(table)) !== undefined) continue;
       if ((await this.#connection.query(`select from ${quoteTable(table)} limit 1`)).length > 0) ids.push(table.id);
     }
-    return new UnreadRows(ids, this.#parts.queue.progress?.last);
+    return new UnreadRows(ids, this.#dependencies.queue.progress?.last);
   }
 
   /** Yields the rows of all pending tables. The offset of the last record says that the snapshot is complete. */
   async *batches(stream: ChangeStream): AsyncGenerator<SourceItem[]> {
-    const { context, catalog, records, queue } = this.#parts;
+    const { context, catalog, records, queue } = this.#dependencies;
     const tables = await this.#tables();
     const published = await catalog.published(this.#connection);
     const [ids] = await this.#connection.query('select txid_snapshot_xmax(txid_current_snapshot())');
     records.setNow(context.clock.nowMs());
-    const provenance = { time: records.now, txId: BigInt(ids![0]!), sequenceStart: sequenceStartOf(undefined) };
+    const sourceInfo = { time: records.now, txId: BigInt(ids![0]!), sequenceStart: sequenceStartOf(undefined) };
     let finished = queue.progress?.finished ?? [];
     for (const [place, listed] of tables.entries()) {
-      const table = (await catalog.ofSnapshot(this.#connection, listed.id, published.get(idOf(listed))))!;
+      const table = (await catalog.describeSnapshotTable(this.#connection, listed.id, published.get(idOf(listed))))!;
       const isFirst = finished.length === 0;
-      const count = yield* this.#batchesOf(table, published.get(table.id), { stream, provenance, finished });
+      const count = yield* this.#readTable(table, published.get(table.id), { stream, sourceInfo, finished });
       const progress = { finished: [...finished, listed.id] };
       finished = progress.finished;
       if (context.isExactlyOnce) this.#progressOfHeld = () => progress;
@@ -135,12 +137,12 @@ export class Snapshot {
   }
 
   /** Yields the rows of one table, and returns their count. With exactly-once, the rows are sorted, and each batch's final offset records its last row. */
-  async *#batchesOf(
+  async *#readTable(
     table: Table,
     published: Published | undefined,
-    { stream, provenance, finished }: { stream: ChangeStream; provenance: Provenance; finished: readonly number[] },
+    { stream, sourceInfo, finished }: { stream: ChangeStream; sourceInfo: SourceInfo; finished: readonly number[] },
   ): AsyncGenerator<SourceItem[], number> {
-    const { context, records, queue } = this.#parts;
+    const { context, records, queue } = this.#dependencies;
     const { info } = table;
     const isSorted = context.isExactlyOnce && !/\border\s+by\b/i.test(this.#overrideOf(table.id) ?? '');
     const order = isSorted ? new RowOrder(table) : undefined;
@@ -148,19 +150,19 @@ export class Snapshot {
     const last = stored?.tableId === info.id && stored.order === order?.signature ? stored.key : undefined;
     if (stored?.tableId === info.id && last === undefined)
       context.logger.warn({ table: table.id }, 'the snapshot reads a table again, because its key has changed');
-    const unsorted = await this.#queryOf(table, published, order?.indexes);
+    const unsorted = await this.#buildQuery(table, published, order?.indexes);
     const first = last !== undefined ? 'true' : finished.length === 0 ? 'first' : 'first_in_data_collection';
     let previous: Tuple | undefined;
     let count = 0;
-    for await (const rows of this.#rowsOf(table, order?.sorted(unsorted, info.columns.length, last) ?? unsorted)) {
+    for await (const rows of this.#readRows(table, order?.sorted(unsorted, info.columns.length, last) ?? unsorted)) {
       records.setNow(context.clock.nowMs());
       const { sourceOffset } = stream.position();
-      const batch: Draft[] = [];
+      const batch: DraftRecord[] = [];
       let progressOfBatch: (() => SnapshotProgress) | undefined;
       for (const tuple of rows)
         try {
-          const source = records.source(info, provenance, this.lsn, count === 0 ? first : 'true');
-          const record = records.ofRow('r', table, tuple, source);
+          const source = records.source(info, sourceInfo, this.lsn, count === 0 ? first : 'true');
+          const record = records.createRowRecord('r', table, tuple, source);
           record.sourceOffset = sourceOffset;
           const isEqual = previous !== undefined && order?.isSame(previous, tuple) === true;
           if (!isEqual) progressOfBatch = this.#progressOfHeld;
@@ -183,16 +185,16 @@ export class Snapshot {
   }
 
   /** Returns the records as a batch whose last source offset includes the current snapshot progress. */
-  #withCheckpoint(records: readonly Draft[], stream: ChangeStream): SourceItem[] {
+  #withCheckpoint(records: readonly DraftRecord[], stream: ChangeStream): SourceItem[] {
     const batch: SourceItem[] = records.slice(0, -1);
-    stream.extras = this.#parts.queue.offsetFields();
+    stream.snapshotFields = this.#dependencies.queue.offsetFields();
     stream.checkpoint(batch, records.at(-1));
     return batch;
   }
 
   /** Returns the tables that remain to be read, starting with a partly read one. It also locks them if `snapshot.locking.mode` is `shared`. */
   async #tables(): Promise<ListedTable[]> {
-    const { context, catalog, queue } = this.#parts;
+    const { context, catalog, queue } = this.#dependencies;
     const { settings } = context;
     const isChosen = nameFilter(settings['snapshot.include.collection.list']);
     const finished = new Set(queue.progress?.finished);
@@ -201,7 +203,7 @@ export class Snapshot {
     const captured = await catalog.capturedTables(this.#connection);
     const tables = captured.filter((table) => isPending(idOf(table)) && !finished.has(table.id));
     // As in Debezium, tables are read in the order of `table.include.list`.
-    const patterns = patternsOf(settings['table.include.list']);
+    const patterns = compilePatterns(settings['table.include.list']);
     const rank = new Map(tables.map((table) => [table, patterns.findIndex((pattern) => pattern.test(idOf(table)))]));
     const direction = { disabled: 0, ascending: 1, descending: -1 }[settings['snapshot.tables.order.by.row.count']];
     tables.sort((a, b) => direction * (a.estimatedRows - b.estimatedRows) || rank.get(a)! - rank.get(b)!);
@@ -216,7 +218,7 @@ export class Snapshot {
 
   /** Returns the custom query for a table, from a signal or from `snapshot.select.statement.overrides`. Signals do not affect the initial snapshot. */
   #overrideOf(tableId: string): string | undefined {
-    const { context, queue } = this.#parts;
+    const { context, queue } = this.#dependencies;
     const signalled = queue.isInitialPending
       ? null
       : queue.blocking.find((request) => request.table === tableId)?.filter;
@@ -225,15 +227,15 @@ export class Snapshot {
     return signalled ?? (isOverridden && name ? context.properties[name] : undefined);
   }
 
-  async #queryOf(table: Table, published: Published | undefined, alsoNeeded?: readonly number[]): Promise<string> {
+  async #buildQuery(table: Table, published: Published | undefined, alsoNeeded?: readonly number[]): Promise<string> {
     const given = this.#overrideOf(table.id);
     if (given === undefined)
       return `select ${selectList(table, alsoNeeded)} from ${quoteTable(table.info)} where ${published?.rowfilter ?? 'true'}`;
     const query = given.replace(/;\s*$/, '');
-    return `select ${selectList(table, alsoNeeded, await this.#connection.columnsOf(query))} from (${query}\n) chosen`;
+    return `select ${selectList(table, alsoNeeded, await this.#connection.fetchColumnNames(query))} from (${query}\n) chosen`;
   }
 
-  async *#rowsOf(table: Table, query: string): AsyncGenerator<readonly Tuple[]> {
+  async *#readRows(table: Table, query: string): AsyncGenerator<readonly Tuple[]> {
     const connection = this.#connection;
     const wakeup = new Wakeup();
     const copy = new CopyOut(connection, `copy (${query}) to stdout`, {
@@ -245,11 +247,11 @@ export class Snapshot {
       if (copy.error !== undefined)
         throw isAltered && this.#overrideOf(table.id) === undefined ? altered(table) : copy.error;
       const rows = copy.take();
-      for (let at = 0; at < rows.length; at += this.#parts.batchLength)
-        yield rows.slice(at, at + this.#parts.batchLength);
+      for (let at = 0; at < rows.length; at += this.#dependencies.batchLength)
+        yield rows.slice(at, at + this.#dependencies.batchLength);
       if (rows.length > 0) continue;
       if (copy.hasEnded) break;
-      await connection.within(wakeup.wait());
+      await connection.withTimeout(wakeup.wait());
     }
     if ((await connection.query(REWRITTEN, [table.info.id])).length > 0) throw altered(table);
   }
@@ -260,6 +262,6 @@ const altered = (table: Table): RetriableError =>
     `The table ${table.id} was altered during the snapshot, which therefore starts again. snapshot.locking.mode=shared prevents that.`,
   );
 
-function mark(record: Draft | undefined, snapshot: 'last' | 'last_in_data_collection'): void {
+function mark(record: DraftRecord | undefined, snapshot: 'last' | 'last_in_data_collection'): void {
   if (record !== undefined) (record.value!['source'] as Row)['snapshot'] = snapshot;
 }

@@ -1,8 +1,8 @@
 /** Starts a task: checks the stored offset against the slot, prepares the database, and opens the stream. */
 import { PermanentError, type SourceItem, type SourceTask, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
-import { quoteName } from '../connection/sql.ts';
-import { captureOf } from '../core/capture.ts';
+import { quoteIdentifier } from '../connection/sql.ts';
+import { createCaptureConfig } from '../core/capture.ts';
 import { ChangeStream, type StreamStart } from '../core/change-stream.ts';
 import { type Lsn, parseLsn } from '../core/lsn.ts';
 import { readOffset, type StoredOffset } from '../core/offset.ts';
@@ -10,13 +10,13 @@ import { RecordFactory } from '../core/record-factory.ts';
 import { SnapshotQueue } from '../core/snapshot-queue.ts';
 import { planStart, type StartPlan, snapshotPolicy } from '../core/start-plan.ts';
 import { Catalog } from './catalog.ts';
+import { inSession, openSession } from './connections.ts';
 import { preparePublication, setReplicaIdentities, warnOfUnpublished } from './publication.ts';
 import { ReplicationStream } from './replication-stream.ts';
-import { inSession, openSession } from './sessions.ts';
 import { createSlot, dropSlot, readIdleSlot, type Slot, WAL_END } from './slot.ts';
 import { Snapshot } from './snapshot.ts';
 import { StreamingTask } from './streaming-task.ts';
-import type { TaskParts } from './task-parts.ts';
+import type { TaskDependencies } from './task-dependencies.ts';
 import { Wakeup } from './wakeup.ts';
 
 /** The cap on a batch. Transforms and converters take a few milliseconds for this many records, and block the event loop meanwhile. */
@@ -24,9 +24,9 @@ const MAX_BATCH_LENGTH = 256;
 const DROP_TIMEOUT_MS = 10_000;
 
 /** Starts the source task. Errors: `PermanentError` if changes were lost; `RetriableError` if the database is unavailable; `DatabaseError` if it rejects a request. */
-export async function startTask(context: TaskParts['context']): Promise<SourceTask> {
+export async function startTask(context: TaskDependencies['context']): Promise<SourceTask> {
   const { settings } = context;
-  const capture = captureOf(context);
+  const capture = createCaptureConfig(context);
   const records = new RecordFactory(
     settings,
     Buffer.from(context.random.bytes(16))
@@ -36,7 +36,7 @@ export async function startTask(context: TaskParts['context']): Promise<SourceTa
   const [stored] = await context.storedOffsets([records.partition]);
   const offset = stored && readOffset(stored);
   const closing = new AbortController();
-  const parts: TaskParts = {
+  const dependencies: TaskDependencies = {
     context,
     capture,
     catalog: new Catalog(capture),
@@ -45,11 +45,11 @@ export async function startTask(context: TaskParts['context']): Promise<SourceTa
     batchLength: Math.min(settings['max.batch.size'], MAX_BATCH_LENGTH),
     signal: AbortSignal.any([context.signal, closing.signal]),
   };
-  const { queue } = parts;
+  const { queue } = dependencies;
   if (!context.isExactlyOnce) queue.progress = undefined;
   context.metrics.gauge(
     'postgres_snapshots_pending',
-    'Whether the first snapshot has not ended, and the tables that signals have requested.',
+    'Pending snapshots: 1 while the initial snapshot runs, and the number of tables queued for blocking and incremental snapshots.',
     () => [
       [{ type: 'initial' }, Number(queue.isInitialPending)],
       [{ type: 'blocking' }, queue.blocking.length],
@@ -57,16 +57,16 @@ export async function startTask(context: TaskParts['context']): Promise<SourceTa
     ],
   );
   const { streams, takesSnapshot } = snapshotPolicy(settings, offset);
-  if (!streams) return { batches: () => snapshotOnly(parts, takesSnapshot), close: () => closing.abort() };
+  if (!streams) return { batches: () => snapshotOnly(dependencies, takesSnapshot), close: () => closing.abort() };
   // The context's signal aborts the replication connection only during startup. Afterwards, it must stay open to confirm the final offsets.
   const stopStart = (): void => closing.abort();
   context.signal.addEventListener('abort', stopStart);
   try {
-    const task = await openStream(parts, offset, closing.signal);
+    const task = await openStream(dependencies, offset, closing.signal);
     const close = async (): Promise<void> => {
       await task.close();
       closing.abort();
-      if (settings['slot.drop.on.stop'] && !task.hasFailed) await dropOnStop(parts);
+      if (settings['slot.drop.on.stop'] && !task.hasFailed) await dropOnStop(dependencies);
     };
     return { batches: () => task.batches(), onCommitted: (positions) => task.onCommitted(positions), close };
   } catch (error) {
@@ -77,23 +77,26 @@ export async function startTask(context: TaskParts['context']): Promise<SourceTa
   }
 }
 
-function changeStreamOf(parts: TaskParts, start: Omit<StreamStart, 'endsTransactions'>): ChangeStream {
-  const { isExactlyOnce, properties } = parts.context;
+function createChangeStream(
+  dependencies: TaskDependencies,
+  start: Omit<StreamStart, 'endsTransactions'>,
+): ChangeStream {
+  const { isExactlyOnce, properties } = dependencies.context;
   const endsTransactions = isExactlyOnce && properties['transaction.boundary']?.toLowerCase() === 'connector';
-  const stream = new ChangeStream(parts.capture, parts.records, { ...start, endsTransactions });
-  stream.extras = parts.queue.offsetFields();
+  const stream = new ChangeStream(dependencies.capture, dependencies.records, { ...start, endsTransactions });
+  stream.snapshotFields = dependencies.queue.offsetFields();
   return stream;
 }
 
-async function* snapshotOnly(parts: TaskParts, takesSnapshot: boolean): AsyncGenerator<SourceItem[]> {
+async function* snapshotOnly(dependencies: TaskDependencies, takesSnapshot: boolean): AsyncGenerator<SourceItem[]> {
   if (!takesSnapshot) return;
-  const { context, queue, signal } = parts;
+  const { context, queue, signal } = dependencies;
   queue.isInitialPending = true;
   try {
     await sleep(context.clock, context.settings['snapshot.delay.ms'], signal);
-    const snapshot = await Snapshot.withoutSlot(parts);
+    const snapshot = await Snapshot.withoutSlot(dependencies);
     yield* snapshot.batches(
-      changeStreamOf(parts, { lsn: snapshot.lsn, isStored: false, resume: undefined, walEnd: snapshot.lsn }),
+      createChangeStream(dependencies, { lsn: snapshot.lsn, isStored: false, resume: undefined, walEnd: snapshot.lsn }),
     );
     context.requestCommit();
   } catch (error) {
@@ -102,25 +105,25 @@ async function* snapshotOnly(parts: TaskParts, takesSnapshot: boolean): AsyncGen
 }
 
 async function openStream(
-  parts: TaskParts,
+  dependencies: TaskDependencies,
   stored: StoredOffset | undefined,
   closed: AbortSignal,
 ): Promise<StreamingTask> {
-  const { context, queue } = parts;
-  const session = await openSession(context, 'catalog', parts.signal);
+  const { context, queue } = dependencies;
+  const session = await openSession(context, 'catalog', dependencies.signal);
   const slot = await readIdleSlot(session, context);
   const [end] = await session.query(`select ${WAL_END}`);
   const walEnd = parseLsn(end![0]!);
   const plan = planStart(context.settings, stored, slot, walEnd);
   if (plan.warning !== undefined) context.logger.warn({}, plan.warning);
-  await prepareTables(parts, session);
+  await prepareTables(dependencies, session);
   const connection = await openSession(context, 'replication', closed);
   queue.isInitialPending = plan.takesSnapshot;
   if (plan.offset?.isSnapshotInterrupted !== plan.takesSnapshot) queue.progress = undefined;
-  const { lsn, snapshot } = await prepareSlot(parts, connection, plan, slot);
+  const { lsn, snapshot } = await prepareSlot(dependencies, connection, plan, slot);
   const wakeup = new Wakeup();
   const replication = await ReplicationStream.start(connection, context, lsn, wakeup.notify);
-  const stream = changeStreamOf(parts, {
+  const stream = createChangeStream(dependencies, {
     lsn,
     isStored: plan.offset?.isExact === true,
     resume: plan.offset?.resume,
@@ -128,10 +131,10 @@ async function openStream(
   });
   if (context.isExactlyOnce && plan.slot === 'use' && !snapshotPolicy(context.settings, stored).isRepeated)
     stream.unread = await snapshot?.unreadRows();
-  return new StreamingTask(parts, { session, replication, stream, snapshot, wakeup });
+  return new StreamingTask(dependencies, { session, replication, stream, snapshot, wakeup });
 }
 
-async function prepareTables({ context, catalog }: TaskParts, session: Connection): Promise<void> {
+async function prepareTables({ context, catalog }: TaskDependencies, session: Connection): Promise<void> {
   const { settings, logger } = context;
   const tables = await catalog.capturedTables(session);
   const limit = settings['guardrail.collections.max'];
@@ -152,29 +155,35 @@ async function prepareTables({ context, catalog }: TaskParts, session: Connectio
 
 /** Creates or reuses the slot, and returns the starting LSN and the snapshot, if one is due. With an existing slot, changes from before the snapshot are streamed first, because they may delete rows that an interrupted snapshot delivered. */
 async function prepareSlot(
-  parts: TaskParts,
+  dependencies: TaskDependencies,
   connection: Connection,
   plan: StartPlan,
   slot: Slot | undefined,
 ): Promise<{ lsn: Lsn; snapshot: Snapshot | undefined }> {
-  const name = parts.context.settings['slot.name'];
-  const isFailover = await wantsFailover(parts, connection);
+  const name = dependencies.context.settings['slot.name'];
+  const isFailover = await wantsFailover(dependencies, connection);
   if (plan.slot === 'use') {
     if (isFailover && !slot!.isFailover)
-      await connection.query(`ALTER_REPLICATION_SLOT ${quoteName(name)} (FAILOVER true)`);
+      await connection.query(`ALTER_REPLICATION_SLOT ${quoteIdentifier(name)} (FAILOVER true)`);
     const stored = plan.offset?.lsn ?? 0n;
     return {
       lsn: stored > slot!.confirmedLsn ? stored : slot!.confirmedLsn,
-      snapshot: plan.takesSnapshot ? await Snapshot.besideSlot(parts) : undefined,
+      snapshot: plan.takesSnapshot ? await Snapshot.withTemporarySlot(dependencies) : undefined,
     };
   }
   if (plan.slot === 'replace') await dropSlot(connection, name);
-  parts.context.logger.info({ slot: name }, 'creating the slot, which waits for the transactions that are running');
-  const exported = await createSlot(connection, name, isFailover ? 'failover' : 'lasting');
-  return { lsn: exported.lsn, snapshot: plan.takesSnapshot ? await Snapshot.import(parts, exported) : undefined };
+  dependencies.context.logger.info(
+    { slot: name },
+    'creating the slot, which waits for the transactions that are running',
+  );
+  const exported = await createSlot(connection, name, isFailover ? 'failover' : 'permanent');
+  return {
+    lsn: exported.lsn,
+    snapshot: plan.takesSnapshot ? await Snapshot.import(dependencies, exported) : undefined,
+  };
 }
 
-async function wantsFailover({ context }: TaskParts, connection: Connection): Promise<boolean> {
+async function wantsFailover({ context }: TaskDependencies, connection: Connection): Promise<boolean> {
   if (!context.settings['slot.failover']) return false;
   const [row] = await connection.query(
     `select current_setting('server_version_num')::int >= 170000 and not pg_is_in_recovery()`,
@@ -184,7 +193,7 @@ async function wantsFailover({ context }: TaskParts, connection: Connection): Pr
   return row![0] === 't';
 }
 
-async function dropOnStop({ context }: TaskParts): Promise<void> {
+async function dropOnStop({ context }: TaskDependencies): Promise<void> {
   const deadline = new AbortController();
   const timer = context.clock.after(DROP_TIMEOUT_MS, () => deadline.abort());
   try {

@@ -13,11 +13,11 @@ import { IncrementalSnapshot } from './incremental-snapshot.ts';
 import { KafkaSignals } from './kafka-signals.ts';
 import type { ReplicationStream } from './replication-stream.ts';
 import { Snapshot } from './snapshot.ts';
-import type { TaskParts } from './task-parts.ts';
+import type { TaskDependencies } from './task-dependencies.ts';
 import type { Wakeup } from './wakeup.ts';
 
 /** The connections and objects that `startTask` has opened for the task. */
-export interface Opened {
+export interface TaskResources {
   /** The session for the catalog and other short queries. */
   readonly session: Connection;
   readonly replication: ReplicationStream;
@@ -28,7 +28,7 @@ export interface Opened {
 
 export class StreamingTask implements SourceTask {
   hasFailed = false;
-  readonly #parts: TaskParts;
+  readonly #dependencies: TaskDependencies;
   readonly #session: Connection;
   readonly #replication: ReplicationStream;
   readonly #stream: ChangeStream;
@@ -45,42 +45,44 @@ export class StreamingTask implements SourceTask {
   #checkpointed: Lsn | undefined;
   readonly #due = { checkpoint: true, heartbeat: false, xmin: false };
 
-  constructor(parts: TaskParts, opened: Opened) {
-    this.#parts = parts;
-    this.#session = opened.session;
-    this.#replication = opened.replication;
-    this.#stream = opened.stream;
-    this.#snapshot = opened.snapshot;
-    this.#wakeup = opened.wakeup;
-    this.#incremental = new IncrementalSnapshot(parts, opened.stream);
-    parts.signal.addEventListener('abort', opened.wakeup.notify);
+  constructor(dependencies: TaskDependencies, resources: TaskResources) {
+    this.#dependencies = dependencies;
+    this.#session = resources.session;
+    this.#replication = resources.replication;
+    this.#stream = resources.stream;
+    this.#snapshot = resources.snapshot;
+    this.#wakeup = resources.wakeup;
+    this.#incremental = new IncrementalSnapshot(dependencies, resources.stream);
+    dependencies.signal.addEventListener('abort', resources.wakeup.notify);
     // Close the stream when this connection is lost. A database shutdown closes this one first and then waits for the stream to be confirmed, which must not depend on Kafka being available.
-    void opened.session.lost.then((error) => this.#replication.fail(error));
-    const { settings } = parts.context;
+    void resources.session.lost.then((error) => this.#replication.fail(error));
+    const { settings } = dependencies.context;
     if (settings['signal.enabled.channels'].includes('kafka'))
-      this.#kafkaSignals = new KafkaSignals(parts, opened.wakeup.notify, (error) => this.#replication.fail(error));
+      this.#kafkaSignals = new KafkaSignals(dependencies, resources.wakeup.notify, (error) =>
+        this.#replication.fail(error),
+      );
     this.#every('checkpoint', settings['status.update.interval.ms']);
     this.#every('heartbeat', settings['heartbeat.interval.ms']);
     this.#every('xmin', settings['xmin.fetch.interval.ms']);
   }
 
   async *batches(): AsyncGenerator<SourceItem[]> {
-    const { context, records, signal } = this.#parts;
+    const { context, records, signal } = this.#dependencies;
     try {
-      let hasDoneChores = false;
+      let hasRunMaintenance = false;
       while (!signal.aborted) {
         this.#replication.check();
         records.setNow(context.clock.nowMs());
         if (this.#next === this.#messages.length) [this.#messages, this.#next] = [this.#replication.take(), 0];
         const message = this.#messages[this.#next];
         if (this.#hasReachedSnapshot(message)) yield* this.#deliverSnapshot();
-        else if (this.#hasChores() && !(hasDoneChores && message)) {
+        else if (this.#needsMaintenance() && !(hasRunMaintenance && message)) {
           // Alternate with reading messages, so that maintenance that takes longer than its interval cannot starve the stream.
-          hasDoneChores = true;
-          yield* this.#doChores();
+          hasRunMaintenance = true;
+          yield* this.#runMaintenance();
         } else if (message === undefined) await this.#wakeup.wait();
         else {
-          hasDoneChores = false;
+          hasRunMaintenance = false;
           const batch = await this.#read();
           if (batch.length > 0) yield batch;
         }
@@ -93,7 +95,7 @@ export class StreamingTask implements SourceTask {
   }
 
   async onCommitted(positions: readonly SourcePosition[]): Promise<void> {
-    const { context, queue } = this.#parts;
+    const { context, queue } = this.#dependencies;
     const { settings } = context;
     const isManual =
       (settings['lsn.flush.mode'] ?? (settings['flush.lsn.source'] ? 'connector' : 'manual')) === 'manual';
@@ -104,7 +106,7 @@ export class StreamingTask implements SourceTask {
         typeof signalOffset === 'number' && (await this.#kafkaSignals?.commit(signalOffset)) !== false;
       if (!isCommitted || signalOffset !== queue.signalOffset) continue;
       queue.signalOffset = undefined;
-      this.#stream.extras = queue.offsetFields();
+      this.#stream.snapshotFields = queue.offsetFields();
     }
   }
 
@@ -113,20 +115,20 @@ export class StreamingTask implements SourceTask {
     await Promise.all([this.#replication.close(), this.#session.close(), this.#kafkaSignals?.close()]);
   }
 
-  #every(chore: 'checkpoint' | 'heartbeat' | 'xmin', intervalMs: number): void {
+  #every(activity: 'checkpoint' | 'heartbeat' | 'xmin', intervalMs: number): void {
     if (intervalMs === 0) return;
-    this.#due[chore] = true;
+    this.#due[activity] = true;
     this.#wakeup.notify();
     this.#timers.set(
-      chore,
-      this.#parts.context.clock.after(intervalMs, () => this.#every(chore, intervalMs)),
+      activity,
+      this.#dependencies.context.clock.after(intervalMs, () => this.#every(activity, intervalMs)),
     );
   }
 
   /** Converts one batch of messages to records. It stops early at a snapshot's LSN, or between transactions if maintenance is due. */
   async #read(): Promise<SourceItem[]> {
     const batch: SourceItem[] = [];
-    const end = Math.min(this.#messages.length, this.#next + this.#parts.batchLength);
+    const end = Math.min(this.#messages.length, this.#next + this.#dependencies.batchLength);
     do {
       const message = this.#messages[this.#next++]!;
       if (message.kind === 'relation') await this.#describe(message);
@@ -134,36 +136,39 @@ export class StreamingTask implements SourceTask {
         const { after, relationId } = message;
         const table = this.#stream.tables.get(relationId);
         if (table?.info.isKeyDeferrable) this.#collisions.observe(table, message);
-        if (after && table?.noticesNewLabel(after)) await this.#describe(this.#relations.get(relationId)!);
+        if (after && table?.detectNewEnumLabel(after)) await this.#describe(this.#relations.get(relationId)!);
         if (table?.isSignalTable && message.kind === 'INSERT' && this.#stream.isNew(message))
           await this.#onSignal(after!);
       } else if (message.kind === 'COMMIT') {
-        const requests = this.#collisions.commit(this.#parts.queue.length);
+        const requests = this.#collisions.commit(this.#dependencies.queue.length);
         if (requests.length > 0) await this.#readAgain(requests);
       }
       this.#incremental.observe(message);
       this.#stream.accept(message, batch);
-    } while (this.#next < end && !this.#hasReachedSnapshot(this.#messages[this.#next]) && !this.#hasChores());
+    } while (this.#next < end && !this.#hasReachedSnapshot(this.#messages[this.#next]) && !this.#needsMaintenance());
     return batch;
   }
 
   async #describe(relation: Relation): Promise<void> {
-    const { capture, catalog } = this.#parts;
-    if (capture.selection.hasTable(relation)) {
+    const { capture, catalog } = this.#dependencies;
+    if (capture.filters.hasTable(relation)) {
       this.#relations.set(relation.id, relation);
-      this.#stream.tables.set(relation.id, await catalog.ofRelation(this.#session, relation));
+      this.#stream.tables.set(relation.id, await catalog.describeStreamedTable(this.#session, relation));
     } else this.#stream.tables.delete(relation.id);
   }
 
   async #readAgain(requests: readonly SnapshotRequest[]): Promise<void> {
     const tables = requests.map(({ table }) => table);
-    this.#parts.context.logger.info({ tables }, 'reading rows again, because they may have shared a deferrable key');
-    this.#parts.queue.add(requests);
+    this.#dependencies.context.logger.info(
+      { tables },
+      'reading rows again, because they may have shared a deferrable key',
+    );
+    this.#dependencies.queue.add(requests);
     await this.#incremental.onQueueChanged();
   }
 
   async #onSignal(row: Tuple): Promise<void> {
-    const { context, catalog, queue } = this.#parts;
+    const { context, catalog, queue } = this.#dependencies;
     const signal = parseSignal(row, await catalog.capturedTables(this.#session));
     const fields = { signal: row[0], type: row[1] };
     if (signal.kind === 'ignore') return;
@@ -187,7 +192,7 @@ export class StreamingTask implements SourceTask {
   }
 
   async *#deliverSnapshot(): AsyncGenerator<SourceItem[]> {
-    const { context, queue, signal } = this.#parts;
+    const { context, queue, signal } = this.#dependencies;
     const snapshot = this.#snapshot;
     if (snapshot === undefined) return yield* this.#incremental.closeWindow();
     // Also discard an open incremental window, because its rows would be older than this snapshot's.
@@ -198,7 +203,7 @@ export class StreamingTask implements SourceTask {
       yield* snapshot.batches(this.#stream);
     } catch (error) {
       if (isInitial) throw error;
-      await this.#giveUpBlocking(error);
+      await this.#abandonBlockingSnapshot(error);
       await snapshot.close();
     }
     context.requestCommit();
@@ -206,38 +211,42 @@ export class StreamingTask implements SourceTask {
   }
 
   /** Logs the error and drops the blocking snapshot. Otherwise a bad query in a signal, or a lack of free slots, would fail the task at every restart. */
-  async #giveUpBlocking(error: unknown): Promise<undefined> {
+  async #abandonBlockingSnapshot(error: unknown): Promise<undefined> {
     if (!(error instanceof DatabaseError)) throw error;
-    this.#parts.context.logger.error({}, `the blocking snapshot is given up: ${error.message}`);
-    this.#parts.queue.block([]);
+    this.#dependencies.context.logger.error({}, `the blocking snapshot was abandoned: ${error.message}`);
+    this.#dependencies.queue.block([]);
     await this.#incremental.onQueueChanged();
   }
 
-  #hasChores(): boolean {
+  #needsMaintenance(): boolean {
     if (!this.#stream.isBetweenTransactions) return false;
     const { checkpoint, heartbeat, xmin } = this.#due;
     return checkpoint || heartbeat || xmin || this.#kafkaSignals?.next !== undefined || this.#wantsRows();
   }
 
   #wantsRows(): boolean {
-    return this.#snapshot === undefined && (this.#parts.queue.blocking.length > 0 || this.#incremental.wantsChunk);
+    return (
+      this.#snapshot === undefined && (this.#dependencies.queue.blocking.length > 0 || this.#incremental.wantsChunk)
+    );
   }
 
   /** Does the work that is allowed only between transactions: Kafka signals, starting snapshots, heartbeats and idle offsets. */
-  async *#doChores(): AsyncGenerator<SourceItem[]> {
-    const { context, records, queue } = this.#parts;
+  async *#runMaintenance(): AsyncGenerator<SourceItem[]> {
+    const { context, records, queue } = this.#dependencies;
     const batch: SourceItem[] = [];
     const signal = this.#kafkaSignals?.next;
     if (signal !== undefined) {
       await this.#onSignal(signal.row);
       queue.signalOffset = signal.offset;
-      this.#stream.extras = queue.offsetFields();
+      this.#stream.snapshotFields = queue.offsetFields();
       this.#stream.checkpoint(batch);
       this.#kafkaSignals!.release();
     }
     if (this.#wantsRows()) {
       if (queue.blocking.length > 0)
-        this.#snapshot = await Snapshot.besideSlot(this.#parts).catch((error) => this.#giveUpBlocking(error));
+        this.#snapshot = await Snapshot.withTemporarySlot(this.#dependencies).catch((error) =>
+          this.#abandonBlockingSnapshot(error),
+        );
       else await this.#incremental.openWindow();
       this.#replication.requestKeepalive();
     }
@@ -261,6 +270,6 @@ export class StreamingTask implements SourceTask {
 
   #onHeartbeatError(error: Error): void {
     if (!(error instanceof DatabaseError)) throw error;
-    this.#parts.context.logger.warn({}, `heartbeat.action.query has failed: ${error.message}`);
+    this.#dependencies.context.logger.warn({}, `heartbeat.action.query has failed: ${error.message}`);
   }
 }

@@ -2,14 +2,14 @@
 import { ConfigError, type Problem } from '@skarab/connector';
 import { columnRules } from '../core/column-rules.ts';
 import { snapshotPolicy } from '../core/start-plan.ts';
-import { inSession, type SourceContext } from './sessions.ts';
+import { inSession, type SourceContext } from './connections.ts';
 
 /** Reads `wal_level`, the server version, and whether the user may replicate. The REPLICATION attribute is not inherited, but Amazon RDS grants it through role membership. */
 const CHECKS = `select current_setting('wal_level'), current_setting('server_version_num'), rolsuper or rolreplication or exists(
     select from pg_roles r where r.rolname in ('rds_replication', 'rds_superuser', 'rdsadmin', 'rdsrepladmin') and pg_has_role(r.oid, 'member'))
   from pg_roles where rolname = current_user`;
 
-function conflictsOf({ settings, properties }: SourceContext): Problem[] {
+function findConflicts({ settings, properties }: SourceContext): Problem[] {
   const problems = (['schema', 'table', 'column', 'message.prefix'] as const)
     .filter((name) => settings[`${name}.include.list`] && settings[`${name}.exclude.list`])
     .map((name) => ({
@@ -27,7 +27,7 @@ function conflictsOf({ settings, properties }: SourceContext): Problem[] {
   return problems;
 }
 
-async function problemsOfDatabase(context: SourceContext): Promise<Problem[]> {
+async function validateDatabase(context: SourceContext): Promise<Problem[]> {
   const [row] = await inSession(context, 'catalog', context.signal, (connection) => connection.query(CHECKS));
   const [walLevel, version, mayReplicate] = row!;
   const { streams } = snapshotPolicy(context.settings, undefined);
@@ -44,9 +44,9 @@ async function problemsOfDatabase(context: SourceContext): Promise<Problem[]> {
 }
 
 export async function validateSource(context: SourceContext): Promise<Problem[]> {
-  const conflicts = conflictsOf(context);
+  const conflicts = findConflicts(context);
   if (conflicts.length > 0) return conflicts;
-  return problemsOfDatabase(context).catch((error: Error) => [
+  return validateDatabase(context).catch((error: Error) => [
     { setting: 'database.hostname', message: `Error while validating connector config: ${error.message}` },
   ]);
 }

@@ -54,7 +54,7 @@ const settings = {
     { default: 'error' },
   ),
   'table.expand.json.payload': setting.boolean(
-    'Whether a payload with JSON becomes a struct. One that has no schema stays a text.',
+    'Whether a payload with JSON becomes a struct. If no schema can be inferred, it stays a string.',
     { default: false },
   ),
   'table.json.payload.null.behavior': setting.choice(
@@ -137,7 +137,7 @@ class Outbox {
         .map(({ name, column: from }) => ({ name, ...column(from) }));
     const routedBy = column(given['route.by.field']).value;
     if (typeof routedBy !== 'string')
-      throw new DataError(`The column ${given['route.by.field']} of an outbox event must be a text that is not null`);
+      throw new DataError(`The column ${given['route.by.field']} of an outbox event must be a non-null string`);
     const key = column(given['table.field.event.key']);
     const payload = this.#expanded(column(given['table.field.event.payload']));
     const isEmpty = payload.value === null || (typeof payload.value === 'string' && payload.value.trim() === '');
@@ -176,7 +176,7 @@ class Outbox {
       // Do not log a SyntaxError's message, because it quotes the payload.
       this.#logger.warn(
         {},
-        `a payload stays a text: ${error instanceof TypeError ? error.message : 'it is no valid JSON'}`,
+        `a payload stays a string: ${error instanceof TypeError ? error.message : 'it is not valid JSON'}`,
       );
       return payload;
     }

@@ -19,7 +19,7 @@ const SYNTAX: JsonSyntax = {
 /** An integer becomes a bigint, so that `1` and `1.0` differ. */
 const parse = (text: string): unknown => parseJsonTree(text, SYNTAX, toBigintOrDouble);
 
-const entriesOf = (node: object, { names }: ExpansionOptions): [string, unknown][] =>
+const fieldsOf = (node: object, { names }: ExpansionOptions): [string, unknown][] =>
   Array.from(node as Map<string, unknown>, ([name, value]) => [adjustFieldName(name, names), value]);
 
 function schemaFor(node: unknown, name: string | undefined, options: ExpansionOptions): Schema | undefined {
@@ -32,7 +32,7 @@ function schemaFor(node: unknown, name: string | undefined, options: ExpansionOp
     return node === BigInt.asIntN(32, node) ? schemaOf.int32(OPTIONAL) : schemaOf.int64(OPTIONAL);
   }
   if (Array.isArray(node)) return arraySchemaFor(node, name, options);
-  const fields = entriesOf(node as object, options).flatMap(([field, value]) => {
+  const fields = fieldsOf(node as object, options).flatMap(([field, value]) => {
     const schema = schemaFor(value, name ? `${name}.${field}` : field, options);
     return schema === undefined ? [] : { name: field, schema };
   });
@@ -67,7 +67,7 @@ function valueFor(node: unknown, schema: Schema, options: ExpansionOptions): unk
   if (node == null) return null;
   if (schema.type === 'array') return (node as unknown[]).map((item) => valueFor(item, schema.items, options));
   if (schema.type !== 'struct') return schema.type === 'int32' ? Number(node) : node;
-  const values = new Map(entriesOf(node as object, options));
+  const values = new Map(fieldsOf(node as object, options));
   return Object.fromEntries(
     schema.fields.map((field) => [field.name, valueFor(values.get(field.name), field.schema, options)]),
   );
@@ -77,6 +77,6 @@ function valueFor(node: unknown, schema: Schema, options: ExpansionOptions): unk
 export function expandJson(text: string, name: string, options: ExpansionOptions): Data & { readonly schema: Schema } {
   const node = /^[{[]/.test(text) ? parse(text) : undefined;
   const schema = node === undefined ? undefined : schemaFor(node, name, options);
-  if (schema === undefined) throw new TypeError('it is no JSON object');
+  if (schema === undefined) throw new TypeError('it is not a JSON object');
   return { schema, value: valueFor(node, schema, options) };
 }

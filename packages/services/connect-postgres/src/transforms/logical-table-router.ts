@@ -42,7 +42,7 @@ const settingsWith = (keyField: string) => ({
 });
 
 /** Computes the new topic name and schema mappings for one original topic. The new name is empty if `topic.regex` does not match. */
-function routeOf(old: string, settings: SettingsOf<ReturnType<typeof settingsWith>>) {
+function createRoute(old: string, settings: SettingsOf<ReturnType<typeof settingsWith>>) {
   const [keyRegex, keyReplacement] = [settings['key.field.regex'], settings['key.field.replacement']];
   const added = settings['key.enforce.uniqueness']
     ? [{ name: settings['key.field.name'], schema: schemaOf.string() }]
@@ -83,11 +83,11 @@ function router(className: string, keyField: string) {
           keyReplacement,
           'key.field.replacement must be non-empty if key.field.regex is set.',
         );
-      const routes = new Map<string, ReturnType<typeof routeOf>>();
+      const routes = new Map<string, ReturnType<typeof createRoute>>();
       return (record) => {
         if (routes.size >= MAX_ROUTES) routes.clear();
         const { topic, keyPart, keySchemaOf, envelopeOf } = getOrInsert(routes, record.topic, () =>
-          routeOf(record.topic, settings),
+          createRoute(record.topic, settings),
         );
         if (topic === '') return record;
         const valueSchema = isChangeEvent(record) ? envelopeOf(record.valueSchema) : record.valueSchema;

@@ -6,14 +6,14 @@
 import { Buffer } from 'node:buffer';
 import { DataError, type SinkRecord } from '@skarab/connector';
 import type { S3Settings } from '../s3-settings.ts';
-import type { Place, Placement } from './placement.ts';
-import type { FoundPlan, Plan } from './plan.ts';
-import { type Formats, partsOf, RecordFile } from './record-file.ts';
+import type { Partitioner, RecordLocation } from './partitioner.ts';
+import type { Plan, RecoveredPlan } from './plan.ts';
+import { encodeParts, type Formats, RecordFile } from './record-file.ts';
 
 /** The settings, partitioner and formats that all partitions of a task share. */
-export interface Layout {
+export interface FileLayout {
   readonly settings: S3Settings;
-  readonly placement: Placement;
+  readonly partitioner: Partitioner;
   readonly formats: Formats;
 }
 
@@ -43,17 +43,17 @@ export class PartitionFiles {
   readonly closed: ClosedFiles[] = [];
   /** The number of records that were skipped because they are already in the bucket. */
   skippedCount = 0;
-  readonly #layout: Layout;
+  readonly #layout: FileLayout;
   /** The plan stored by the partition's previous owner. It is cleared once consumption has passed its end. */
-  #found: FoundPlan | undefined;
+  #recovered: RecoveredPlan | undefined;
   #open: OpenFiles | undefined;
   #startOffset: number | undefined;
   #nextOffset = 0;
   #maxTimestamp = -1;
 
-  constructor(layout: Layout, found: FoundPlan | undefined) {
+  constructor(layout: FileLayout, recovered: RecoveredPlan | undefined) {
     this.#layout = layout;
-    this.#found = found;
+    this.#recovered = recovered;
   }
 
   /** The memory used by the open files, in bytes. */
@@ -65,7 +65,7 @@ export class PartitionFiles {
 
   /** Whether there are open files that `close` may rotate. Files that are rebuilt for a recovered plan close only at that plan's end. */
   get canClose(): boolean {
-    return this.#open !== undefined && this.#found === undefined;
+    return this.#open !== undefined && this.#recovered === undefined;
   }
 
   /** The time at which the open files are due for rotation, or Infinity. Call `advance` then. */
@@ -81,14 +81,14 @@ export class PartitionFiles {
   /** Adds a record to its file. Errors: `DataError`; the record's offset still counts as consumed. */
   add(record: SinkRecord, nowMs: number): void {
     const { offset } = record.origin;
-    if (offset < this.#nextOffset) this.#startAgain();
-    if (this.#found !== undefined && !covers(this.#found.plan, record)) this.#leaveFoundPlan(offset);
+    if (offset < this.#nextOffset) this.#resetOffsetRange();
+    if (this.#recovered !== undefined && !covers(this.#recovered.plan, record)) this.#finishRecoveredPlan(offset);
     this.#startOffset ??= offset;
     try {
       if (record.value === null && !this.#writesTombstone()) return;
-      const place = this.#layout.placement.placeOf(record, nowMs);
-      if (this.#found === undefined) this.#append(record, place, nowMs);
-      else this.#repeat(this.#found, record, place);
+      const location = this.#layout.partitioner.locate(record, nowMs);
+      if (this.#recovered === undefined) this.#append(record, location, nowMs);
+      else this.#replay(this.#recovered, record, location);
     } finally {
       this.#nextOffset = offset + 1;
       this.#maxTimestamp = Math.max(this.#maxTimestamp, record.timestamp ?? -1);
@@ -99,7 +99,8 @@ export class PartitionFiles {
 
   /** Closes the open files if they are due for rotation, or if the consumer's position has reached the end of the recovered plan. */
   advance(position: number, nowMs: number): void {
-    if (this.#found !== undefined && position >= this.#found.plan.nextOffset) this.#leaveFoundPlan(position);
+    if (this.#recovered !== undefined && position >= this.#recovered.plan.nextOffset)
+      this.#finishRecoveredPlan(position);
     if (nowMs >= this.dueMs) this.close();
   }
 
@@ -113,8 +114,8 @@ export class PartitionFiles {
   }
 
   /** Starts a new offset range after the offsets have gone backwards, which means that the topic was truncated or recreated. The open files are closed and kept. */
-  #startAgain(): void {
-    if (this.#found !== undefined) this.#leaveFoundPlan(0);
+  #resetOffsetRange(): void {
+    if (this.#recovered !== undefined) this.#finishRecoveredPlan(0);
     this.close();
     this.#startOffset = undefined;
   }
@@ -127,10 +128,10 @@ export class PartitionFiles {
   }
 
   /** Finishes the recovered plan. If `position` is before the plan's end, the topic has different records now, so the plan's offset range is forgotten. */
-  #leaveFoundPlan(position: number): void {
-    const { plan } = this.#found!;
+  #finishRecoveredPlan(position: number): void {
+    const { plan } = this.#recovered!;
     this.#finish(undefined);
-    this.#found = undefined;
+    this.#recovered = undefined;
     if (position < plan.nextOffset) return;
     this.#startOffset = plan.startOffset;
     this.#maxTimestamp = Math.max(this.#maxTimestamp, plan.maxTimestamp);
@@ -143,43 +144,43 @@ export class PartitionFiles {
     return behavior === 'write';
   }
 
-  #append(record: SinkRecord, place: Place, nowMs: number): void {
+  #append(record: SinkRecord, location: RecordLocation, nowMs: number): void {
     const { settings, formats } = this.#layout;
-    const existing = this.#open?.byDirectory.get(place.directory);
-    const fitted = existing === undefined ? record : existing.fitted(record, settings);
-    if (fitted === undefined || this.#mustCloseBefore(place, existing === undefined)) this.close();
-    const kept = this.#open?.byDirectory.get(place.directory);
-    const file = kept ?? new RecordFile(place.directory, this.#stemOf(record, place), record);
-    file.append(partsOf(kept === undefined ? record : fitted!, formats));
-    this.#keep(file, record, place, nowMs);
+    const existing = this.#open?.byDirectory.get(location.directory);
+    const projected = existing === undefined ? record : existing.project(record, settings);
+    if (projected === undefined || this.#mustCloseBefore(location, existing === undefined)) this.close();
+    const kept = this.#open?.byDirectory.get(location.directory);
+    const file = kept ?? new RecordFile(location.directory, this.#buildStem(record, location), record);
+    file.append(encodeParts(kept === undefined ? record : projected!, formats));
+    this.#keep(file, record, location, nowMs);
   }
 
   /** Handles a record that the recovered plan covers: adds it to its file if that is missing from the bucket, and otherwise skips it. */
-  #repeat({ plan, missing }: FoundPlan, record: SinkRecord, place: Place): void {
+  #replay({ plan, missing }: RecoveredPlan, record: SinkRecord, location: RecordLocation): void {
     const { settings, formats } = this.#layout;
     // Do not look up a single file by directory: with wall-clock partitioning, a plan has one file, and its directory cannot be recomputed.
     const planned =
-      plan.files.length === 1 ? plan.files[0] : plan.files.find((one) => one.directory === place.directory);
+      plan.files.length === 1 ? plan.files[0] : plan.files.find((one) => one.directory === location.directory);
     if (record.origin.offset < plan.fromOffset || missing.length === 0 || (planned && !missing.includes(planned))) {
       // Encode the record anyway, so that a bad record is rejected again. Its first rejection may not have reached the dead letter queue.
-      partsOf(record, formats);
+      encodeParts(record, formats);
       this.skippedCount++;
       return;
     }
-    const { directory, stem } = planned ?? { directory: place.directory, stem: this.#stemOf(record, place) };
+    const { directory, stem } = planned ?? { directory: location.directory, stem: this.#buildStem(record, location) };
     const file = this.#open?.byDirectory.get(directory) ?? new RecordFile(directory, stem, record);
-    const fitted = file.fitted(record, settings);
-    if (fitted === undefined)
+    const projected = file.project(record, settings);
+    if (projected === undefined)
       throw new DataError(`The record does not have the schema of ${stem}, which was planned with other settings`);
-    file.append(partsOf(fitted, formats));
-    this.#keep(file, record, place, 0);
+    file.append(encodeParts(projected, formats));
+    this.#keep(file, record, location, 0);
   }
 
-  #keep(file: RecordFile, record: SinkRecord, place: Place, nowMs: number): void {
+  #keep(file: RecordFile, record: SinkRecord, location: RecordLocation, nowMs: number): void {
     this.#open ??= {
       fromOffset: record.origin.offset,
-      firstTimeMs: place.timeMs,
-      dueMs: this.#layout.placement.closingTimeOf(nowMs),
+      firstTimeMs: location.timeMs,
+      dueMs: this.#layout.partitioner.nextRotationMs(nowMs),
       byDirectory: new Map(),
       recordCount: 0,
     };
@@ -187,11 +188,11 @@ export class PartitionFiles {
     this.#open.recordCount++;
   }
 
-  #mustCloseBefore({ timeMs }: Place, isNewDirectory: boolean): boolean {
-    const { settings, placement } = this.#layout;
+  #mustCloseBefore({ timeMs }: RecordLocation, isNewDirectory: boolean): boolean {
+    const { settings, partitioner } = this.#layout;
     if (this.#open === undefined) return false;
     const { firstTimeMs, byDirectory } = this.#open;
-    if (isNewDirectory && (placement.usesWallClock || byDirectory.size === settings['partitioner.max.open.files']))
+    if (isNewDirectory && (partitioner.usesWallClock || byDirectory.size === settings['partitioner.max.open.files']))
       return true;
     const intervalMs = settings['rotate.interval.ms'];
     if (intervalMs <= 0 || timeMs === undefined || firstTimeMs === undefined) return false;
@@ -199,7 +200,7 @@ export class PartitionFiles {
   }
 
   /** Builds the object key without its extension. It uses the original topic name, so two topics that transforms route to one directory cannot overwrite each other's files. */
-  #stemOf({ origin }: SinkRecord, { directory }: Place): string {
+  #buildStem({ origin }: SinkRecord, { directory }: RecordLocation): string {
     const { settings } = this.#layout;
     const offset = String(origin.offset).padStart(settings['filename.offset.zero.pad.width'], '0');
     const stem = keyOf(settings, directory, [origin.topic, origin.partition, offset].join(settings['file.delim']));

@@ -36,7 +36,7 @@ export interface PlannedFile {
 }
 
 /** A stored plan that a task read when it was assigned the partition. */
-export interface FoundPlan {
+export interface RecoveredPlan {
   readonly plan: Plan;
   /** The plan's files that have at least one object missing from the bucket. */
   readonly missing: readonly PlannedFile[];

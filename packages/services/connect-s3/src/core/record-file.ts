@@ -2,7 +2,7 @@
 import { javaText } from '@skarab/connect-plugins/data';
 import { type Data, type Schema, type SinkRecord, schemaOf } from '@skarab/connector';
 import type { FileWriter, Format } from '../formats/format.ts';
-import { projectionOf } from '../formats/projection.ts';
+import { findProjection } from '../formats/projection.ts';
 import type { S3Settings } from '../s3-settings.ts';
 import type { PlannedFile } from './plan.ts';
 
@@ -14,7 +14,7 @@ export interface Formats {
 }
 
 /** The encoded value, key or headers of one record. */
-export interface Part {
+export interface EncodedPart {
   /** The suffix of the object's key, such as `.keys.avro`. */
   readonly suffix: string;
   readonly format: Format;
@@ -27,8 +27,8 @@ const FILE_OVERHEAD = 1024;
 const HEADERS = schemaOf.array(schemaOf.struct({ key: schemaOf.string(), value: schemaOf.string({ optional: true }) }));
 
 /** Encodes a record's value, and its key and headers if those are stored. A tombstone has no value part. Errors: `DataError`. */
-export function partsOf(record: SinkRecord, formats: Formats): Part[] {
-  const parts: Part[] = [];
+export function encodeParts(record: SinkRecord, formats: Formats): EncodedPart[] {
+  const parts: EncodedPart[] = [];
   const add = (infix: string, format: Format, data: Data): number =>
     parts.push({ suffix: infix + format.extension, format, schema: data.schema, row: format.encode(data) });
   if (record.value !== null) add('', formats.value, { schema: record.valueSchema, value: record.value });
@@ -72,14 +72,14 @@ export class RecordFile implements PlannedFile {
   }
 
   /** Projects a record to this file's schema. Returns undefined if the schemas are incompatible, so the file must be rotated. */
-  fitted(record: SinkRecord, settings: S3Settings): SinkRecord | undefined {
-    if (settings['store.kafka.keys'] && !projectionOf(record.keySchema, this.#keySchema, 'NONE')) return undefined;
+  project(record: SinkRecord, settings: S3Settings): SinkRecord | undefined {
+    if (settings['store.kafka.keys'] && !findProjection(record.keySchema, this.#keySchema, 'NONE')) return undefined;
     if (record.valueSchema === this.#valueSchema || record.value === null) return record;
-    const project = projectionOf(record.valueSchema, this.#valueSchema, settings['schema.compatibility']);
+    const project = findProjection(record.valueSchema, this.#valueSchema, settings['schema.compatibility']);
     return project && { ...record, valueSchema: this.#valueSchema, value: project(record.value) };
   }
 
-  append(parts: readonly Part[]): void {
+  append(parts: readonly EncodedPart[]): void {
     for (const { suffix, format, schema, row } of parts) {
       if (!this.#writers.has(suffix)) this.#writers.set(suffix, format.open(schema));
       this.#writers.get(suffix)!.append(row);

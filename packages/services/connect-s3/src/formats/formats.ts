@@ -17,7 +17,7 @@ export async function openFormats({
 }: ConnectorContext<typeof s3Settings>): Promise<{ formats: Formats; release: () => void }> {
   const parquet = new ParquetFormat(settings['parquet.codec']);
   const gzipLevel = settings['s3.compression.type'] === 'gzip' ? settings['s3.compression.level'] : undefined;
-  const formatOf = async (className: string): Promise<Format> => {
+  const createFormat = async (className: string): Promise<Format> => {
     switch (formatNameOf(className)) {
       case 'parquet':
         return parquet;
@@ -35,9 +35,9 @@ export async function openFormats({
     }
   };
   const formats = {
-    value: await formatOf(settings['format.class']),
-    key: settings['store.kafka.keys'] ? await formatOf(settings['keys.format.class']) : undefined,
-    headers: settings['store.kafka.headers'] ? await formatOf(settings['headers.format.class']) : undefined,
+    value: await createFormat(settings['format.class']),
+    key: settings['store.kafka.keys'] ? await createFormat(settings['keys.format.class']) : undefined,
+    headers: settings['store.kafka.headers'] ? await createFormat(settings['headers.format.class']) : undefined,
   };
   return { formats, release: () => parquet.close() };
 }

@@ -5,7 +5,7 @@ import { type Data, DataError, perSchema, type Schema } from '@skarab/connector'
 import { CallableThread, transferring } from '@skarab/threads/calls';
 import type { S3Settings } from '../s3-settings.ts';
 import type { FileWriter, Format } from './format.ts';
-import { type SchemaElement, tableOf } from './parquet-schema.ts';
+import { mapSchema, type SchemaElement } from './parquet-schema.ts';
 
 type Codec = S3Settings['parquet.codec'];
 
@@ -29,7 +29,7 @@ const MAX_BLOCK_ROWS = 128;
 export class ParquetFormat implements Format<unknown[]> {
   readonly extension: string;
   readonly #codec: Codec;
-  readonly #tableOf = perSchema(tableOf);
+  readonly #mapSchema = perSchema(mapSchema);
   readonly #oneAtATime = new ConcurrencyLimit(1);
   readonly #closed = new AbortController();
   #thread: CallableThread<ParquetThread> | undefined;
@@ -42,11 +42,11 @@ export class ParquetFormat implements Format<unknown[]> {
   encode({ schema, value }: Data): unknown[] {
     if (schema === undefined)
       throw new DataError('Parquet needs records with schemas; use Avro, Protobuf, or JSON with schemas');
-    return this.#tableOf(schema).rowOf(value);
+    return this.#mapSchema(schema).rowOf(value);
   }
 
   open(schema: Schema | undefined): FileWriter<unknown[]> {
-    const { elements, names } = this.#tableOf(schema!);
+    const { elements, names } = this.#mapSchema(schema!);
     const blocks: Uint8Array[] = [];
     let [rows, size, rowSize]: [unknown[][], number, number] = [[], 0, 0];
     const endBlock = (): void => {

@@ -44,26 +44,26 @@ const LOGICAL: Readonly<Record<string, Leaf>> = {
 };
 
 /** Maps a value schema to Parquet columns: one per field for a struct, and otherwise a single column named `value`. Errors: `DataError` for a struct without fields. */
-export function tableOf(schema: Schema): Table {
+export function mapSchema(schema: Schema): Table {
   const isStruct = schema.type === 'struct';
   const fields = isStruct ? schema.fields : [{ name: 'value', schema }];
-  const nodes = fields.map((field) => nodeOf(field.name, field.schema));
+  const nodes = fields.map((field) => mapField(field.name, field.schema));
   const names = fields.map(({ name }) => name);
   const rowOf = (value: unknown): unknown[] => {
     if (isStruct && !typeCheckOf(schema)(value)) throw invalidType(schema, value);
     return nodes.map(({ convert }, index) => convert(isStruct ? fieldOf(value as never, names[index]!) : value));
   };
-  return { elements: groupOf({ name: 'root' }, nodes), names, rowOf };
+  return { elements: buildGroup({ name: 'root' }, nodes), names, rowOf };
 }
 
-function groupOf(element: SchemaElement, children: readonly Pick<Node, 'elements'>[]): SchemaElement[] {
+function buildGroup(element: SchemaElement, children: readonly Pick<Node, 'elements'>[]): SchemaElement[] {
   if (children.length === 0)
     throw new DataError(`Parquet cannot store the struct ${element.name}, which has no fields`);
   return [{ ...element, num_children: children.length }, ...children.flatMap(({ elements }) => elements)];
 }
 
-function nodeOf(name: string, schema: Schema): Node {
-  const { elements, convert } = presentNodeOf(
+function mapField(name: string, schema: Schema): Node {
+  const { elements, convert } = mapNonNullField(
     { name, repetition_type: schema.optional ? 'OPTIONAL' : 'REQUIRED' },
     schema,
   );
@@ -79,30 +79,30 @@ function nodeOf(name: string, schema: Schema): Node {
   };
 }
 
-function presentNodeOf(element: SchemaElement, schema: Schema): Node {
+function mapNonNullField(element: SchemaElement, schema: Schema): Node {
   if (schema.type === 'struct') {
-    const fields = schema.fields.map(({ name, schema: part }) => ({ name, ...nodeOf(name, part) }));
+    const fields = schema.fields.map(({ name, schema: part }) => ({ name, ...mapField(name, part) }));
     const convert = (struct: unknown): unknown =>
       Object.fromEntries(fields.map((field) => [field.name, field.convert(fieldOf(struct as never, field.name))]));
-    return { elements: groupOf(element, fields), convert };
+    return { elements: buildGroup(element, fields), convert };
   }
   if (schema.type === 'array') {
-    const item = nodeOf('element', schema.items);
-    const list = groupOf({ name: 'list', repetition_type: 'REPEATED' }, [item]);
+    const item = mapField('element', schema.items);
+    const list = buildGroup({ name: 'list', repetition_type: 'REPEATED' }, [item]);
     const convert = (items: unknown): unknown => Array.from(items as unknown[], item.convert);
-    return { elements: groupOf({ ...element, converted_type: 'LIST' }, [{ elements: list }]), convert };
+    return { elements: buildGroup({ ...element, converted_type: 'LIST' }, [{ elements: list }]), convert };
   }
   if (schema.type === 'map') {
-    const [key, value] = [nodeOf('key', { ...schema.keys, optional: false }), nodeOf('value', schema.values)];
-    const entries = groupOf({ name: 'key_value', repetition_type: 'REPEATED' }, [key, value]);
+    const [key, value] = [mapField('key', { ...schema.keys, optional: false }), mapField('value', schema.values)];
+    const entries = buildGroup({ name: 'key_value', repetition_type: 'REPEATED' }, [key, value]);
     const convert = (map: unknown): unknown =>
       Array.from(map as Map<unknown, unknown>, (entry) => ({
         key: key.convert(entry[0]),
         value: value.convert(entry[1]),
       }));
-    return { elements: groupOf({ ...element, converted_type: 'MAP' }, [{ elements: entries }]), convert };
+    return { elements: buildGroup({ ...element, converted_type: 'MAP' }, [{ elements: entries }]), convert };
   }
-  if (schema.name === LogicalType.decimal) return decimalNodeOf(element, schema);
+  if (schema.name === LogicalType.decimal) return mapDecimal(element, schema);
   const leaf = LOGICAL[`${schema.type} ${schema.name}`] ?? PRIMITIVES[schema.type];
   // Copy byte arrays. They are views into the fetch response, and would keep all of it in memory.
   const convert = (value: unknown): unknown => (value instanceof Uint8Array ? new Uint8Array(value) : value);
@@ -110,7 +110,7 @@ function presentNodeOf(element: SchemaElement, schema: Schema): Node {
 }
 
 /** Maps a decimal. The scale and precision are adjusted, because Parquet allows neither a negative scale nor one above the precision. */
-function decimalNodeOf(element: SchemaElement, schema: Schema): Node {
+function mapDecimal(element: SchemaElement, schema: Schema): Node {
   const declared = Number(schema.parameters?.['connect.decimal.precision'] ?? Number.NaN);
   const scale = Math.max(0, scaleOf(schema));
   const precision = Math.max(scale, declared > 0 ? declared + scale - scaleOf(schema) : USUAL_PRECISION);

@@ -9,10 +9,10 @@ export type Project = (value: unknown) => unknown;
 const same: Project = (value) => value;
 
 /** Caches the conversion for each pair of source and target schemas. Null means that they are incompatible. */
-const conversions = perSchema((from: Schema) => perSchema((to: Schema) => conversionOf(from, to) ?? null));
+const conversions = perSchema((from: Schema) => perSchema((to: Schema) => buildConversion(from, to) ?? null));
 
 /** Returns a function that projects values from a record's schema to a file's schema, or undefined if `compatibility` does not allow it. */
-export function projectionOf(
+export function findProjection(
   from: Schema | undefined,
   to: Schema | undefined,
   compatibility: S3Settings['schema.compatibility'],
@@ -26,19 +26,19 @@ export function projectionOf(
 }
 
 /** Builds the conversion between two schemas, or returns undefined. Only structs are converted, by adding and dropping fields. */
-function conversionOf(from: Schema, to: Schema): Project | undefined {
+function buildConversion(from: Schema, to: Schema): Project | undefined {
   if (isDeepStrictEqual(from, to)) return same;
   if (from.type !== 'struct' || to.type !== 'struct' || from.name !== to.name) return undefined;
-  return from.optional && !to.optional ? undefined : structConversionOf(from, to);
+  return from.optional && !to.optional ? undefined : buildStructConversion(from, to);
 }
 
-function structConversionOf(from: StructSchema, to: StructSchema): Project | undefined {
+function buildStructConversion(from: StructSchema, to: StructSchema): Project | undefined {
   const fields: [name: string, project: Project][] = [];
   for (const { name, schema } of to.fields) {
     const source = from.fields.find((field) => field.name === name);
     const hasFallback = schema.optional || schema.defaultValue !== undefined;
     const fallback = hasFallback ? () => schema.defaultValue ?? null : undefined;
-    const project = source === undefined ? fallback : conversionOf(source.schema, schema);
+    const project = source === undefined ? fallback : buildConversion(source.schema, schema);
     if (project === undefined) return undefined;
     fields.push([name, project]);
   }

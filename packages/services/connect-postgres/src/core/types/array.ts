@@ -1,7 +1,7 @@
 /** Parses one-dimensional PostgreSQL arrays. */
 import { DataError, schemaOf } from '@skarab/connector';
 import type { ColumnType } from './column-type.ts';
-import { unescaped } from './texts.ts';
+import { unescaped } from './strings.ts';
 
 function endOfQuotes(text: string, start: number): number {
   let at = start + 1;
@@ -27,7 +27,7 @@ function parseArray(text: string, delimiter: string, parse: (text: string) => un
   return values;
 }
 
-export function arrayOf(element: ColumnType, allowsNulls: boolean, delimiter = ','): ColumnType {
+export function arrayType(element: ColumnType, allowsNulls: boolean, delimiter = ','): ColumnType {
   const { type, name } = element.schema;
   // The value for an unchanged TOAST array. As in Debezium, a numeric array gets one element for each byte of the placeholder.
   const placeholder = (bytes: Buffer): unknown[] => {

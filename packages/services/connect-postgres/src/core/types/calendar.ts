@@ -1,7 +1,7 @@
 /** Parses and formats dates and times in PostgreSQL's ISO style. `Date` is not used, because it lacks microseconds and PostgreSQL's range of years. */
 
 /** A date and a time of day. The year 1 BC is 0. */
-export interface Moment {
+export interface DateTimeFields {
   year: number;
   month: number;
   day: number;
@@ -17,7 +17,7 @@ const twoDigits = (text: string, at: number): number => text.charCodeAt(at) * 10
 const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
 
 /** Parses a date, a time or a timestamp, with an optional UTC offset, such as `0044-03-15 12:00:00.5+05:30 BC`. Missing parts default to 1970-01-01 00:00 UTC. */
-export function parseMoment(text: string): Moment {
+export function parseDateTime(text: string): DateTimeFields {
   const moment = { year: 1970, month: 1, day: 1, hour: 0, minute: 0, second: 0, micros: 0, offsetSeconds: 0 };
   let at = 0;
   if (text[2] !== ':') {
@@ -43,18 +43,18 @@ export function parseMoment(text: string): Moment {
 }
 
 /** Returns the days since 1970-01-01 in the proleptic Gregorian calendar. Source: Howard Hinnant's `days_from_civil`. */
-export function epochDays({ year, month, day }: Moment): number {
+export function epochDays({ year, month, day }: DateTimeFields): number {
   const marchYear = month <= 2 ? year - 1 : year;
   const dayOfYear = Math.floor((153 * (month + (month > 2 ? -3 : 9)) + 2) / 5) + day - 1;
   const leapDays = Math.floor(marchYear / 4) - Math.floor(marchYear / 100) + Math.floor(marchYear / 400);
   return marchYear * 365 + leapDays + dayOfYear - 719_468;
 }
 
-export function microsOfDay({ hour, minute, second, micros }: Moment): number {
+export function microsOfDay({ hour, minute, second, micros }: DateTimeFields): number {
   return (hour * 3600 + minute * 60 + second) * 1e6 + micros;
 }
 
-export function epochMicros(moment: Moment): bigint {
+export function epochMicros(moment: DateTimeFields): bigint {
   const days = epochDays(moment);
   const micros = days * 86_400e6 + microsOfDay(moment);
   return Math.abs(days) < 100_000 ? BigInt(micros) : BigInt(days) * 86_400_000_000n + BigInt(microsOfDay(moment));
@@ -63,7 +63,7 @@ export function epochMicros(moment: Moment): bigint {
 const padded = (value: number, width = 2): string => String(value).padStart(width, '0');
 
 /** Formats a date as Java's `LocalDate` does: negative years and years above 9999 get a sign. */
-export function isoDate({ year, month, day }: Moment): string {
+export function isoDate({ year, month, day }: DateTimeFields): string {
   const sign = year > 9999 ? '+' : '';
   return `${year < 0 ? '-' : sign}${padded(Math.abs(year), 4)}-${padded(month)}-${padded(day)}`;
 }

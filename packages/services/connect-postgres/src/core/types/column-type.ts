@@ -41,8 +41,8 @@ export function debezium(name: string, more?: SchemaDetails): SchemaDetails {
 export const OPTIONAL = { optional: true } as const;
 
 /** Resolves a domain, recursively, to its base type and type modifier. */
-export function rootOf(type: CatalogType, modifier: number): { type: CatalogType; modifier: number } {
+export function resolveDomain(type: CatalogType, modifier: number): { type: CatalogType; modifier: number } {
   return type.base === undefined
     ? { type, modifier }
-    : rootOf(type.base.type, modifier === -1 ? type.base.modifier : modifier);
+    : resolveDomain(type.base.type, modifier === -1 ? type.base.modifier : modifier);
 }

@@ -9,7 +9,7 @@ const HAS_SRID = 0x20000000;
 const numbersOf = (text: string): number[] => (text.match(/[^()[\]{}<>,]+/g) ?? []).map(Number);
 
 /** Encodes little-endian WKB. `header` holds the geometry type and the element counts, which precede the coordinates. */
-function wkbOf(header: readonly number[], coordinates: readonly number[]): Buffer {
+function encodeWkb(header: readonly number[], coordinates: readonly number[]): Buffer {
   const bytes = Buffer.alloc(1 + 4 * header.length + 8 * coordinates.length, 1);
   let at = 1;
   for (const word of header) at = bytes.writeUInt32LE(word, at);
@@ -18,19 +18,19 @@ function wkbOf(header: readonly number[], coordinates: readonly number[]): Buffe
 }
 
 const lineString = (coordinates: readonly number[]): Buffer =>
-  wkbOf([LINE_STRING, coordinates.length / 2], coordinates);
+  encodeWkb([LINE_STRING, coordinates.length / 2], coordinates);
 
 function polygon(coordinates: readonly number[]): Buffer {
   const isClosed = coordinates[0] === coordinates.at(-2) && coordinates[1] === coordinates.at(-1);
   const ring = isClosed ? coordinates : [...coordinates, ...coordinates.slice(0, 2)];
-  return wkbOf([POLYGON, 1, ring.length / 2], ring);
+  return encodeWkb([POLYGON, 1, ring.length / 2], ring);
 }
 
 const pointSchema = schemaOf.struct(
   { x: schemaOf.float64(), y: schemaOf.float64(), wkb: schemaOf.bytes(OPTIONAL), srid: schemaOf.int32(OPTIONAL) },
   debezium('data.geometry.Point', { doc: 'Geometry (POINT)' }),
 );
-const pointOf = ([x, y]: readonly number[]) => ({ x, y, wkb: wkbOf([POINT], [x!, y!]), srid: null });
+const pointOf = ([x, y]: readonly number[]) => ({ x, y, wkb: encodeWkb([POINT], [x!, y!]), srid: null });
 
 const geometrySchema = schemaOf.struct(
   {
@@ -76,7 +76,7 @@ export const GEOMETRIC_TYPES: Readonly<Record<string, ColumnType>> = {
   path: shape('path', '[(0,0),(1,0)]', lineString),
   polygon: shape('polygon', '((0,0),(1,0),(0,1))', polygon),
   box: shape('box', '(0,0),(1,1)', ([x1, y1, x2, y2]) =>
-    wkbOf([POLYGON, 1, 5], [x1!, y1!, x1!, y2!, x2!, y2!, x2!, y1!, x1!, y1!]),
+    encodeWkb([POLYGON, 1, 5], [x1!, y1!, x1!, y2!, x2!, y2!, x2!, y1!, x1!, y1!]),
   ),
   circle: {
     schema: schemaOf.struct(

@@ -37,7 +37,7 @@ function toMicros(text: string): bigint {
   return total;
 }
 
-function toIsoText(text: string): string {
+function toIsoString(text: string): string {
   const { years, months, days, hours, minutes, seconds, micros } = parseInterval(text);
   return `P${years}Y${months}M${days}DT${hours}H${minutes}M${(seconds * 1e6 + micros) / 1e6}S`;
 }
@@ -45,7 +45,7 @@ function toIsoText(text: string): string {
 export const interval: TypeMapper = (modifier, settings) => {
   if (settings['time.precision.mode'] !== 'structured')
     return settings['interval.handling.mode'] === 'string'
-      ? { schema: schemaOf.string(debezium('time.Interval')), parse: toIsoText, zero }
+      ? { schema: schemaOf.string(debezium('time.Interval')), parse: toIsoString, zero }
       : { schema: schemaOf.int64(debezium('time.MicroDuration')), parse: toMicros, zero };
   const int32 = schemaOf.int32(OPTIONAL);
   const fields = {

@@ -1,5 +1,5 @@
 /** The length and scale that PostgreSQL's JDBC driver reports for a column. Debezium puts them into schema parameters, and uses them for truncation. */
-import { type CatalogType, rootOf } from './column-type.ts';
+import { type CatalogType, resolveDomain } from './column-type.ts';
 import { precisionAndScale } from './numbers.ts';
 import { precisionOf } from './times.ts';
 
@@ -16,7 +16,7 @@ const LENGTHS = new Map(
 const TIME_LENGTHS = new Map(Object.entries({ time: 8, timetz: 14, timestamp: 22, timestamptz: 28 }));
 
 export function jdbcSizeOf(declared: CatalogType, declaredModifier: number): JdbcSize {
-  const { type, modifier } = rootOf(declared, declaredModifier);
+  const { type, modifier } = resolveDomain(declared, declaredModifier);
   const { name } = type.element ?? type;
   const orUnlimited = (length: number): number => (modifier === -1 ? UNLIMITED : length);
   if (name === 'numeric' && modifier === -1) return { length: 131_089, scale: 0 };

@@ -1,7 +1,15 @@
 /** Dates, times and timestamps in each `time.precision.mode`. */
 import { DataError, type Schema, schemaOf } from '@skarab/connector';
 import type { SourceSettings } from '../settings.ts';
-import { epochDays, epochMicros, isoDate, isoTime, type Moment, microsOfDay, parseMoment } from './calendar.ts';
+import {
+  type DateTimeFields,
+  epochDays,
+  epochMicros,
+  isoDate,
+  isoTime,
+  microsOfDay,
+  parseDateTime,
+} from './calendar.ts';
 import { type ColumnType, debezium, OPTIONAL, type TypeMapper } from './column-type.ts';
 
 const INT64_LIMITS = [-(2n ** 63n), 2n ** 63n - 1n] as const;
@@ -14,14 +22,14 @@ const INFINITE_TEXTS = ['-infinity', 'infinity'] as const;
 export const precisionOf = (modifier: number): number => Math.min(modifier & 0xffff, 6);
 
 /** Builds the mapping for a date or time type. `infinite` has the values for -infinity and infinity, if the type supports them. */
-function momentType(
+function temporalType(
   schema: Schema,
-  convert: (moment: Moment) => unknown,
+  convert: (moment: DateTimeFields) => unknown,
   infinite?: readonly [unknown, unknown],
 ): ColumnType {
-  if (infinite === undefined) return { schema, parse: (text) => convert(parseMoment(text)), zero: '00:00:00' };
+  if (infinite === undefined) return { schema, parse: (text) => convert(parseDateTime(text)), zero: '00:00:00' };
   const parse = (text: string): unknown =>
-    text.endsWith('y') ? infinite[text[0] === '-' ? 0 : 1] : convert(parseMoment(text));
+    text.endsWith('y') ? infinite[text[0] === '-' ? 0 : 1] : convert(parseDateTime(text));
   return { schema, parse, zero: '1970-01-01' };
 }
 
@@ -34,7 +42,7 @@ function structured(name: string, fields: Record<string, Schema>, modifier: numb
   const pick = (all: Record<string, unknown>) =>
     Object.fromEntries(Object.keys(fields).map((field) => [field, all[field] ?? null]));
   const special = (specialValue: string) => pick({ specialValue, precision });
-  return momentType(
+  return temporalType(
     schemaOf.struct(fields, debezium(`time.Structured${name}`)),
     (moment) => pick({ ...moment, nanos: moment.micros * 1000, zoneId: 'Z', precision }),
     'specialValue' in fields ? [special('NEGATIVE_INFINITY'), special('POSITIVE_INFINITY')] : undefined,
@@ -50,42 +58,42 @@ function modeOf(settings: SourceSettings, modifier: number) {
 export const date: TypeMapper = (modifier, { 'time.precision.mode': mode }) => {
   if (mode === 'structured') return structured('Date', { ...DATE_FIELDS, specialValue: string }, modifier);
   if (mode === 'isostring')
-    return momentType(schemaOf.string(debezium('time.IsoDate')), (moment) => `${isoDate(moment)}Z`, INFINITE_TEXTS);
-  return momentType(mode === 'connect' ? schemaOf.date() : schemaOf.int32(debezium('time.Date')), epochDays, [
+    return temporalType(schemaOf.string(debezium('time.IsoDate')), (moment) => `${isoDate(moment)}Z`, INFINITE_TEXTS);
+  return temporalType(mode === 'connect' ? schemaOf.date() : schemaOf.int32(debezium('time.Date')), epochDays, [
     -(2 ** 31),
     2 ** 31 - 1,
   ]);
 };
 
 export const time: TypeMapper = (modifier, settings) => {
-  const millis = (moment: Moment): number => Math.floor(microsOfDay(moment) / 1000);
+  const millis = (moment: DateTimeFields): number => Math.floor(microsOfDay(moment) / 1000);
   switch (modeOf(settings, settings['time.precision.mode'] === 'adaptive' ? modifier : -1)) {
     case 'structured':
       return structured('Time', { ...TIME_FIELDS, precision: int32 }, modifier);
     case 'isostring':
-      return momentType(schemaOf.string(debezium('time.IsoTime')), (moment) => `${isoTime(microsOfDay(moment))}Z`);
+      return temporalType(schemaOf.string(debezium('time.IsoTime')), (moment) => `${isoTime(microsOfDay(moment))}Z`);
     case 'connect':
-      return momentType(schemaOf.time(), millis);
+      return temporalType(schemaOf.time(), millis);
     case 'milliseconds':
-      return momentType(schemaOf.int32(debezium('time.Time')), millis);
+      return temporalType(schemaOf.int32(debezium('time.Time')), millis);
     case 'microseconds':
-      return momentType(schemaOf.int64(debezium('time.MicroTime')), (moment) => BigInt(microsOfDay(moment)));
+      return temporalType(schemaOf.int64(debezium('time.MicroTime')), (moment) => BigInt(microsOfDay(moment)));
     case 'nanoseconds':
-      return momentType(schemaOf.int64(debezium('time.NanoTime')), (moment) => BigInt(microsOfDay(moment) * 1000));
+      return temporalType(schemaOf.int64(debezium('time.NanoTime')), (moment) => BigInt(microsOfDay(moment) * 1000));
   }
 };
 
 export const timetz: TypeMapper = (modifier, settings) => {
   if (settings['time.precision.mode'] === 'structured')
     return structured('ZonedTime', { ...TIME_FIELDS, offsetSeconds: int32, precision: int32 }, modifier);
-  return momentType(schemaOf.string(debezium('time.ZonedTime')), (moment) =>
+  return temporalType(schemaOf.string(debezium('time.ZonedTime')), (moment) =>
     moment.hour === 24 && moment.offsetSeconds === 0
       ? '24:00:00Z'
       : `${isoTime(microsOfDay(moment) - moment.offsetSeconds * 1e6)}Z`,
   );
 };
 
-const epochMillis = (moment: Moment): bigint =>
+const epochMillis = (moment: DateTimeFields): bigint =>
   BigInt(epochDays(moment)) * 86_400_000n + BigInt(Math.floor(microsOfDay(moment) / 1000));
 
 function checkedInt64(value: bigint): bigint {
@@ -94,7 +102,7 @@ function checkedInt64(value: bigint): bigint {
   return value;
 }
 
-const isoTimestamp = (digits: number) => (moment: Moment) =>
+const isoTimestamp = (digits: number) => (moment: DateTimeFields) =>
   `${isoDate(moment)}T${isoTime(microsOfDay(moment), digits)}Z`;
 
 export const timestamp: TypeMapper = (modifier, settings) => {
@@ -106,19 +114,19 @@ export const timestamp: TypeMapper = (modifier, settings) => {
         modifier,
       );
     case 'isostring':
-      return momentType(schemaOf.string(debezium('time.IsoTimestamp')), isoTimestamp(0), JDBC_INFINITE_TEXTS);
+      return temporalType(schemaOf.string(debezium('time.IsoTimestamp')), isoTimestamp(0), JDBC_INFINITE_TEXTS);
     case 'connect':
-      return momentType(schemaOf.timestamp(), epochMillis, JDBC_INFINITE_MS);
+      return temporalType(schemaOf.timestamp(), epochMillis, JDBC_INFINITE_MS);
     case 'milliseconds':
-      return momentType(schemaOf.int64(debezium('time.Timestamp')), epochMillis, JDBC_INFINITE_MS);
+      return temporalType(schemaOf.int64(debezium('time.Timestamp')), epochMillis, JDBC_INFINITE_MS);
     case 'microseconds':
-      return momentType(
+      return temporalType(
         schemaOf.int64(debezium('time.MicroTimestamp')),
         (moment) => checkedInt64(epochMicros(moment)),
         INT64_LIMITS,
       );
     case 'nanoseconds':
-      return momentType(
+      return temporalType(
         schemaOf.int64(debezium('time.NanoTimestamp')),
         (moment) => checkedInt64(epochMicros(moment) * 1000n),
         INT64_LIMITS,
@@ -137,7 +145,7 @@ export const timestamptz: TypeMapper = (modifier, settings) => {
     precision: int32,
   };
   if (settings['time.precision.mode'] === 'structured') return structured('ZonedTimestamp', fields, modifier);
-  const type = momentType(
+  const type = temporalType(
     schemaOf.string(debezium('time.ZonedTimestamp')),
     isoTimestamp(precisionOf(modifier)),
     INFINITE_TEXTS,

@@ -1,16 +1,16 @@
 /** The table of PostgreSQL types that Debezium supports, with their mappings. */
 import { schemaOf } from '@skarab/connector';
 import type { SourceSettings } from '../settings.ts';
-import { arrayOf } from './array.ts';
-import { type CatalogType, type ColumnType, debezium, rootOf, type TypeMapper } from './column-type.ts';
+import { arrayType } from './array.ts';
+import { type CatalogType, type ColumnType, debezium, resolveDomain, type TypeMapper } from './column-type.ts';
 import { GEOMETRIC_TYPES } from './geometry.ts';
 import { interval } from './interval.ts';
 import { nameUuid } from './name-uuid.ts';
 import { float32, float64, money, numeric, sparseVector, vector } from './numbers.ts';
-import { bits, bytea, hstore, textType, unknownType } from './texts.ts';
+import { bits, bytea, hstore, stringType, unknownType } from './strings.ts';
 import { date, time, timestamp, timestamptz, timetz } from './times.ts';
 
-const PLAIN_TEXTS =
+const PLAIN_STRING_TYPES =
   'text varchar bpchar char name citext isbn inet cidr macaddr macaddr8 int4range int8range numrange daterange tsrange tstzrange'.split(
     ' ',
   );
@@ -30,13 +30,13 @@ const TYPES = new Map<string, ColumnType | TypeMapper>(
     float8: float64,
     numeric,
     money,
-    ...Object.fromEntries(PLAIN_TEXTS.map((name) => [name, textType()])),
-    json: textType(debezium('data.Json')),
-    jsonb: textType(debezium('data.Json')),
-    xml: textType(debezium('data.Xml')),
-    ltree: textType(debezium('data.Ltree')),
-    tsvector: textType(debezium('data.Tsvector')),
-    uuid: { ...textType(debezium('data.Uuid')), placeholder: nameUuid },
+    ...Object.fromEntries(PLAIN_STRING_TYPES.map((name) => [name, stringType()])),
+    json: stringType(debezium('data.Json')),
+    jsonb: stringType(debezium('data.Json')),
+    xml: stringType(debezium('data.Xml')),
+    ltree: stringType(debezium('data.Ltree')),
+    tsvector: stringType(debezium('data.Tsvector')),
+    uuid: { ...stringType(debezium('data.Uuid')), placeholder: nameUuid },
     bytea,
     bit: bits,
     varbit: bits,
@@ -60,9 +60,9 @@ export function mapType(
   declaredModifier: number,
   settings: SourceSettings,
 ): ColumnType | undefined {
-  const { type, modifier } = rootOf(declared, declaredModifier);
+  const { type, modifier } = resolveDomain(declared, declaredModifier);
   if (type.labels !== undefined)
-    return textType(debezium('data.Enum', { parameters: { allowed: type.labels.join(',') } }));
+    return stringType(debezium('data.Enum', { parameters: { allowed: type.labels.join(',') } }));
   if (type.element !== undefined) return mapArray(type.element, modifier, settings);
   const known = TYPES.get(type.name);
   if (known === undefined) return settings['include.unknown.datatypes'] ? unknownType(settings) : undefined;
@@ -73,5 +73,5 @@ export function mapType(
 function mapArray(element: CatalogType, modifier: number, settings: SourceSettings): ColumnType | undefined {
   if (WITHOUT_ARRAYS.has(element.name)) return undefined;
   const mapped = mapType(element.base === undefined ? element : { name: '' }, modifier, settings);
-  return mapped && arrayOf(mapped, TYPES.has(element.name), element.delimiter);
+  return mapped && arrayType(mapped, TYPES.has(element.name), element.delimiter);
 }

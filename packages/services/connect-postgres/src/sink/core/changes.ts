@@ -2,11 +2,11 @@
 import { Buffer } from 'node:buffer';
 import { type Fields, fieldOf, isFields } from '@skarab/connect-plugins/data';
 import { DataError, type Field, type Schema, type SinkRecord, type StructSchema, schemaOf } from '@skarab/connector';
-import { quoteName } from '../../connection/sql.ts';
+import { quoteIdentifier } from '../../connection/sql.ts';
 import type { SinkOptions } from './sink-options.ts';
 
 /** The target table and columns of a change. Consecutive records with the same topic and schemas share one instance. */
-export interface Shape {
+export interface TableShape {
   /** The quoted name of the table. */
   readonly table: string;
   /** The columns to write. The first `keyCount` of them are the primary key. */
@@ -17,13 +17,13 @@ export interface Shape {
 export interface Change {
   readonly record: SinkRecord;
   readonly kind: 'write' | 'delete' | 'truncate';
-  readonly shape: Shape;
+  readonly shape: TableShape;
   /** The values for `shape.columns`. A delete has only the key columns, and a truncate has none. */
   readonly values: readonly unknown[];
 }
 
 /** A shape, together with the record schemas and field names from which it was derived. */
-interface Layout extends Shape {
+interface Layout extends TableShape {
   readonly keySchema: Schema | undefined;
   readonly rowSchema: StructSchema | undefined;
   /** The record's field name for each column. It may differ from the column name in case. */
@@ -64,14 +64,14 @@ export class ChangeReader {
     const id = `${kind} ${record.topic} ${table}`;
     let shape = this.#layouts.get(id);
     if (shape === undefined || shape.keySchema !== record.keySchema || shape.rowSchema !== rowSchema) {
-      shape = this.#layoutOf(record, kind, table, rowSchema);
+      shape = this.#buildLayout(record, kind, table, rowSchema);
       if (this.#layouts.size >= MAX_LAYOUTS) this.#layouts.clear();
       this.#layouts.set(id, shape);
     }
     return { record, kind, shape, values: this.#valuesOf(record, row, shape) };
   }
 
-  #layoutOf(record: SinkRecord, kind: Change['kind'], table: string, rowSchema: StructSchema | undefined): Layout {
+  #buildLayout(record: SinkRecord, kind: Change['kind'], table: string, rowSchema: StructSchema | undefined): Layout {
     const { includedFields, excludedFields } = this.#options;
     const key = kind === 'truncate' ? [] : this.#keyOf(record, rowSchema);
     const isIn = (list: readonly string[], name: string): boolean =>
@@ -87,7 +87,7 @@ export class ChangeReader {
     return {
       table: table
         .split('.')
-        .map((part) => quoteName(this.#nameOf(part)))
+        .map((part) => quoteIdentifier(this.#nameOf(part)))
         .join('.'),
       columns: fields.map(({ name, schema }) => ({ name: this.#nameOf(name), schema })),
       keyCount: key.length,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { schemaOf } from '@skarab/connector';
-import { printerOf } from './column-values.ts';
+import { createFormatter } from './column-values.ts';
 
 test('a geography has its SRID within its bytes, and colons separate those of an array, as PostGIS reads them', () => {
   const schema = schemaOf.array(schemaOf.struct({}, { name: 'io.debezium.data.geometry.Geography' }));
@@ -9,7 +9,7 @@ test('a geography has its SRID within its bytes, and colons separate those of an
     return { wkb: Buffer.from(text, 'hex'), srid: 4326 };
   });
   assert.equal(
-    printerOf(schema, '_geography')(values as never),
+    createFormatter(schema, '_geography')(values as never),
     '{"0101000020E6100000AB":"0101000020E6100000AB":"0020000001000010E6AB"}',
   );
 });

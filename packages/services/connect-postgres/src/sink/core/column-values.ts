@@ -2,12 +2,12 @@
 import { Buffer } from 'node:buffer';
 import { jsonText, scaleOf } from '@skarab/connect-plugins/data';
 import { DataError, Decimal, LogicalType, type Schema } from '@skarab/connector';
-import { dateText, isoText, timestampText, timeText } from './time-texts.ts';
+import { adaptIsoDate, formatDate, formatTime, timestampFormatter } from './time-formats.ts';
 
 /** Formats a non-null value in PostgreSQL's text format. */
-export type Print = (value: never) => string;
+export type Formatter = (value: never) => string;
 
-type Mapping = readonly [type: string, print: Print];
+type Mapping = readonly [type: string, print: Formatter];
 type Point = { readonly x: number; readonly y: number };
 type Geometry = { readonly wkb: Uint8Array; readonly srid?: number | null };
 
@@ -63,29 +63,29 @@ const PRIMITIVES: Readonly<Record<string, Mapping>> = {
   bytes: ['bytea', (bytes: Uint8Array) => `\\x${hex(bytes)}`],
 };
 
-const DATE: Mapping = ['date', dateText];
-const MILLI_TIME: Mapping = ['time', (time: number) => timeText(time, 3)];
-const MILLI_TIMESTAMP: Mapping = ['timestamp', timestampText(3)];
+const DATE: Mapping = ['date', formatDate];
+const MILLI_TIME: Mapping = ['time', (time: number) => formatTime(time, 3)];
+const MILLI_TIMESTAMP: Mapping = ['timestamp', timestampFormatter(3)];
 
 /** The column type and formatter for each logical type. A key is the Connect schema type and the schema name without the prefix `io.debezium.`, such as `int32 time.Date`. */
-const NAMED: Readonly<Record<string, Mapping>> = {
+const LOGICAL_TYPES: Readonly<Record<string, Mapping>> = {
   [`int32 ${LogicalType.date}`]: DATE,
   [`int32 ${LogicalType.time}`]: MILLI_TIME,
   [`int64 ${LogicalType.timestamp}`]: MILLI_TIMESTAMP,
   'int32 time.Date': DATE,
   'int32 time.Time': MILLI_TIME,
-  'int64 time.MicroTime': ['time', (time: bigint) => timeText(Number(time), 6)],
-  'int64 time.NanoTime': ['time', (time: bigint) => timeText(Number(time), 9)],
+  'int64 time.MicroTime': ['time', (time: bigint) => formatTime(Number(time), 6)],
+  'int64 time.NanoTime': ['time', (time: bigint) => formatTime(Number(time), 9)],
   'int64 time.Timestamp': MILLI_TIMESTAMP,
-  'int64 time.MicroTimestamp': ['timestamp', timestampText(6)],
-  'int64 time.NanoTimestamp': ['timestamp', timestampText(9)],
+  'int64 time.MicroTimestamp': ['timestamp', timestampFormatter(6)],
+  'int64 time.NanoTimestamp': ['timestamp', timestampFormatter(9)],
   'int64 time.MicroDuration': ['interval', (micros: bigint) => `${micros} microseconds`],
   'string time.Interval': ['interval', String],
-  'string time.IsoDate': ['date', isoText],
+  'string time.IsoDate': ['date', adaptIsoDate],
   'string time.IsoTime': ['time', String],
-  'string time.IsoTimestamp': ['timestamp', isoText],
+  'string time.IsoTimestamp': ['timestamp', adaptIsoDate],
   'string time.ZonedTime': ['timetz', String],
-  'string time.ZonedTimestamp': ['timestamptz', isoText],
+  'string time.ZonedTimestamp': ['timestamptz', adaptIsoDate],
   'string data.Json': ['json', String],
   'string data.Uuid': ['uuid', String],
   'string data.Xml': ['xml', String],
@@ -132,14 +132,14 @@ export function columnTypeOf(schema: Schema): string {
 }
 
 /** Returns the function that formats values of a schema for an existing column. `target` is the `pg_type` name of the column's type, or of its base type for a domain. */
-export function printerOf(schema: Schema, target: string): Print {
+export function createFormatter(schema: Schema, target: string): Formatter {
   return mappingOf(schema, target)[1];
 }
 
 function mappingOf(schema: Schema, target: string | undefined): Mapping {
   const name = schema.name?.replace('io.debezium.', '');
   if (name === 'data.geometry.Geometry' && target !== undefined && Object.hasOwn(SHAPE_HEADER_SIZES, target))
-    return [target, (shape: Geometry) => shapeText(shape, target)];
+    return [target, (shape: Geometry) => formatShape(shape, target)];
   if (schema.type === 'boolean' && (target === 'bit' || target === 'varbit'))
     return [target, (bit: boolean) => (bit ? '1' : '0')];
   if (name === 'data.Json' && target === 'hstore') return [target, hstoreOfJson];
@@ -147,7 +147,7 @@ function mappingOf(schema: Schema, target: string | undefined): Mapping {
   if (schema.type === 'bytes' && name === 'data.Bits')
     return bitsMapping(Number(schema.parameters?.['length']), target);
   if (name === LogicalType.decimal) return [numericOf(schema), (decimal: Decimal) => decimal.toPlainString()];
-  return NAMED[`${schema.type} ${name}`] ?? PRIMITIVES[schema.type] ?? compositeMapping(schema, target);
+  return LOGICAL_TYPES[`${schema.type} ${name}`] ?? PRIMITIVES[schema.type] ?? compositeMapping(schema, target);
 }
 
 /** Maps arrays, maps and structs. An array of simple values becomes a PostgreSQL array, a map can go into an hstore column, and everything else becomes JSON. */
@@ -181,7 +181,7 @@ function bitsMapping(length: number, target: string | undefined): Mapping {
   return [isFixed ? `bit(${length})` : 'varbit', print];
 }
 
-function shapeText(shape: Geometry & { readonly extensions?: Map<string, string> | null }, type: string): string {
+function formatShape(shape: Geometry & { readonly extensions?: Map<string, string> | null }, type: string): string {
   const bytes = Buffer.from(shape.wkb);
   const points: string[] = [];
   for (let at = SHAPE_HEADER_SIZES[type]!; at + 16 <= bytes.length; at += 16)

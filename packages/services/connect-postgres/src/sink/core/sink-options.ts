@@ -10,7 +10,7 @@ export interface SinkOptions {
   readonly deletes: boolean;
   readonly truncates: boolean;
   readonly createsTables: boolean;
-  readonly widensTables: boolean;
+  readonly evolvesTables: boolean;
   /** The template for the table name, with the placeholders `${topic}` and `${source.FIELD}`. It may be schema-qualified with a dot. */
   readonly tableFormat: string;
   /** Whether a dot in the name of a topic becomes an underscore. */

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readSettings, type Schema, type SinkRecord, schemaOf } from '@skarab/connector';
 import { debeziumOptions, debeziumSinkSettings } from '../sink-settings.ts';
-import { ChangeReader, type Shape } from './changes.ts';
+import { ChangeReader, type TableShape } from './changes.ts';
 import { parseJdbcUrl } from './jdbc-url.ts';
 import { placeholderTest } from './placeholders.ts';
-import { rowOf, statementsOf, type Target, targetOf } from './statements.ts';
+import { buildStatements, createTarget, formatRow, type Target } from './statements.ts';
 import { tableChanges } from './table-changes.ts';
 
 const PLACEHOLDER = '__debezium_unavailable_value';
@@ -22,15 +22,15 @@ const keySchema = schemaOf.struct({ id: schemaOf.int32() });
 const valueSchema = schemaOf.struct({ id: schemaOf.int32(), Note: schemaOf.string() });
 
 function statementsFor(changes: readonly [id: number, note: string | null][]): string[] {
-  const [reader, targets] = [new ChangeReader(options), new Map<Shape, Target>()];
+  const [reader, targets] = [new ChangeReader(options), new Map<TableShape, Target>()];
   const columns = ['id', 'note'].map((name) => ({ name, type: 'text', typeName: 'text' }));
   const rows = changes.map(([id, Note]) => {
     const record = { topic: 'a.b', keySchema, key: { id }, valueSchema, value: Note === null ? null : { id, Note } };
     const change = reader.read(record as SinkRecord)!;
-    if (!targets.has(change.shape)) targets.set(change.shape, targetOf(change.shape, columns));
-    return rowOf(change, targets.get(change.shape)!, placeholderTest(PLACEHOLDER));
+    if (!targets.has(change.shape)) targets.set(change.shape, createTarget(change.shape, columns));
+    return formatRow(change, targets.get(change.shape)!, placeholderTest(PLACEHOLDER));
   });
-  return statementsOf(rows, 'upsert');
+  return buildStatements(rows, 'upsert');
 }
 
 test('changes share a statement until a key comes again, and keep their order', () => {
@@ -86,7 +86,7 @@ test('a column is widened only to a type that holds its old values too', () => {
   assert.equal(changeOf('character varying(5)', schemaOf.string()), undefined);
 });
 
-test('a JDBC URL gives the database, the login and the mode of TLS', () => {
+test('a JDBC URL gives the database, the credentials and the TLS mode', () => {
   const { tls, ...rest } = parseJdbcUrl(
     'jdbc:postgresql://[::1]:6543/my%20shop?user=ann&password=p%26w&ssl=true&currentSchema=s',
   )!;
@@ -105,7 +105,7 @@ test('a JDBC URL gives the database, the login and the mode of TLS', () => {
 
 test('the reader remembers a bounded number of tables', () => {
   const reader = new ChangeReader(options);
-  const shapeOf = (topic: string): Shape =>
+  const shapeOf = (topic: string): TableShape =>
     reader.read({ topic, keySchema, key: { id: 1 }, value: null } as SinkRecord)!.shape;
   const first = shapeOf('first');
   assert.equal(shapeOf('first'), first);

@@ -4,16 +4,16 @@
  * Values are untyped literals, which PostgreSQL coerces to the column's type. An explicit cast would silently truncate a string that is too long.
  */
 import { DataError } from '@skarab/connector';
-import { quoteName, quoteText } from '../../connection/sql.ts';
-import type { Change, Shape } from './changes.ts';
-import { printerOf } from './column-values.ts';
+import { quoteIdentifier, quoteLiteral } from '../../connection/sql.ts';
+import type { Change, TableShape } from './changes.ts';
+import { createFormatter } from './column-values.ts';
 import type { SinkOptions } from './sink-options.ts';
 import type { Column } from './table-changes.ts';
-import { localTimes } from './time-texts.ts';
+import { localTimes } from './time-formats.ts';
 
 /** A shape whose table exists with all its columns, with a literal formatter for each column. */
 export interface Target {
-  readonly shape: Shape;
+  readonly shape: TableShape;
   /** The quoted names of the columns. */
   readonly names: readonly string[];
   readonly literals: readonly ((value: unknown) => string)[];
@@ -30,22 +30,22 @@ export interface Row {
 export const INCOMPLETE = 'skarab.incomplete_row';
 
 /** Creates the literal formatters for a shape. `columns` are the table's actual columns, and must include all columns of the shape. */
-export function targetOf(shape: Shape, columns: readonly Column[], timeZone = 'UTC'): Target {
+export function createTarget(shape: TableShape, columns: readonly Column[], timeZone = 'UTC'): Target {
   const literals = shape.columns.map(({ name, schema }) => {
     const { typeName } = columns.find((column) => column.name === name)!;
-    const [print, toLocal] = [printerOf(schema, typeName), localTimes(schema, typeName, timeZone)];
+    const [print, toLocal] = [createFormatter(schema, typeName), localTimes(schema, typeName, timeZone)];
     return (value: unknown): string => {
       if (value === null) return 'null';
       const text = print(toLocal(value as never) as never);
       if (text.includes('\0')) throw new DataError(`PostgreSQL cannot store the character NUL in the column ${name}`);
-      return quoteText(text);
+      return quoteLiteral(text);
     };
   });
-  return { shape, names: shape.columns.map(({ name }) => quoteName(name)), literals };
+  return { shape, names: shape.columns.map(({ name }) => quoteIdentifier(name)), literals };
 }
 
 /** Formats the values of a change as SQL literals. Errors: `DataError` if a value cannot be stored. */
-export function rowOf(change: Change, target: Target, isPlaceholder: (value: unknown) => boolean): Row {
+export function formatRow(change: Change, target: Target, isPlaceholder: (value: unknown) => boolean): Row {
   const { keyCount } = target.shape;
   const literals = change.values.map((value, index) =>
     index >= keyCount && isPlaceholder(value) ? undefined : target.literals[index]!(value),
@@ -53,11 +53,11 @@ export function rowOf(change: Change, target: Target, isPlaceholder: (value: unk
   return { change, target, literals };
 }
 
-export function statementsOf(rows: readonly Row[], mode: SinkOptions['insertMode']): string[] {
+export function buildStatements(rows: readonly Row[], mode: SinkOptions['insertMode']): string[] {
   const statements: string[] = [];
   for (let start = 0, end = 0; start < rows.length; start = end) {
     end = endOfRun(rows, start, mode);
-    statements.push(statementOf(rows.slice(start, end), mode));
+    statements.push(buildStatement(rows.slice(start, end), mode));
   }
   return statements;
 }
@@ -85,15 +85,15 @@ function endOfRun(rows: readonly Row[], start: number, mode: SinkOptions['insert
 }
 
 /** Builds one statement for a run of rows, which all have the same target and kind of change. */
-function statementOf(run: readonly Row[], mode: SinkOptions['insertMode']): string {
+function buildStatement(run: readonly Row[], mode: SinkOptions['insertMode']): string {
   const first = run[0]!;
   const { shape, names } = first.target;
   const key = names.slice(0, shape.keyCount).join(',');
   const tuples = (): string => run.map(({ literals }) => `(${literals.join(',')})`).join(',');
   if (first.change.kind === 'truncate') return `truncate ${shape.table}`;
   if (first.change.kind === 'delete') return `delete from ${shape.table} where (${key}) in (${tuples()})`;
-  if (mode === 'update') return updateOf(first);
-  if (isPartial(first)) return partialWriteOf(first, mode);
+  if (mode === 'update') return buildUpdate(first);
+  if (isPartial(first)) return buildPartialWrite(first, mode);
   const insert = `insert into ${shape.table} (${names.join(',')}) overriding system value values ${tuples()}`;
   if (mode === 'insert') return insert;
   const assignments = names.slice(shape.keyCount).map((name) => `${name}=excluded.${name}`);
@@ -101,19 +101,19 @@ function statementOf(run: readonly Row[], mode: SinkOptions['insertMode']): stri
 }
 
 /** Builds an UPDATE that omits the columns whose value is the TOAST placeholder. */
-function updateOf({ target: { shape, names }, literals }: Row): string {
+function buildUpdate({ target: { shape, names }, literals }: Row): string {
   const pairs = names.flatMap((name, index) => (literals[index] === undefined ? [] : `${name}=${literals[index]}`));
   const [key, others] = [pairs.slice(0, shape.keyCount), pairs.slice(shape.keyCount)];
   return `update ${shape.table} set ${(others.length > 0 ? others : key).join(',')} where ${key.join(' and ')}`;
 }
 
 /** Builds the write for a row with TOAST placeholders. It updates first and inserts only if no row matched, because ON CONFLICT would check the omitted columns' constraints even for an existing row. */
-function partialWriteOf(row: Row, mode: 'insert' | 'upsert'): string {
+function buildPartialWrite(row: Row, mode: 'insert' | 'upsert'): string {
   const { shape, names } = row.target;
   const present = names.filter((_, index) => row.literals[index] !== undefined);
   const values = row.literals.filter((literal) => literal !== undefined);
-  const updated = mode === 'upsert' ? `${updateOf(row)} returning 1` : 'select where false';
+  const updated = mode === 'upsert' ? `${buildUpdate(row)} returning 1` : 'select where false';
   const insert = `insert into ${shape.table} (${present.join(',')}) overriding system value select ${values.join(',')}`;
   return `with updated as (${updated}), inserted as (${insert} where not exists (select from updated) returning 1)
-    select set_config('${INCOMPLETE}', ${quoteText(shape.table)}, true) from inserted`;
+    select set_config('${INCOMPLETE}', ${quoteLiteral(shape.table)}, true) from inserted`;
 }

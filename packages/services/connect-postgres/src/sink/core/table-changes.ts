@@ -1,7 +1,7 @@
 /** Schema evolution: generates the DDL that creates or alters a table to fit a shape. */
 import { DataError } from '@skarab/connector';
-import { quoteName } from '../../connection/sql.ts';
-import type { Shape } from './changes.ts';
+import { quoteIdentifier } from '../../connection/sql.ts';
+import type { TableShape } from './changes.ts';
 import { columnTypeOf } from './column-values.ts';
 import type { SinkOptions } from './sink-options.ts';
 
@@ -15,17 +15,21 @@ export interface Column {
 }
 
 /** The allowed widenings of numeric types. Each type can hold all values of the types before it in its list. */
-const LADDERS = [
+const WIDENING_ORDERS = [
   ['smallint', 'integer', 'bigint', 'numeric'],
   ['real', 'double precision'],
 ];
 
 /** Returns the DDL statements that the table needs. `columns` is undefined if the table does not exist. Errors: `DataError` if schema evolution is disabled. */
-export function tableChanges(shape: Shape, columns: readonly Column[] | undefined, options: SinkOptions): string[] {
+export function tableChanges(
+  shape: TableShape,
+  columns: readonly Column[] | undefined,
+  options: SinkOptions,
+): string[] {
   const { table } = shape;
   const wanted = shape.columns.map(({ name, schema }) => ({
     name,
-    quoted: quoteName(name),
+    quoted: quoteIdentifier(name),
     type: columnTypeOf(schema),
   }));
   if (columns === undefined) {
@@ -42,12 +46,12 @@ export function tableChanges(shape: Shape, columns: readonly Column[] | undefine
   }
   return wanted.flatMap(({ name, quoted, type }) => {
     const present = columns.find((column) => column.name === name)?.type;
-    if (present === undefined && !options.widensTables)
+    if (present === undefined && !options.evolvesTables)
       throw new DataError(
         `The table ${table} has no column ${quoted}. Add it, or set schema.evolution=basic (auto.evolve=true in Confluent's settings).`,
       );
     if (present === undefined) return `alter table ${table} add column ${quoted} ${type}`;
-    const wider = options.widensTables ? widerType(present, type) : undefined;
+    const wider = options.evolvesTables ? widerType(present, type) : undefined;
     return wider === undefined ? [] : `alter table ${table} alter column ${quoted} type ${wider}`;
   });
 }
@@ -66,9 +70,9 @@ function widerType(present: string, needed: string): string | undefined {
   }
   if (has !== undefined) return needed === 'numeric' ? needed : undefined;
   const target = needs === undefined ? needed : 'numeric';
-  const isHigher = (ladder: string[]): boolean =>
-    ladder.includes(present) && ladder.indexOf(target) > ladder.indexOf(present);
-  return LADDERS.some(isHigher) ? target : undefined;
+  const isHigher = (order: string[]): boolean =>
+    order.includes(present) && order.indexOf(target) > order.indexOf(present);
+  return WIDENING_ORDERS.some(isHigher) ? target : undefined;
 }
 
 function digitsOf(type: string): { whole: number; scale: number } | undefined {

@@ -1,7 +1,7 @@
 /** Which tables and columns are captured, and what their topics are called. */
 import { JavaPattern } from '@skarab/connector';
 import { adjustSchemaName } from './name-adjustment.ts';
-import { entriesOf, nameFilter } from './patterns.ts';
+import { nameFilter, splitEntries } from './patterns.ts';
 import type { SourceSettings } from './settings.ts';
 
 export interface TableName {
@@ -14,7 +14,7 @@ export const idOf = ({ schema, name }: TableName): string => `${schema}.${name}`
 
 const SYSTEM_SCHEMA = /^(pg_catalog|information_schema|pg_toast.*|pg_temp.*)$/;
 
-export class Selection {
+export class CaptureFilters {
   readonly hasColumn: (columnId: string) => boolean;
   readonly hasMessage: (prefix: string) => boolean;
   readonly #settings: SourceSettings;
@@ -28,7 +28,7 @@ export class Selection {
     this.#hasTable = nameFilter(settings['table.include.list'], settings['table.exclude.list']);
     this.hasColumn = nameFilter(settings['column.include.list'], settings['column.exclude.list']);
     this.hasMessage = nameFilter(settings['message.prefix.include.list'], settings['message.prefix.exclude.list']);
-    this.#keyColumns = entriesOf(settings['message.key.columns'], ';').flatMap(([table, columns]) =>
+    this.#keyColumns = splitEntries(settings['message.key.columns'], ';').flatMap(([table, columns]) =>
       columns.split(',').map((column) => new JavaPattern(`${table}.${column.trim()}`, { ignoreCase: true })),
     );
   }

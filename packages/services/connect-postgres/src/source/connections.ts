@@ -10,7 +10,7 @@ type Purpose = 'replication' | 'catalog' | 'snapshot' | 'guard';
 const NO_LIMITS = `select set_config(name, '0', false) from pg_catalog.pg_settings
   where name in ('statement_timeout', 'idle_in_transaction_session_timeout', 'idle_session_timeout', 'transaction_timeout')`;
 
-function optionsOf(settings: SourceSettings, purpose: Purpose): ConnectionOptions {
+function buildConnectionOptions(settings: SourceSettings, purpose: Purpose): ConnectionOptions {
   return {
     host: settings['database.hostname'],
     port: settings['database.port'],
@@ -37,12 +37,12 @@ export async function openSession(
   purpose: Purpose,
   signal: AbortSignal,
 ): Promise<Connection> {
-  const connection = await Connection.open(optionsOf(settings, purpose), clock, signal);
+  const connection = await Connection.open(buildConnectionOptions(settings, purpose), clock, signal);
   const initial = purpose === 'replication' ? null : settings['database.initial.statements']?.match(/(?:;;|[^;])+/g);
   try {
     await connection.query(NO_LIMITS);
     for (const statement of initial ?? []) await connection.query(statement.replaceAll(';;', ';'));
-    if (initial) await connection.fixFormats();
+    if (initial) await connection.resetFormats();
     return connection;
   } catch (error) {
     connection.destroy();

@@ -7,14 +7,14 @@ import { extractorNameOf, partitionerNameOf, type S3Settings } from '../s3-setti
 /** The largest timestamp that `Date` supports. */
 const MAX_TIME_MS = 8.64e15;
 
-export interface Place {
+export interface RecordLocation {
   /** The path under `topics.dir`, starting with the topic name. */
   readonly directory: string;
   /** The record's timestamp, if the partitioner is time-based. */
   readonly timeMs: number | undefined;
 }
 
-export class Placement {
+export class Partitioner {
   /** Whether the directory of a record depends on when the sink receives it. */
   readonly usesWallClock: boolean;
   readonly #settings: S3Settings;
@@ -27,14 +27,14 @@ export class Placement {
   constructor(settings: S3Settings) {
     this.#settings = settings;
     this.#zoneOffsetAt = zoneOffsets(settings.timezone);
-    this.#periodOf = periodsOf(settings);
+    this.#periodOf = createPeriodNamer(settings);
     this.#extractor = extractorNameOf(settings['timestamp.extractor']);
     this.#fields = partitionerNameOf(settings['partitioner.class']) === 'field' ? settings['partition.field.name'] : [];
     this.usesWallClock = this.#periodOf !== undefined && this.#extractor === 'Wallclock';
   }
 
   /** Returns the directory for a record. Errors: `DataError` if the record lacks the field or timestamp that the partitioner needs. */
-  placeOf(record: SinkRecord, nowMs: number): Place {
+  locate(record: SinkRecord, nowMs: number): RecordLocation {
     const { 'directory.delim': delimiter, 's3.schema.partition.affix.type': affix } = this.#settings;
     if (record.value === null)
       return {
@@ -44,7 +44,7 @@ export class Placement {
     const timeMs = this.#periodOf && this.#timeOf(record, nowMs);
     let path =
       timeMs === undefined
-        ? this.#partsOf(record).join(delimiter)
+        ? this.#pathSegments(record).join(delimiter)
         : this.#periodOf!(timeMs + this.#zoneOffsetAt(timeMs));
     if (affix !== 'NONE') {
       const name = `schema_name=${escaped(record.valueSchema?.name ?? 'null')}`;
@@ -54,7 +54,7 @@ export class Placement {
   }
 
   /** Returns the rotation time for files opened at `nowMs`. `rotate.schedule.interval.ms` is aligned to local midnight. */
-  closingTimeOf(nowMs: number): number {
+  nextRotationMs(nowMs: number): number {
     const { 'rotate.interval.ms': intervalMs, 'rotate.schedule.interval.ms': scheduleMs } = this.#settings;
     const afterIntervalMs = intervalMs > 0 ? nowMs + intervalMs : Number.POSITIVE_INFINITY;
     if (scheduleMs <= 0) return afterIntervalMs;
@@ -63,7 +63,7 @@ export class Placement {
     return Math.min(afterIntervalMs, nowMs - sinceMidnightMs + nextMs);
   }
 
-  #partsOf(record: SinkRecord): string[] {
+  #pathSegments(record: SinkRecord): string[] {
     if (this.#fields.length === 0) return [`partition=${record.origin.partition}`];
     return this.#fields.map((name) => {
       const { value } = nestedField(record, name);
@@ -83,7 +83,7 @@ export class Placement {
 }
 
 /** Returns a function that maps a local time to its directory name, or undefined if the partitioner is not time-based. */
-function periodsOf(settings: S3Settings): ((timeMs: number) => string) | undefined {
+function createPeriodNamer(settings: S3Settings): ((timeMs: number) => string) | undefined {
   const delimiter = settings['directory.delim'];
   const day = ["'year'=YYYY", "'month'=MM", "'day'=dd"].join(delimiter);
   const periods: Partial<Record<string, readonly [durationMs: number, pattern: string]>> = {
@@ -94,7 +94,7 @@ function periodsOf(settings: S3Settings): ((timeMs: number) => string) | undefin
   const period = periods[partitionerNameOf(settings['partitioner.class'])];
   if (period === undefined) return undefined;
   const [durationMs, pattern] = period;
-  const format = formatOf(pattern.endsWith(delimiter) ? pattern.slice(0, -delimiter.length) : pattern);
+  const format = compilePathFormat(pattern.endsWith(delimiter) ? pattern.slice(0, -delimiter.length) : pattern);
   let last = { localMs: Number.NaN, name: '' };
   return (timeMs) => {
     const localMs = Math.floor(timeMs / durationMs) * durationMs;
@@ -104,7 +104,7 @@ function periodsOf(settings: S3Settings): ((timeMs: number) => string) | undefin
 }
 
 /** Compiles `path.format`. Confluent uses Joda-Time patterns, where Y is the calendar year, so Y is translated to y. */
-function formatOf(pattern: string): (localMs: number) => string {
+function compilePathFormat(pattern: string): (localMs: number) => string {
   try {
     return dateFormat(
       pattern.replace(/'[^']*'|Y/g, (part) => (part === 'Y' ? 'y' : part)),

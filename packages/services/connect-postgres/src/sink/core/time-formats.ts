@@ -7,14 +7,14 @@ const [FIRST_ISO_DAY, LAST_ISO_DAY, FIRST_DAY, LAST_DAY] = [-719_162, 2_932_896,
 /** Debezium's values for -infinity and infinity. Timestamps at or beyond them count as infinite, in any unit. */
 const [MINUS_INFINITY, INFINITY] = [-9_223_372_036_832_400_000n, 9_223_372_036_825_200_000n];
 
-export function dateText(days: number): string {
+export function formatDate(days: number): string {
   if (days >= FIRST_ISO_DAY && days <= LAST_ISO_DAY) return new Date(days * DAY_MS).toISOString().slice(0, 10);
   if (days < FIRST_DAY || days > LAST_DAY) return days < 0 ? '-infinity' : 'infinity';
   return `J${days - FIRST_DAY}`;
 }
 
 /** Formats a time of day. `digits` gives its unit: 3 for milliseconds, 6 for microseconds, 9 for nanoseconds. */
-export function timeText(time: number, digits: number): string {
+export function formatTime(time: number, digits: number): string {
   const unit = 10 ** digits;
   const seconds = Math.floor(time / unit);
   const parts = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60];
@@ -22,17 +22,17 @@ export function timeText(time: number, digits: number): string {
 }
 
 /** Returns a formatter for timestamps since the Unix epoch. `digits` gives their unit, as in `formatTime`. */
-export function timestampText(digits: number): (time: bigint) => string {
+export function timestampFormatter(digits: number): (time: bigint) => string {
   const perDay = 86_400n * 10n ** BigInt(digits);
   return (time) => {
     if (time >= INFINITY || time <= MINUS_INFINITY) return time < 0n ? '-infinity' : 'infinity';
     const ofDay = ((time % perDay) + perDay) % perDay;
-    return `${dateText(Number((time - ofDay) / perDay))} ${timeText(Number(ofDay), digits)}`;
+    return `${formatDate(Number((time - ofDay) / perDay))} ${formatTime(Number(ofDay), digits)}`;
   };
 }
 
 /** Rewrites an ISO 8601 date for PostgreSQL, which does not accept signed years or the year 0. */
-export function isoText(text: string): string {
+export function adaptIsoDate(text: string): string {
   const [, year, rest] = /^([+-]\d+|0000)(-.*)$/.exec(text) ?? [];
   if (year === undefined) return text;
   return Number(year) > 0 ? `${Number(year)}${rest}` : `${String(1 - Number(year)).padStart(4, '0')}${rest} BC`;

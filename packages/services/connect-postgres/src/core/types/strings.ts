@@ -7,7 +7,7 @@ import { type ColumnType, debezium, OPTIONAL, type TypeMapper } from './column-t
 
 const same = <Value>(value: Value): Value => value;
 
-export function textType(details?: SchemaDetails): ColumnType {
+export function stringType(details?: SchemaDetails): ColumnType {
   return { schema: schemaOf.string(details), parse: same, zero: '', placeholder: String };
 }
 

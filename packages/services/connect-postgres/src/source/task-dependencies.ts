@@ -1,14 +1,14 @@
 /** The objects that the components of one source task share. */
 import type { SourceTaskContext } from '@skarab/connector';
-import type { Capture } from '../core/capture.ts';
+import type { CaptureConfig } from '../core/capture.ts';
 import type { RecordFactory } from '../core/record-factory.ts';
 import type { sourceSettings } from '../core/settings.ts';
 import type { SnapshotQueue } from '../core/snapshot-queue.ts';
 import type { Catalog } from './catalog.ts';
 
-export interface TaskParts {
+export interface TaskDependencies {
   readonly context: SourceTaskContext<typeof sourceSettings>;
-  readonly capture: Capture;
+  readonly capture: CaptureConfig;
   readonly catalog: Catalog;
   readonly records: RecordFactory;
   readonly queue: SnapshotQueue;
