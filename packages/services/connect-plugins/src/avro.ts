@@ -1,4 +1,4 @@
-/** Connect's values in Avro without a registry, for plugins that write Avro files. Import it with `await import()`, because it is not small. */
+/** Encodes Connect values as Avro without a schema registry, for plugins that write Avro files. The module is large, so load it with `await import()`. */
 import { DataError, type Schema } from '@skarab/connector';
 import { AvroSchema } from '@skarab/schemas';
 import { AvroOutput } from '@skarab/serde/format';

@@ -1,9 +1,9 @@
-/** The warning that a null has become a default, which changes data in a way that surprises users (KAFKA-8713). */
+/** Warns when a null is replaced with its field's default, because that changes data in a way that surprises users (KAFKA-8713). */
 import type { Logger } from '@skarab/connector';
 import type { OnDefault } from './core/json/json-writer.ts';
 
 const MAX_WARNINGS = 100;
-/** Each streamed record of Debezium leaves this field of `source` to its default on purpose. */
+/** No warning for this field: every streamed Debezium record deliberately leaves `source.snapshot` to its default. */
 const MEANT_AS_DEFAULT = 'snapshot';
 
 /** Returns a function that warns once for each field. `advice` says how to keep the nulls. */

@@ -1,3 +1,3 @@
-/** What plugins share that call HTTP endpoints: TLS and tokens. */
+/** Shared helpers for plugins that call HTTP endpoints: TLS settings and OAuth tokens. */
 export { AccessTokens, type TokenRequest } from './http/access-tokens.ts';
 export { loadTls, tlsSettings } from './http/tls-settings.ts';

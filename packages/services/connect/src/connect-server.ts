@@ -35,13 +35,13 @@ export interface InitialConnector {
   readonly target?: TargetState | undefined;
 }
 
-/** A further address on which a worker listens. */
+/** An additional HTTP listener of a worker. */
 export interface Listener extends Pick<ServiceOptions, 'http'> {
   /** The address to listen on. */
   readonly host: string;
   /** The port to listen on, or 0 for any free port. */
   readonly port: number;
-  /** Whether it serves `/admin/loggers`, and nothing else. Default: it serves what the first listener serves. */
+  /** Whether this is an admin listener, which serves only `/admin/loggers`. Default: false, so it serves the same routes as the main listener. */
   readonly isAdmin?: boolean | undefined;
 }
 
@@ -51,7 +51,7 @@ export interface ConnectServerOptions extends ServiceOptions, WorkerOptions {
   readonly advertisedPort?: number | undefined;
   /** The scheme by which other workers reach this one. Default: that of its listener. */
   readonly advertisedScheme?: 'http' | 'https' | undefined;
-  /** The listeners besides that of `host` and `port`, which is the advertised one. Default: none. */
+  /** Additional listeners. The main listener, which is the advertised one, is given by `host` and `port`. Default: none. */
   readonly listeners?: readonly Listener[] | undefined;
   /** Whether the listeners of the REST API also serve `/admin/loggers`. Default: true. */
   readonly servesLoggers?: boolean | undefined;
@@ -73,7 +73,7 @@ const OWN_OPTIONS: readonly (keyof ConnectServerOptions)[] = [
   'servesLoggers',
   'connectors',
 ];
-/** One request of a worker has the configurations of all tasks of a connector. */
+/** The body size limit is large, because one inter-worker request carries the configurations of all tasks of a connector. */
 const MAX_BODY_BYTES = 16 << 20;
 const STOP_TIMEOUT_MS = 5000;
 const CUT_OFF =
@@ -108,7 +108,7 @@ export class ConnectServer extends Service {
     return server.open();
   }
 
-  /** Creates, changes and shows connectors without HTTP. */
+  /** The herder, which manages connectors directly, without HTTP. */
   get herder(): Herder {
     return this.#logic.worker().herder;
   }
@@ -117,9 +117,9 @@ export class ConnectServer extends Service {
 const isOnLoopback = ({ host = 'localhost' }: Pick<ServiceOptions, 'host'>): boolean => isLoopback(host);
 const schemeOf = ({ certificates }: HttpSecurity = {}): string => (certificates === undefined ? 'http' : 'https');
 
-/** The connectors on the command line are the operator's own, so their files and URLs are allowed, and no others beside them. */
+/** Extends the allowlists with the files and URLs of the connectors given on the command line. Those come from the operator, and so are trusted. */
 function allowlistsFor({ connectors = [], ...options }: ConnectServerOptions): WorkerOptions {
-  // Another local user could otherwise choose the confinement with a link in a shared directory.
+  // Check ownership, or another local user could redirect the allowed directory with a symbolic link in a shared location.
   for (const path of options.fileDirectories ?? []) checkOwnership(path, { claim: true });
   const isOfFiles = ({ config }: InitialConnector): boolean => isFileConnector(config['connector.class'] ?? '');
   const named = connectors.flatMap((connector) => resourcesIn(connector.config, isOfFiles(connector)));
@@ -142,11 +142,11 @@ class ConnectLogic implements ServiceLogic {
   readonly api: ServiceLogic['api'];
   readonly #options: ConnectServerOptions;
   readonly #context: ServiceContext;
-  /** The certificates with which this worker reaches others, whichever listener has them. */
+  /** The TLS certificates for requests to other workers, taken from the first listener that has any. */
   readonly #outgoing: Pick<HttpSecurity, 'certificates'>;
   readonly #servers: HttpServer[] = [];
   #worker: ConnectWorker | undefined;
-  /** Whether the worker has joined its group, and has created the connectors of its files. */
+  /** Whether the worker has joined its group and created its initial connectors. */
   #isOpen = false;
   #failure: Error | undefined;
 

@@ -1,4 +1,4 @@
-/** A worker of Kafka Connect without an HTTP server: it connects the stores, the group, the supervisor and the herder. */
+/** A Kafka Connect worker without an HTTP server. It wires together the stores, the group membership, the supervisor and the herder. */
 import {
   type Clock,
   ConfigError,
@@ -42,20 +42,17 @@ import { clusterSettings, taskSettings, type WorkerSettings } from './worker-set
 
 /** The options that a worker has with and without an HTTP server. */
 export interface WorkerOptions extends OptionsOf<typeof taskSettings>, OptionsOf<typeof clusterSettings> {
-  /**
-   * The properties that the worker passes on, such as `producer.*`, `value.converter.*` and `config.providers.*`. With `bootstrap.servers`, the clients
-   * of tasks are made from them alone, as on the JVM. Without it, they have the address and the login of `kafka`.
-   */
+  /** Worker properties that are passed on to clients and plugins, such as `producer.*`, `value.converter.*` and `config.providers.*`. If they include `bootstrap.servers`, task clients are built from them alone, as on the JVM. Otherwise task clients use the brokers and credentials of `kafka`. */
   readonly properties?: Properties | undefined;
   /** Plugins besides the built-in ones, which they replace if they have the same class name. They run on the worker's thread. */
   readonly plugins?: readonly Plugin[] | undefined;
-  /** Files that connectors may name besides `allowedPaths`, such as those that `KAFKA_OPTS` allows. Providers cannot read them. */
+  /** Files that connectors may name in addition to `allowedPaths`, such as those that `KAFKA_OPTS` allows. Config providers cannot read them. */
   readonly ownPaths?: readonly string[] | undefined;
   /** Makes the worker standalone: it has no group and no topics, and stores the offsets of sources in this file. */
   readonly offsetFile?: string | undefined;
-  /** The surroundings of the Kafka clients that are made from properties, such as a simulation's dialer. Default: the worker's clock and randomness. */
+  /** Options for the Kafka clients that are built from properties, such as the simulator's dialer. Default: the worker's `clock` and `random`. */
   readonly clients?: ServiceEnvironment['clients'] | undefined;
-  /** Creates the providers of placeholders. Default: Kafka's three, with the variables of this process. */
+  /** Creates the config providers that resolve placeholders. Default: Kafka's file, directory and environment providers. */
   readonly providers?: ConfigProviderFactory | undefined;
   /** Called after each rebalance, when the worker has its assignment. It must not throw. */
   readonly onRebalanced?: ((herder: Herder) => void) | undefined;
@@ -63,19 +60,19 @@ export interface WorkerOptions extends OptionsOf<typeof taskSettings>, OptionsOf
 
 /** The options of `ConnectWorker.start`. */
 export interface ConnectWorkerOptions extends WorkerOptions {
-  /** The Kafka cluster, with the worker's own login. */
+  /** The Kafka cluster, with the worker's own credentials. */
   readonly kafka: Kafka;
   /** The URL by which the other workers reach this one, such as `http://10.0.0.7:8083/`. It must be unique in the group. */
   readonly url: string;
-  /** The name of the worker in states. Default: the host and port of `url`. */
+  /** The `worker_id` that appears in connector and task statuses. Default: the host and port of `url`. */
   readonly workerId?: string | undefined;
-  /** Takes the requests of this worker to the leader. Default: HTTP in cleartext. */
+  /** Sends this worker's internal requests to the leader. Default: plain HTTP. */
   readonly leaderPort?: LeaderPort | undefined;
-  /** Receives the metrics of the worker and its plugins. Default: there are none. */
+  /** Receives the metrics of the worker and its plugins. Default: no metrics. */
   readonly metrics?: MetricsRegistry | undefined;
   /** Labels for all these metrics, if several workers share the registry. */
   readonly metricLabels?: Labels | undefined;
-  /** Ends a start that still waits for its group. */
+  /** Aborts startup while the worker is still waiting to join its group. */
   readonly signal?: AbortSignal | undefined;
   /** Receives the worker's log messages. Default: no logs. */
   readonly logger?: Logger | undefined;
@@ -93,9 +90,9 @@ export interface ConnectWorkerOptions extends WorkerOptions {
  * await worker.herder.put('lines', { 'connector.class': 'FileStreamSource', file: 'data/lines.txt', topic: 'lines' });
  */
 export class ConnectWorker implements AsyncDisposable {
-  /** Creates, changes and shows connectors. */
+  /** The herder, which creates, changes and describes connectors. */
   readonly herder: Herder;
-  /** Rejects when the worker cannot read one of its topics any more. It must then be closed. */
+  /** Rejects when the worker can no longer read one of its internal topics. It must then be closed. */
   readonly failed: Promise<never>;
   /** The ID of the Kafka cluster. */
   readonly clusterId: string;
@@ -151,12 +148,12 @@ export class ConnectWorker implements AsyncDisposable {
     }
   }
 
-  /** Whether the worker has not reached its group for `session.timeout.ms`. It then runs nothing, and joins again when it can. */
+  /** Whether the worker has had no contact with its group coordinator for `session.timeout.ms`. It then stops all its work, and rejoins when it can. */
   get isCutOff(): boolean {
     return this.#membership.isCutOff;
   }
 
-  /** Call this when another worker did not respond, so that this one learns early who leads now. @internal */
+  /** Sends the next heartbeat early. Call it when another worker did not respond, so that this one learns about a new leader sooner. @internal */
   hasten(): void {
     this.#membership.hasten();
   }
@@ -178,7 +175,7 @@ export class ConnectWorker implements AsyncDisposable {
 
   #listen(): void {
     let isScheduled = false;
-    // The records that arrive together cause one comparison.
+    // Debounced, so that config records that arrive together cause only one reconciliation.
     const onChanged = (): void => {
       isScheduled = false;
       this.#supervisor.reconcile();
@@ -207,7 +204,7 @@ export class ConnectWorker implements AsyncDisposable {
   }
 }
 
-/** What a worker opens before it joins its group. */
+/** The settings, stores and plugins that a worker opens before it joins its group. */
 interface Foundation {
   readonly settings: WorkerSettings;
   readonly stores: WorkerStores;
@@ -228,7 +225,7 @@ async function openFoundation(options: ConnectWorkerOptions): Promise<Foundation
   const allowedPaths = [...settings.allowedPaths, ...(options.ownPaths ?? [])];
   const profile: WorkerProfile = { settings: { ...settings, allowedPaths }, properties, cluster };
   checkProfile(profile, settings);
-  // The JVM has the file connectors only if its `plugin.path` names them.
+  // As on the JVM, the file connectors are not available by default. A `plugin.path` that names the JVM's file connectors enables them.
   const hasFileConnectors =
     settings.hasFileConnectors ??
     (settings.fileDirectories.length > 0 ||

@@ -1,4 +1,4 @@
-/** Reads the files that name the connectors of a standalone worker. Source: ConnectStandalone. */
+/** Reads the connector configuration files of a standalone worker. Source: ConnectStandalone. */
 import { readFileSync } from 'node:fs';
 import { ConfigError } from '@skarab/base';
 import { parseProperties } from '@skarab/config';
@@ -9,7 +9,7 @@ import { GIVEN_CONFIG, NEW_CONNECTOR } from './rest/api-schemas.ts';
 import { parseConfigJson } from './rest/api-style.ts';
 import { withoutNulls } from './rest/connector-routes.ts';
 
-/** A file has properties, or a configuration in JSON, or the body of `POST /connectors`. Errors: ConfigError. */
+/** Reads a connector file, which may be Java properties, a JSON configuration, or the JSON body of `POST /connectors`. Errors: ConfigError. */
 export function readConnectorFile(path: string): InitialConnector {
   const refusal = ({ message }: { message: string }): Error =>
     new ConfigError(path, null, '', `Connector configuration at '${path}' ${message}`);

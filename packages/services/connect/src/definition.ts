@@ -1,6 +1,6 @@
 import type { ServiceDefinition } from '@skarab/service';
 
-/** Describes the worker to the programs that can run it. */
+/** The worker's service definition: its name, default port, help and command-line options. */
 export const connectService: ServiceDefinition = {
   name: 'connect',
   title: 'worker of Kafka Connect',

@@ -18,7 +18,7 @@ type Properties = ReadonlyMap<string, string>;
 const OF_CLIENT = /^(?:producer|consumer|admin)\./;
 const PASSED_ON =
   /^((key|value|header)\.converter\.|(config|offset|status)\.storage\.|(admin\.)?listeners\.https\.ssl\.|config\.providers(\.|$))/;
-/** The clients accept these, but they concern Java classes, JMX, or the sizes of socket buffers, which Node leaves to the kernel. */
+/** Client properties that are accepted but have no effect: Java classes, JMX, and socket buffer sizes, which Node.js leaves to the kernel. */
 const OF_JVM = /(interceptor\.classes|(send|receive)\.buffer\.bytes|metric\.reporters)$|(^|\.)metrics\./;
 const HTTPS = 'listeners.https.';
 const BASIC_AUTH = 'org.apache.kafka.connect.rest.basic.auth.extension.BasicAuthSecurityRestExtension';
@@ -29,7 +29,7 @@ const catalogue = new PropertyCatalogue({
   isPassedOn: (name) => PASSED_ON.test(name) || (isClientProperty(name.replace(OF_CLIENT, '')) && !OF_JVM.test(name)),
 });
 
-/** The JVM drops the spaces at the end of a line. With them, `group.id` would name a second group that uses the same topics. */
+/** Trims the values of known settings, as the JVM does. A trailing space in `group.id` would otherwise create a second group on the same topics. */
 const trimmed = (properties: Properties): Properties =>
   new Map([...properties].map(([name, value]) => [name, catalogue.has(name) ? value.trim() : value]));
 
@@ -42,16 +42,16 @@ export function workerOptionsOf(
   const { bootstrapServers } = readSettings(addressSettings, given);
   const properties = { ...Object.fromEntries(given), 'bootstrap.servers': bootstrapServers };
   const { 'ssl.client.auth': _, ...own } = ownClientProperties(properties);
-  // Spans of the worker's own topics would belong to no request.
+  // Disable tracing: spans for the worker's internal topics would not belong to any request.
   const kafka = Kafka.fromProperties({ 'client.id': 'connect', ...own }, { ...clients, tracing: undefined });
   return { ...readSettings(taskSettings, given), ...readSettings(clusterSettings, given), properties, kafka };
 }
 
-/** Translates the properties of the JVM's REST server into those of our services. Those with `tlsPrefix` replace `ssl.*`. Errors: ConfigError. */
+/** Translates the JVM's REST server properties into Skarab's HTTP properties. Properties under `tlsPrefix` replace `ssl.*`. Errors: ConfigError. */
 export function httpPropertiesOf(given: Properties, tlsPrefix = HTTPS): Map<string, string> {
   const { extensions } = readSettings(addressSettings, given);
   const prefixed = [...given].filter(([name]) => name.startsWith(tlsPrefix));
-  // With one such property, the others of `ssl.*` concern only the connections to Kafka.
+  // If any prefixed TLS property is set, the unprefixed `ssl.*` properties apply only to Kafka connections.
   const properties = new Map([...given].filter(([name]) => prefixed.length === 0 || !name.startsWith('ssl.')));
   for (const [name, value] of prefixed) properties.set(name.slice(tlsPrefix.length), value);
   const clientAuth = properties.get('ssl.client.auth');
@@ -85,7 +85,7 @@ function listenersOf(given: Properties, environment: ServiceEnvironment) {
       url === undefined ? given : new Map([...given, ['listeners', url]]),
       isAdmin ? `admin.${HTTPS}` : HTTPS,
     );
-    // As on the JVM, the certificates of clients concern only the listeners with TLS.
+    // As on the JVM, client certificate authentication (mTLS) applies only to HTTPS listeners.
     if (!isSecure(url) && [...urls, ...adminUrls].some(isSecure)) {
       if (/required/i.test(properties.get('ssl.client.authentication') ?? ''))
         environment.logger.warn({ listener: url }, 'the callers of a listener without TLS need no certificate');
@@ -104,7 +104,7 @@ function listenersOf(given: Properties, environment: ServiceEnvironment) {
   return { ...optionsOf(advertised), listeners };
 }
 
-/** A worker is standalone if there are files of connectors, or if its properties have a file for offsets and no group. */
+/** Builds the server options from worker properties. The worker is standalone if connector files are given, or if there is an offsets file and no `group.id`. */
 function serverOptionsOf(
   unresolved: Properties,
   environment: ServiceEnvironment,
@@ -157,7 +157,7 @@ export const serviceCode: ServiceCode<ConnectServerOptions> = {
   start: (options) => ConnectServer.start(options),
 };
 
-/** How Kafka's scripts start it: on all interfaces unless `listeners` says otherwise, and standalone if the script is. @internal */
+/** Starts the worker as Kafka's `connect-distributed.sh` or `connect-standalone.sh` would. It listens on all interfaces unless `listeners` is set. @internal */
 export function scriptCode(isStandalone: boolean): ServiceCode<ConnectServerOptions> {
   const optionsOf = (properties: Properties, environment: ServiceEnvironment): ConnectServerOptions => {
     const meant = properties.keys().find((name) => name === 'rest.host.name' || misspelledName(name, ['listeners']));

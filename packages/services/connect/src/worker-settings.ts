@@ -21,7 +21,7 @@ const policy: typeof policies = {
   parse: (name) => policies.parse(name.trim().replace(POLICY_CLASS, '$1')),
 };
 
-// Without the setting all addresses are allowed, which is the opposite of what an empty list seems to say.
+// An explicitly empty list is rejected. It looks like "allow nothing", but would act like the default, which allows all addresses.
 const anyUrls = list('connector.allowed.urls', []);
 const urls: typeof anyUrls = {
   ...anyUrls,
@@ -45,10 +45,7 @@ function count<Fallback extends number | undefined>(name: string, fallback: Fall
   return { ...setting, values, exactValues: values, accepts } satisfies Setting<unknown>;
 }
 
-/**
- * Connectors and tasks. The properties `producer.*`, `consumer.*` and `admin.*` go to the Kafka clients of tasks, without their prefix. `key.converter.*`,
- * `value.converter.*` and `header.converter.*` go to the converters, and `config.providers.*` define the providers of placeholders.
- */
+/** Connectors and tasks. The properties `producer.*`, `consumer.*` and `admin.*` are passed to the Kafka clients of tasks, without their prefix. `key.converter.*`, `value.converter.*` and `header.converter.*` are passed to the converters, and `config.providers.*` define the config providers. */
 export const taskSettings = {
   /** The converter for keys, unless a connector has its own. */
   keyConverter: text('key.converter', JSON_CONVERTER),
@@ -56,9 +53,9 @@ export const taskSettings = {
   valueConverter: text('value.converter', JSON_CONVERTER),
   /** The converter for the values of headers, unless a connector has its own. */
   headerConverter: text('header.converter', 'org.apache.kafka.connect.storage.SimpleHeaderConverter'),
-  /** The directories with npm packages that offer further plugins. */
+  /** The directories that contain npm packages with additional plugins. */
   pluginPath: list('plugin.path', []),
-  /** Whether the file source and the file sink exist. By default, they do with `file.connectors.directory`, or if `plugin.path` names the JVM's. */
+  /** Whether the file source and file sink connectors are available. By default, they are if `file.connectors.directory` is set, or if `plugin.path` names the JVM's file connectors. */
   hasFileConnectors: restricting<boolean | undefined>({
     ...flag('file.connectors.enable', false),
     fallback: undefined,
@@ -71,19 +68,19 @@ export const taskSettings = {
   allowedUrls: restricting(urls),
   /** The exact URLs that connectors may name in `sasl.oauthbearer.*`, or `*`. Those that `KAFKA_OPTS` allows are added. */
   allowedOauthUrls: restricting(list('connector.allowed.oauthbearer.urls', [])),
-  /** The time between two commits of a task's offsets. */
+  /** The interval between offset commits of a task. */
   commitIntervalMs: integer('offset.flush.interval.ms', 60_000),
-  /** How long a commit waits for Kafka. The next commit makes up for one that takes longer. */
+  /** How long an offset commit waits for Kafka. If it times out, the next commit includes its offsets. */
   commitTimeoutMs: integer('offset.flush.timeout.ms', 5000),
-  /** How long a connector or task may take to stop. The worker then ends its thread, or abandons it if it has none. */
+  /** How long a connector or task may take to stop. After that, the worker terminates its thread, or abandons it if it runs on the worker's thread. */
   stopTimeoutMs: integer('task.shutdown.graceful.timeout.ms', 5000),
   /** Whether failed connectors and tasks restart by themselves. A connector can override this with a setting of the same name. */
   restartsFailed: flag('task.restart.enable', false),
-  /** The time before the first restart. It doubles with each failure. It also applies while the other system of a task is away. */
+  /** The backoff before the first automatic restart. It doubles with each failure. It also applies while a task's external system is unavailable. */
   restartBackoffMs: integer('task.restart.backoff.ms', 1000, 1),
-  /** The longest time before a restart. */
+  /** The maximum backoff before an automatic restart. */
   restartBackoffMaxMs: integer('task.restart.backoff.max.ms', 60_000, 1),
-  /** Whether sources write in transactions. `preparing` is the first of two steps by which a running cluster gets there. */
+  /** Whether source tasks write in transactions, for exactly-once delivery. To enable it on a running cluster, first roll out `preparing`, and then `enabled`. */
   exactlyOnce: choice('exactly.once.source.support', 'disabled', ['disabled', 'preparing', 'enabled']),
   /** Whether sources create their topics as their settings `topic.creation.*` say. */
   createsTopics: flag('topic.creation.enable', true),
@@ -91,11 +88,11 @@ export const taskSettings = {
   tracksTopics: flag('topic.tracking.enable', true),
   /** Whether a request may clear the topics that a connector has used. */
   allowsTopicReset: flag('topic.tracking.allow.reset', true),
-  /** Which settings of Kafka clients a connector may override: all, none, those of the login, or those of the allowlist. */
+  /** Which Kafka client settings a connector may override: all, none, only the authentication settings (`Principal`), or those in the allowlist. */
   overridePolicy: restricting(policy),
   /** With the policy `Allowlist`, the settings that a connector may override. */
   overrideAllowlist: restricting(list('connector.client.config.override.allowlist', [])),
-  /** Whether responses show the secrets of configurations, as the JVM's do. Tools that compare configurations, such as Strimzi, need that. */
+  /** Whether REST responses include the secrets in connector configurations, as the JVM's do. Tools that compare configurations, such as Strimzi, need this. */
   showsSecrets: flag('connector.secrets.show', false),
 };
 
@@ -108,28 +105,25 @@ export const clusterSettings = {
   groupId: text('group.id', 'connect-cluster'),
   /** The compacted topic with the configurations of connectors and tasks. Each cluster needs its own. */
   configTopic: text('config.storage.topic', 'connect-configs'),
-  /** The replicas of that topic. By default, there are three, or as many as there are brokers. */
+  /** The replication factor of the config topic. The default is 3, or the number of brokers if that is lower. */
   configReplicas: count('config.storage.replication.factor', undefined),
   /** The compacted topic with the offsets of sources. Each cluster needs its own. */
   offsetTopic: text('offset.storage.topic', 'connect-offsets'),
-  /** The partitions of that topic, and of the offsets topics of single connectors. */
+  /** The partition count of the offsets topic, and of per-connector offsets topics. */
   offsetPartitions: count('offset.storage.partitions', 25),
-  /** The replicas of these topics. By default, there are three, or as many as there are brokers. */
+  /** The replication factor of the offsets topics. The default is 3, or the number of brokers if that is lower. */
   offsetReplicas: count('offset.storage.replication.factor', undefined),
   /** The compacted topic with the states of connectors and tasks. Each cluster needs its own. */
   statusTopic: text('status.storage.topic', 'connect-status'),
-  /** The partitions of that topic. */
+  /** The partition count of the status topic. */
   statusPartitions: count('status.storage.partitions', 5),
-  /** The replicas of that topic. By default, there are three, or as many as there are brokers. */
+  /** The replication factor of the status topic. The default is 3, or the number of brokers if that is lower. */
   statusReplicas: count('status.storage.replication.factor', undefined),
-  /**
-   * The key with which the secrets of configurations are encrypted in the config topic, such as the output of `openssl rand -base64 32`. All workers need it, and
-   * none may be a JVM worker. Further keys only decrypt.
-   */
+  /** The key that encrypts connector secrets in the config topic, such as the output of `openssl rand -base64 32`. All workers need it, and none may be a JVM worker. Additional keys in the list are used only to decrypt. */
   secretKeys: restricting(secret(keys)),
-  /** How the workers rebalance. With `eager`, all tasks stop for it. `sessioned` is `compatible` with signed requests between workers. */
+  /** The rebalance protocol. With `eager`, every rebalance stops all tasks. `compatible` is incremental, and `sessioned` also signs the requests between workers. */
   protocol: choice('connect.protocol', 'sessioned', ['eager', 'compatible', 'sessioned']),
-  /** How long the work of a worker that has left waits for its return, before the others take it over. */
+  /** How long the connectors and tasks of a departed worker stay unassigned, in case it returns, before other workers take them over. */
   rebalanceDelayMs: integer('scheduled.rebalance.max.delay.ms', 300_000),
   /** How long the group waits for a heartbeat before it removes a worker. A worker without contact stops its tasks after this time. */
   sessionTimeoutMs: integer('session.timeout.ms', 10_000, 1),
@@ -137,15 +131,15 @@ export const clusterSettings = {
   heartbeatIntervalMs: integer('heartbeat.interval.ms', 3000, 1),
   /** How long a rebalance waits for a worker. */
   rebalanceTimeoutMs: integer('rebalance.timeout.ms', 60_000, 1),
-  /** How long a worker waits for a configuration that another worker has read, before it joins the group again. */
+  /** How long a worker waits to catch up with the config topic after a rebalance, before it rejoins the group. */
   syncTimeoutMs: integer('worker.sync.timeout.ms', 3000),
   /** The algorithm of the session key, with which workers sign their requests to the leader. */
   keyAlgorithm: choice('inter.worker.key.generation.algorithm', 'HmacSHA256', HMACS),
-  /** The size of the session key, in bits. By default, it is that of the algorithm's hash. */
+  /** The size of the session key, in bits. The default depends on the algorithm. */
   keyBits: integer('inter.worker.key.size', undefined, 40, 65_536),
   /** How long a session key is used. With 0, it is never replaced. */
   keyTtlMs: integer('inter.worker.key.ttl.ms', 3_600_000),
-  /** The algorithm with which this worker signs. */
+  /** The algorithm with which this worker signs its requests to the leader. */
   signatureAlgorithm: choice('inter.worker.signature.algorithm', 'HmacSHA256', HMACS),
   /** The algorithms that this worker accepts in signatures. */
   verificationAlgorithms: restricting(list('inter.worker.verification.algorithms', ['HmacSHA256'])),
@@ -156,7 +150,7 @@ export const clusterSettings = {
  * for them, and so do `admin.listeners.https.ssl.*` for `admin.listeners`.
  */
 export const addressSettings = {
-  /** Some brokers of the Kafka cluster, as HOST:PORT, separated by commas. */
+  /** The bootstrap servers of the Kafka cluster, as HOST:PORT, separated by commas. */
   bootstrapServers: text('bootstrap.servers', 'localhost:9092'),
   /** The host name by which other workers reach this one. It means the same as `host.name`. */
   advertisedHost: text('rest.advertised.host.name', undefined),
@@ -168,7 +162,7 @@ export const addressSettings = {
   adminListeners: restricting(text('admin.listeners', undefined)),
   /** Headers for all responses, such as `add X-Frame-Options: DENY, "set Cache-Control: no-cache, no-store"`. `setDate` and `addDate` take milliseconds from now. */
   responseHeaders: restricting(text('response.http.headers.config', '')),
-  /** Kafka's `BasicAuthSecurityRestExtension` switches on `authentication.method=BASIC` with the JAAS entry `KafkaConnect`. Other classes are refused. */
+  /** Kafka's `BasicAuthSecurityRestExtension` enables `authentication.method=BASIC` with the JAAS entry `KafkaConnect`. Other classes are rejected. */
   extensions: restricting(list('rest.extension.classes', [])),
   /** The file in which a standalone worker stores the offsets of sources. */
   offsetFile: text('offset.storage.file.filename', undefined),

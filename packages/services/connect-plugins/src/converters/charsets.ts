@@ -1,4 +1,4 @@
-/** The character sets that every JVM has. Source: java.nio.charset.StandardCharsets. */
+/** The character sets that every JVM supports, for StringConverter. Source: java.nio.charset.StandardCharsets. */
 import { Buffer } from 'node:buffer';
 import type { Encoded } from '@skarab/connector';
 

@@ -39,7 +39,7 @@ function strings({ settings }: PluginContext<typeof stringSettings>): HeaderConv
   };
 }
 
-/** Writes any value as Java prints it, and reads strings. */
+/** Serializes any value as Java's `toString` would, and deserializes bytes as strings. */
 export const stringConverter = defineConverter({
   className: 'org.apache.kafka.connect.storage.StringConverter',
   settings: stringSettings,
@@ -52,7 +52,7 @@ function withoutSettings(name: string, converter: HeaderConverter): ConverterPlu
   return defineConverter({ className, settings: {}, create: () => converter, createForHeaders: () => converter });
 }
 
-/** Passes bytes on as they are. */
+/** Passes byte arrays through unchanged. */
 export const byteArrayConverter = withoutSettings('ByteArray', {
   encode(_, { schema, value = null }) {
     if (schema !== undefined && schema.type !== 'bytes')
@@ -63,7 +63,7 @@ export const byteArrayConverter = withoutSettings('ByteArray', {
   decode: (_, value) => ({ schema: OPTIONAL_BYTES, value }),
 });
 
-/** Without a schema, a number fits every type that can hold it. */
+/** Coerces a schemaless number to the JavaScript representation of `type`, such as a bigint for int64. */
 function asType(type: PrimitiveType, value: unknown): unknown {
   if (type === 'int64' && Number.isSafeInteger(value)) return BigInt(value as number);
   return value instanceof WholeFloat && type.startsWith('float') ? value.value : value;
@@ -141,7 +141,7 @@ export const fixedSizeConverters = [
 
 const BYTES = schemaOf.bytes();
 
-/** Writes headers as text, and guesses the type of the text when it reads them. Bytes that are not UTF-8 stay bytes. */
+/** Serializes header values as strings, and infers their type when it reads them. Bytes that are not valid UTF-8 stay bytes. */
 export const simpleHeaderConverter = defineConverter({
   className: 'org.apache.kafka.connect.storage.SimpleHeaderConverter',
   settings: {},

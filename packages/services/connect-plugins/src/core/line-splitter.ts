@@ -3,23 +3,23 @@ import { Buffer } from 'node:buffer';
 import { PermanentError } from '@skarab/connector';
 
 const [LF, CR] = [0x0a, 0x0d];
-/** No broker takes a larger record by default, and a file without line breaks must not fill the memory. */
+/** The limit on a line, so that a file without line breaks cannot exhaust memory. Brokers reject much smaller records by default. */
 const MAX_LINE_SIZE = 64 * 1024 * 1024;
 
 export interface Line {
   readonly text: string;
-  /** The position after the line's end, in bytes. */
+  /** The byte position just after the line terminator. */
   readonly position: number;
 }
 
 /** Takes the chunks of a stream, and returns each line once its end has arrived. */
 export class LineSplitter {
-  /** The position after the last chunk. */
+  /** The byte position after the last chunk. */
   position: number;
   /** The beginning of a line whose end has not arrived. */
   #rest: Buffer[] = [];
   #restSize = 0;
-  /** Whether the last chunk has ended with a CR, to which an LF may belong. */
+  /** Whether the last chunk ended with CR. An LF at the start of the next chunk then belongs to the same line break. */
   #endsWithCr = false;
 
   constructor(position: number) {

@@ -22,7 +22,7 @@ async function appendingTo(file: string): Promise<SinkTask> {
   });
   return {
     async put(records) {
-      // `appendFile` writes in pieces, between which another task could append to the same file.
+      // Write the batch with one call if possible. `appendFile` writes in chunks, which could interleave with another task's writes.
       const bytes = Buffer.from(linesOf(records));
       for (let done = 0; done < bytes.length; ) done += (await handle.write(bytes, done)).bytesWritten;
     },
@@ -35,7 +35,7 @@ async function appendingTo(file: string): Promise<SinkTask> {
   };
 }
 
-/** Writes a line for each record, with its value as Java prints it. */
+/** Writes one line per record, with the value formatted like Java's `toString`. */
 export const fileSink = defineSink({
   className: 'org.apache.kafka.connect.file.FileStreamSinkConnector',
   taskClass: 'org.apache.kafka.connect.file.FileStreamSinkTask',

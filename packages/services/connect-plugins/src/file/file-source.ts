@@ -48,7 +48,7 @@ async function openWhenPresent(context: Context, file: string): Promise<FileHand
   return undefined;
 }
 
-/** Each chunk is valid until the next one is requested. */
+/** Follows a file from the byte position `start`, like `tail -f`. Each chunk reuses one buffer, and is valid only until the next is requested. */
 async function* fileChunks(context: Context, file: string, start: number): AsyncIterable<Buffer> {
   const handle = await openWhenPresent(context, file);
   if (handle === undefined) return;
@@ -76,7 +76,7 @@ async function* fileChunks(context: Context, file: string, start: number): Async
   }
 }
 
-/** The stream is polled and not iterated, so that it stays open for the next task. */
+/** Reads standard input by polling. Async iteration would destroy the stream when the task stops, and the next task needs it. */
 async function* inputChunks(context: Context): AsyncIterable<Buffer> {
   while (!context.signal.aborted) {
     const chunk: Buffer | null = process.stdin.read();
@@ -118,7 +118,7 @@ function problemOf({ sourcePartition, sourceOffset }: SourceOffsetChange): strin
   return 'filename' in sourcePartition ? undefined : "Partition objects should contain the key 'filename'";
 }
 
-/** Writes a record for each line of a file. Its offset is the position in bytes. */
+/** Produces one record per line of a file. The source offset is the byte position. */
 export const fileSource = defineSource({
   className: 'org.apache.kafka.connect.file.FileStreamSourceConnector',
   taskClass: 'org.apache.kafka.connect.file.FileStreamSourceTask',

@@ -1,4 +1,4 @@
-/** Access tokens of OAuth 2, by the grant "client credentials". Source: RFC 6749, section 4.4. */
+/** Fetches OAuth 2 access tokens with the client credentials grant. Source: RFC 6749, section 4.4. */
 import { Buffer } from 'node:buffer';
 import { type Clock, RetriableError } from '@skarab/connector';
 import type { HttpClient } from '@skarab/http-client';
@@ -6,9 +6,9 @@ import type { HttpClient } from '@skarab/http-client';
 /** How to request a token. */
 export interface TokenRequest {
   readonly url: string;
-  /** The fields of the body. Those that are null are left out. */
+  /** The form fields of the request body. Null fields are omitted. */
   readonly form: Readonly<Record<string, string | null>>;
-  /** `id:secret`, if the client names itself in a header. */
+  /** `clientId:secret` for HTTP Basic authentication, or undefined if the credentials are in the form. */
   readonly credentials: string | undefined;
   /** The property of the response that has the token. */
   readonly property: string;
@@ -20,7 +20,7 @@ interface Token {
   readonly renewAtMs: number;
 }
 
-/** A token is renewed after this share of its lifetime. */
+/** A token is renewed after this fraction of its lifetime. */
 const RENEWAL_SHARE = 0.8;
 const PRINTABLE = /^[!-~]+$/;
 
@@ -37,14 +37,14 @@ export class AccessTokens {
     this.#request = request;
   }
 
-  /** Returns a valid token. Errors: `RetriableError` if the provider is away or busy, and `Error` if it refuses the client. */
+  /** Returns a valid token, and fetches a new one if needed. Errors: `RetriableError` if the token endpoint is unavailable or busy; `Error` if it rejects the client. */
   async current(signal?: AbortSignal): Promise<Pick<Token, 'type' | 'text'>> {
     if (this.#token === undefined || this.#clock.monotonicMs() >= this.#token.renewAtMs)
       this.#token = await this.#fetch(signal);
     return this.#token;
   }
 
-  /** Drops the token, because it was refused. */
+  /** Discards the cached token. Call it when the server has rejected the token. */
   forget(): void {
     this.#token = undefined;
   }
@@ -79,7 +79,7 @@ export class AccessTokens {
   }
 }
 
-/** The message of a `SyntaxError` would quote the text, which may contain the token. */
+/** Parses the token response, and returns {} for invalid JSON. A `SyntaxError` must not escape, because its message could quote the token. */
 function propertiesOf(text: string): Readonly<Record<string, unknown>> {
   try {
     return JSON.parse(text) ?? {};

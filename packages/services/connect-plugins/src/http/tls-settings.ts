@@ -32,12 +32,12 @@ const FIXED: Readonly<Record<string, unknown>> = {
   'ssl.cipher.suites': [],
 };
 
-/** Declares the settings for trust store and key store, with names that begin with `prefix`. */
+/** Declares the truststore and keystore settings, with `prefix` before each name. */
 export function tlsSettings(prefix: string): Readonly<Record<`${string}ssl.${string}`, PluginSettings[string]>> {
   return Object.fromEntries(Object.entries(SETTINGS).map(([name, declared]) => [prefix + name, declared]));
 }
 
-/** Reads the stores that the values of `tlsSettings(prefix)` name. Errors: `ConfigError`. */
+/** Loads the keystore and truststore that the `tlsSettings(prefix)` values name. Errors: `ConfigError`. */
 export async function loadTls(prefix: string, values: Readonly<Record<string, unknown>>): Promise<TlsFiles> {
   if (Object.keys(SETTINGS).every((name) => name.endsWith('.type') || values[prefix + name] === null)) return {};
   const { clientTlsContext, StoreFiles } = await import('@skarab/security');

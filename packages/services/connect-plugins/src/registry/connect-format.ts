@@ -1,4 +1,4 @@
-/** What a schema language adds to a converter with a registry, and what the three languages share. */
+/** The interface that Avro, JSON Schema and Protobuf each implement for the schema registry converter, and helpers that they share. */
 import { Buffer } from 'node:buffer';
 import { type Data, DataError, type Schema, type SchemaDetails } from '@skarab/connector';
 import type { ParsedSchema, SchemaType } from '@skarab/schemas';
@@ -6,9 +6,9 @@ import type { PayloadReader, PayloadWriter } from '@skarab/serde/format';
 
 export interface ConnectFormat {
   readonly type: SchemaType;
-  /** Returns the text of the registry's schema for a Connect schema, or undefined if the language has none for a value without a schema. */
+  /** Converts a Connect schema to the schema to register. Returns undefined if the format cannot describe schemaless values. */
   schemaText(schema: Schema | undefined): string | undefined;
-  /** Returns the writer for values of `schema`. `target` is the schema from `schemaText`, or one that the registry already had. */
+  /** Returns the writer for values of `schema`. `target` is the registry schema to write with: the one from `schemaText`, or one that was already registered. */
   writer(schema: Schema | undefined, target: ParsedSchema): PayloadWriter<unknown> | Promise<PayloadWriter<unknown>>;
   reader(written: ParsedSchema, indexes: readonly number[]): PayloadReader<Data> | Promise<PayloadReader<Data>>;
 }
@@ -24,14 +24,14 @@ export function scrubbed(name: string, invalidStart = /^\d/): string {
   return `${invalidStart.test(name) ? 'x' : ''}${escaped.replace(/\W/g, '_')}`;
 }
 
-/** Returns the schema with those details that are defined. */
+/** Returns a copy of the schema with the defined properties of `details` applied. Parameters are merged. */
 export function withDetails<Kind extends Schema>(schema: Kind, details: SchemaDetails): Kind {
   const parameters = { ...schema.parameters, ...details.parameters };
   const all = { ...details, parameters: Object.keys(parameters).length > 0 ? parameters : undefined };
   return { ...schema, ...Object.fromEntries(Object.entries(all).filter(([, detail]) => detail !== undefined)) };
 }
 
-/** Returns the symbols of an enum with their values. They are the parameters whose names begin with `name` and a dot. */
+/** Returns an enum's symbols and their values, from the schema parameters that start with `name` and a dot. */
 export function symbolsOf({ parameters = {} }: Schema, name: string): [symbol: string, value: string][] {
   return Object.entries(parameters).flatMap(([key, value]) =>
     key.startsWith(`${name}.`) ? [[key.slice(name.length + 1), value]] : [],
@@ -40,12 +40,12 @@ export function symbolsOf({ parameters = {} }: Schema, name: string): [symbol: s
 
 const [MAX_PARTS, MAX_NESTING] = [100_000, 100];
 
-/** A Connect schema is a tree. This guard refuses a foreign schema whose tree would have no end, or would be too large. */
+/** Guards the conversion of a registry schema to a Connect schema, which must be a tree. It rejects recursive schemas, and schemas that would expand to too many nodes. */
 export class Unfolding {
   readonly #path = new Set<unknown>();
   #parts = 0;
 
-  /** Returns what `unfold` returns for a part of the foreign schema. Errors: `DataError`. */
+  /** Runs `expand` for one node of the registry schema, and checks for recursion and size. Errors: `DataError`. */
   within<Result>(part: unknown, unfold: () => Result): Result {
     if (this.#path.has(part)) throw new DataError('The schema contains itself, which the converter does not support');
     if (++this.#parts > MAX_PARTS || this.#path.size >= MAX_NESTING)

@@ -1,4 +1,4 @@
-/** Joins a format with a registry. `SchemaSerde` registers and loads the schemas, and knows how a record names its schema. */
+/** Combines a format with a schema registry to make a converter. `SchemaSerde` registers and fetches schemas, and handles the schema ID in each record. */
 import { withDecodingBudget } from '@skarab/base';
 import {
   type Converter,
@@ -78,7 +78,7 @@ async function serdeOptionsOf(context: RegistryContext, isKey: boolean): Promise
 const NAME_ADVICE =
   ". Names may have only letters, digits and underscores: set the converter's scrub.invalid.names=true, or a PostgreSQL source's schema.name.adjustment.mode=avro.";
 
-/** A failure that concerns all records is no `DataError`, because `errors.tolerance=all` would then drop them all. */
+/** Rethrows an error as the right Connect error. A failure that affects every record must not be a `DataError`, or `errors.tolerance=all` would drop them all. */
 function rethrow(error: unknown): never {
   if (error instanceof DataError || error instanceof RetriableError) throw error;
   if (error instanceof RegistryError && error.retriable) throw new RetriableError(error.message, { cause: error });
@@ -97,7 +97,7 @@ function guarded<Result>(work: () => Result | Promise<Result>): Result | Promise
   }
 }
 
-/** Returns a converter for values that are not null. Errors: `ConfigError` if a key store or trust store cannot be read. */
+/** Creates the converter. Callers must handle null values themselves. Errors: `ConfigError` if a keystore or truststore cannot be read. */
 export async function openConverter(
   context: RegistryContext,
   isKey: boolean,

@@ -1,4 +1,4 @@
-/** The converters that keep their schemas in a registry. Their code is loaded when the first record needs it. */
+/** The schema registry converters for Avro, JSON Schema and Protobuf. Their code is loaded when the first record needs it. */
 import { ConfigError, type Converter, defineConverter } from '@skarab/connector';
 import type { ConnectFormat } from './connect-format.ts';
 import {

@@ -5,7 +5,7 @@ import { tlsSettings } from '../http/tls-settings.ts';
 const login = { default: null, group: 'Login' } as const;
 const flag = (documentation: string, value = false) => setting.boolean(documentation, { default: value });
 
-/** Confluent's latest default uses the subject of the topic unless the registry associates another with it. */
+/** The subject name strategies. AssociatedNameStrategy, Confluent's newest default, is treated like TopicNameStrategy, which is its fallback. */
 export const STRATEGIES = {
   TopicNameStrategy: 'topic',
   AssociatedNameStrategy: 'topic',
@@ -129,7 +129,7 @@ export type AvroSettings = SettingsOf<typeof avroSettings>;
 export type JsonSchemaSettings = SettingsOf<typeof jsonSchemaSettings>;
 export type ProtobufSettings = SettingsOf<typeof protobufSettings>;
 
-/** Confluent's settings that would change records and are not implemented, with the values that change nothing. */
+/** Confluent settings that would change records but are not implemented. Each is accepted only with the value given here, which has no effect. */
 const UNSUPPORTED: Readonly<Record<string, string>> = {
   'generalized.sum.type.support': 'false',
   'discard.type.doc.default': 'false',
@@ -154,11 +154,11 @@ function checkSupported(properties: Properties): void {
   }
 }
 
-/** Checks the rules about several settings. Errors: `ConfigError`. */
+/** Validates the rules that involve several settings. Errors: `ConfigError`. */
 export function checkSettings({ settings, properties }: RegistryContext): void {
   checkSupported(properties);
   const urls = settings['schema.registry.url'];
-  // An address may contain a password.
+  // Do not quote the value, because a URL may contain a password.
   if (urls.length === 0 || !urls.every(isHttpUrl))
     throw new ConfigError('schema.registry.url', '[hidden]', 'Each address must begin with http:// or https://');
   if (settings['bearer.auth.credentials.source'] !== 'OAUTHBEARER') return;

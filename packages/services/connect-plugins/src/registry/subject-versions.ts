@@ -1,4 +1,4 @@
-/** Gives a schema without a version the one that it has within its subject. Sinks compare versions to follow the changes of a schema. */
+/** Gives a Connect schema that has no version its version number in the registry subject. Sinks compare versions to follow schema evolution. */
 import { type Data, perSchema, type Schema } from '@skarab/connector';
 import { RegistryError, type SerdeOptions, SUBJECT_NAMES } from '@skarab/serde/format';
 import { RecentlyUsed } from '../core/data/recently-used.ts';
@@ -16,7 +16,7 @@ export class SubjectVersions {
     this.#isKey = isKey;
   }
 
-  /** Returns the data that was read from `bytes`, which begin with a zero and the ID of the schema, with the version. Errors: `RegistryError` if the registry is away. */
+  /** Returns `data` with a versioned schema. `bytes` is the serialized record, which starts with the magic byte and the schema ID. Errors: `RegistryError` if the registry is unavailable. */
   added(topic: string, bytes: Uint8Array, data: Data): Data | Promise<Data> {
     const { schema, value } = data;
     if (schema === undefined || schema.version !== undefined) return data;

@@ -35,7 +35,7 @@ function castSchema(schema: Schema, type: CastType): Schema {
 }
 
 function wholeCast(type: CastType): Change {
-  // The JVM keeps the name of a logical type, and its converters then refuse the value.
+  // Drop the name of a logical type. The JVM keeps it, and its converters then reject the cast value.
   const schemas = perSchema((schema: Schema) => ({
     ...(schema.name?.startsWith('org.apache.kafka.connect.data.') ? {} : basicsOf(schema)),
     ...castSchema(schema, type),

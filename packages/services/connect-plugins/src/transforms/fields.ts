@@ -1,4 +1,4 @@
-/** The transforms that select and name things: ReplaceField, ValueToKey and SetSchemaMetadata. */
+/** The transforms ReplaceField, ValueToKey and SetSchemaMetadata. */
 import { ConfigError, DataError, defineTransform, perSchema, type Schema, setting } from '@skarab/connector';
 import { type Entry, hashedFields } from '../core/data/hash-order.ts';
 import { fieldOf } from '../core/data/values.ts';

@@ -1,4 +1,4 @@
-/** Kafka's transforms and predicates. Source: org.apache.kafka.connect.transforms. */
+/** Kafka's single message transforms (SMTs) and predicates. Source: org.apache.kafka.connect.transforms. */
 import type { Plugin } from '@skarab/connector';
 import { castTransforms } from './cast.ts';
 import { replaceField, setSchemaMetadata, valueToKey } from './fields.ts';

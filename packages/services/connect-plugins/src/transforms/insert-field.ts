@@ -1,4 +1,4 @@
-/** InsertField adds facts about the record, or a fixed text, as fields. */
+/** InsertField adds record metadata (topic, partition, offset, timestamp) or a static string as fields. */
 import {
   ConfigError,
   type ConnectRecord,

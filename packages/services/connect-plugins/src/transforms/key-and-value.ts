@@ -12,10 +12,10 @@ import {
 
 export const PACKAGE = 'org.apache.kafka.connect.transforms';
 
-/** Changes the key or the value of a record, which is null and never undefined if it is missing. It may also replace the headers. */
+/** Transforms the key or the value of a record. A missing one is passed as null, never as undefined. The result may also replace the record's headers. */
 export type Change = (data: Data, record: ConnectRecord) => Data & { readonly headers?: readonly Header[] };
 
-/** Defines both transforms of a name. */
+/** Defines the `$Key` and `$Value` variants of a transform. */
 export function keyAndValue<Table extends PluginSettings>(
   name: string,
   settings: Table,
@@ -42,12 +42,12 @@ export function keyAndValue<Table extends PluginSettings>(
   return [define('Key'), define('Value')];
 }
 
-/** Declares a list of names that must not be empty. */
+/** Declares a setting with a non-empty list of names. */
 export const namesSetting = (documentation: string) =>
   setting.list(documentation, {
     check: (names) =>
       names.length === 0 || names.includes('') ? 'The list and its names must not be empty' : undefined,
   });
 
-/** Refuses an empty text. */
+/** A setting check that rejects the empty string. */
 export const nonEmpty = (text: string): string | undefined => (text === '' ? 'String must be non-empty' : undefined);

@@ -8,7 +8,7 @@ import { type Column, copier, layoutOf, nullSetting, rebuilder, requireObject, w
 const PURPOSE = 'mask fields';
 
 function maskedNumber({ schema, value }: Data, replacement: Decimal): unknown {
-  // The JVM leaves the scale as it is, and its converters then refuse the value.
+  // Rescale the replacement to the schema's scale. The JVM does not, and its converters then reject the value.
   if (value instanceof Decimal) return schema === undefined ? replacement : replacement.withScale(scaleOf(schema));
   const isInteger = typeof value === 'bigint' || Number.isSafeInteger(value);
   const type = (schema?.type as CastType | undefined) ?? (isInteger ? 'int64' : 'float64');

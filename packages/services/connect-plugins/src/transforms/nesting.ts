@@ -1,4 +1,4 @@
-/** The transforms that change how deep a value lies: ExtractField, HoistField and Flatten. */
+/** The transforms that change nesting: ExtractField, HoistField and Flatten. */
 import {
   ConfigError,
   DataError,
@@ -25,7 +25,7 @@ import {
   structSchema,
 } from './structs.ts';
 
-/** A name in backticks, in which a backslash keeps a backtick before a dot from ending it, or a name without dots. */
+/** Matches one segment of a V2 field path: either a name without dots, or a name in backticks. Inside backticks, a backslash escapes a backtick that precedes a dot. */
 const STEP = /(?:`(.*?)(?<!\\)`|((?!`)[^.]*))(\.|$)/sy;
 
 function stepsOf(path: string): string[] {
@@ -98,7 +98,7 @@ export const hoistField = keyAndValue(
   },
 );
 
-/** A struct within the one that is flattened. */
+/** A struct, at any depth, whose fields are being flattened. `find` locates it within the root value. */
 interface Parent {
   readonly name: string;
   readonly optional: boolean | undefined;

@@ -24,7 +24,7 @@ export const regexRouter = defineTransform({
     return (record) => {
       let topic = names.get(record.topic);
       if (topic === undefined) {
-        // The JVM checks the whole name, but replaces the first match, which is shorter if the pattern is reluctant.
+        // As on the JVM, the whole name must match, but only the first match is replaced. With a reluctant quantifier, that is only part of the name.
         topic = regex.test(record.topic) ? regex.replaceFirst(record.topic, replacement) : record.topic;
         names.set(record.topic, topic);
       }

@@ -1,4 +1,4 @@
-/** How transforms take structs and objects apart, and build new ones. */
+/** Helpers with which transforms rebuild structs and schemaless objects. */
 import {
   type ConnectRecord,
   type Data,
@@ -15,12 +15,12 @@ import { type Entry, hashedFields } from '../core/data/hash-order.ts';
 import { type Fields, fieldOf, isFields, kindOf, setField } from '../core/data/values.ts';
 import { defaultWarning } from '../default-warning.ts';
 
-/** A field of a new struct, and where its value comes from. */
+/** A field of the output struct, with the function that computes its value. */
 export interface Column extends Field {
   read(struct: Fields, record: ConnectRecord): unknown;
 }
 
-/** The setting that most transforms of structs have. */
+/** The setting `replace.null.with.default`, which most struct transforms have. */
 export const nullSetting = {
   'replace.null.with.default': setting.boolean(
     'Whether a null becomes the default of its field. Set it to false for rows of databases, where NULL and the default differ.',
@@ -28,7 +28,7 @@ export const nullSetting = {
   ),
 };
 
-/** Returns a function that makes the column which copies a field, and replaces null with its default if the settings say so. */
+/** Returns a function that creates an output field that copies an input field. It replaces null with the field's default if `replace.null.with.default` is set. */
 export function copier({
   settings,
   logger,
@@ -45,20 +45,20 @@ export function copier({
   };
 }
 
-/** Returns what a changed schema keeps. As on the JVM, it is no longer optional and has no default. */
+/** Returns the metadata that a transformed schema keeps: name, version, doc and parameters. As on the JVM, `optional` and the default are dropped. */
 export function basicsOf({ name, version, doc, parameters }: Schema): SchemaDetails {
   return Object.fromEntries(
     Object.entries({ name, version, doc, parameters }).filter(([, part]) => part !== undefined),
   );
 }
 
-/** Builds structs of one schema. */
+/** An output struct schema, with the function that builds its values. */
 export interface Layout {
   readonly schema: StructSchema;
   build(struct: Fields, record: ConnectRecord): Fields;
 }
 
-/** Errors: `DataError` if two columns have the same name. Its `build` throws one if a required value is null. */
+/** Creates the schema and builder for a list of output fields. Errors: `DataError` if two fields have the same name. `build` throws one if a required field is null. */
 export function layoutOf(columns: readonly Column[], details: SchemaDetails): Layout {
   const names = new Set<string>();
   for (const { name } of columns) {
@@ -75,7 +75,7 @@ export function layoutOf(columns: readonly Column[], details: SchemaDetails): La
   };
 }
 
-/** Returns the value of a field. Errors: `DataError` if it is null and the field is required. */
+/** Returns `value` after checking it. Errors: `DataError` if it is null and the field is required. */
 export function checked({ name, schema }: Field, value: unknown): unknown {
   if (value !== null || schema.optional) return value;
   throw new DataError(
@@ -83,7 +83,7 @@ export function checked({ name, schema }: Field, value: unknown): unknown {
   );
 }
 
-/** Returns a function that rebuilds structs. `plan` is called once for each schema. Errors: `DataError` for other values, also null. */
+/** Returns a function that rebuilds structs. `plan` is called once per input schema, and its result is cached. Errors: `DataError` if a value is null or not a struct. */
 export function rebuilder(
   purpose: string,
   plan: (schema: StructSchema) => Layout,
@@ -111,7 +111,7 @@ export function requireObject(value: unknown, purpose: string): Fields {
   throw new DataError(`Only Map objects supported in absence of schema for [${purpose}], found: ${kindOf(value)}`);
 }
 
-/** Returns a copy of an object without a schema, with some properties set, in the order of the JVM's copy. An undefined value removes its property. */
+/** Copies a schemaless object and applies `changes`; an undefined value removes its property. The result has the property order of the JVM's copied HashMap. */
 export function withEntries(object: Fields, changes: readonly Entry[]): Fields {
   const entries = new Map(Object.entries(object));
   const capacity = Math.floor(entries.size / 0.75) + 1;

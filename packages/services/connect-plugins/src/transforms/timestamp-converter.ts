@@ -1,4 +1,4 @@
-/** TimestampConverter converts between texts, Unix times, and the logical types for dates and times. It works in UTC. */
+/** TimestampConverter converts between strings, Unix times, and Connect's date and time types. It works in UTC. */
 import { dateFormat, dateParser } from '@skarab/base/dates';
 import {
   ConfigError,
@@ -37,10 +37,10 @@ const TARGETS = {
 };
 const NANOSECONDS = { nanoseconds: 1n, microseconds: 1000n, milliseconds: 1_000_000n, seconds: 1_000_000_000n };
 const MAX_LONG = 2n ** 63n - 1n;
-/** The range of a `Date`, which is 270,000 years to either side. */
+/** The limit of JavaScript's `Date`: about 270,000 years before or after the epoch. */
 const MAX_DATE_MS = 8.64e15;
 
-/** Returns why a text is no pattern of SimpleDateFormat. */
+/** Returns why a string is not a valid SimpleDateFormat pattern, or undefined if it is valid. */
 export function datePatternProblem(pattern: string): string | undefined {
   try {
     return void dateFormat(pattern, { timeZone: 'UTC' });
@@ -69,7 +69,7 @@ const settings = {
 
 type Context = PluginContext<typeof settings>;
 
-/** Like Java's TimeUnit, it stops at the limits of a long. */
+/** Converts a time between two units, each given in nanoseconds. Like Java's TimeUnit, it clamps to the range of a long. */
 function inUnit(time: bigint, from: bigint, to: bigint): bigint {
   const result = (time * from) / to;
   return result > MAX_LONG ? MAX_LONG : result < ~MAX_LONG ? ~MAX_LONG : result;
@@ -92,7 +92,7 @@ function reader({ settings: { format, 'unix.precision': unit }, clock }: Context
   };
 }
 
-/** Returns a function that writes milliseconds since the epoch as the target type, in the form for values with a schema. */
+/** Returns a function that converts milliseconds since the epoch to `target.type`, in the representation used for values with a schema. */
 function writer({
   settings: { format, 'unix.precision': unit, 'target.type': target },
 }: Context): (timeMs: bigint) => unknown {

@@ -1,15 +1,15 @@
 /**
- * How the leader divides connectors and tasks among the workers. Source: KIP-415.
+ * Incremental cooperative assignment: how the leader distributes connectors and tasks ("jobs") among the workers. Source: KIP-415.
  *
- * A job moves in two rebalances: the first revokes it, and the second, which its former owner begins once the job has stopped, assigns it.
+ * Moving a job takes two rebalances. The first revokes it. Its previous owner stops it and rejoins, and the second rebalance assigns it.
  */
 import { isTask, type Job, keyOf } from './job.ts';
 
 export interface Member {
   readonly id: string;
-  /** Unlike the member ID, it stays the same when a worker restarts. */
+  /** The worker's advertised URL. Unlike the member ID, it stays the same when the worker restarts. */
   readonly url: string;
-  /** The jobs that the member has now. */
+  /** The connectors and tasks that the member is currently running. */
   readonly jobs: readonly Job[];
 }
 
@@ -22,29 +22,29 @@ export interface Share {
 
 export interface Plan {
   readonly shares: readonly Share[];
-  /** The URL of the owner of each job, by the job's key. It includes the jobs that wait for a worker that has left. */
+  /** The URL of each job's owner, by job key. Jobs that are reserved for a departed worker are included. */
   readonly owners: ReadonlyMap<string, string>;
-  /** Until when these jobs wait. It is undefined if there are none. */
+  /** When the reservation for departed workers expires (`scheduled.rebalance.max.delay.ms`), or undefined if no job is reserved. */
   readonly waitsUntilMs: number | undefined;
 }
 
 export interface Round {
   readonly members: readonly Member[];
   readonly configured: readonly Job[];
-  /** The plan of the last generation, if this worker has made it. */
+  /** The previous generation's plan, if this worker was the leader then. */
   readonly previous: Plan | undefined;
   readonly maxDelayMs: number;
   readonly nowMs: number;
 }
 
-/** For the eager protocol, pass members without jobs and no previous plan. */
+/** Computes the next assignment. For the eager protocol, pass members without jobs, and no previous plan. */
 export function assign({ members, configured, previous, maxDelayMs, nowMs }: Round): Plan {
   const claims = Map.groupBy(
     members.flatMap(({ jobs }) => jobs),
     keyOf,
   );
   const existing = new Set(configured.map(keyOf));
-  // A job that two workers claim restarts, because each may have disturbed the other.
+  // Revoke a job that two workers both report as theirs, because each copy may have interfered with the other.
   const mayKeep = (job: Job): boolean => existing.has(keyOf(job)) && claims.get(keyOf(job))!.length === 1;
   const shares = members
     .toSorted((a, b) => (a.url < b.url ? -1 : 1))
@@ -77,7 +77,7 @@ export function assign({ members, configured, previous, maxDelayMs, nowMs }: Rou
   return { shares, owners, waitsUntilMs: isWaiting ? endMs : undefined };
 }
 
-/** Leaves each member at most its even share. Those that have the most keep the remainder, so that few jobs move. */
+/** Revokes jobs from members that have more than an even share. The most loaded members keep the remainder, so that as few jobs as possible move. */
 function revokeSurplus(shares: readonly Share[], isOfKind: (job: Job) => boolean, total: number): void {
   const loads = shares.map((share) => ({ share, jobs: share.kept.filter(isOfKind) }));
   loads.sort((a, b) => b.jobs.length - a.jobs.length);
@@ -90,12 +90,12 @@ function revokeSurplus(shares: readonly Share[], isOfKind: (job: Job) => boolean
   }
 }
 
-/** Picks at even distances, so that the tasks of one connector do not all move to the same worker. */
+/** Picks `count` evenly spaced jobs, so that the tasks of one connector do not all move to the same worker. */
 function evenlyPicked(jobs: readonly Job[], count: number): Job[] {
   return Array.from({ length: Math.max(0, count) }, (_, i) => jobs[Math.floor((i * jobs.length) / count)]!);
 }
 
-/** Gives each job to the member that has the fewest of its kind. */
+/** Assigns each job to the member with the fewest jobs of that kind (connectors or tasks). */
 function spread(shares: readonly Share[], isOfKind: (job: Job) => boolean, jobs: readonly Job[]): void {
   const loads = shares.map((share) => ({ share, count: share.kept.filter(isOfKind).length }));
   for (const job of jobs) {

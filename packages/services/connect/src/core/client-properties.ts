@@ -1,4 +1,4 @@
-/** The properties of the Kafka clients of connectors, and the policy for their overrides. Source: Worker; KIP-458. */
+/** Builds the properties of connectors' Kafka clients, and enforces the client config override policy. Source: Worker; KIP-458. */
 import { ConfigError } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { type Properties, withoutPrefix } from '@skarab/connector';
@@ -11,15 +11,15 @@ export const CLIENT_KINDS = ['producer', 'admin', 'consumer'] as const;
 export type ClientKind = (typeof CLIENT_KINDS)[number];
 
 const PRINCIPAL = ['security.protocol', 'sasl.mechanism', 'sasl.jaas.config'];
-/** These properties of a worker concern its group, although clients have properties of the same names. */
+/** Worker properties that configure the worker group. They are not passed to clients, which have properties with the same names. */
 const OF_GROUP = ['group.id', 'session.timeout.ms', 'heartbeat.interval.ms', 'transactional.id'];
 const CREDENTIAL = /^(sasl\.(jaas\.config|oauthbearer\.)|ssl\.(keystore|key)\.)/;
 export const MAX_INT = 0x7fffffff;
 
-/** Providers are left out, because a connector could read any file with them. */
+/** Whether a property may be passed to a Kafka client. `config.providers` may not, because a connector could use it to read any file. */
 export const isClientProperty = (name: string): boolean => !name.startsWith('config.providers') && Kafka.knows(name);
 
-/** Keeps what clients know, as Java's clients do. Java users write the largest long for a wait without a limit. */
+/** Drops the properties that clients do not know, as Java's clients ignore them. It also caps durations at 2^31 - 1 ms, because Java users often write Long.MAX_VALUE for "no limit". */
 export function knownToClients(properties: Properties): Properties {
   const known = Object.entries(properties).filter(([name]) => isClientProperty(name));
   const limited = (name: string, value: string): string =>
@@ -39,7 +39,7 @@ export function reasonForbidden(name: string, { overridePolicy, overrideAllowlis
   return `The '${overridePolicy}' policy does not allow '${name}' to be overridden in the connector configuration.`;
 }
 
-/** As on the JVM, only an admin client inherits the worker's own login. Errors: ConfigError for a forbidden override or login. */
+/** Returns the properties for a connector's producer, consumer or admin client. As on the JVM, only the admin client inherits the worker's own credentials. Errors: ConfigError for a forbidden override or use of credentials. */
 export function clientProperties(
   kind: ClientKind,
   config: Properties,
@@ -62,9 +62,9 @@ export function clientProperties(
 }
 
 /**
- * Returns the properties of a connector's client.
+ * Checks that a connector's client does not leak the worker's credentials, and returns its properties.
  *
- * @throws ConfigError if it would log in to other brokers with the JAAS file or the ticket cache of the process.
+ * @throws ConfigError if it would authenticate to unlisted brokers with the process's JAAS file or Kerberos ticket cache.
  */
 export function checkedLogin(client: Properties, worker: WorkerProfile): Properties {
   const usesSasl = /^\s*SASL/i.test(client['security.protocol'] ?? '');
@@ -83,7 +83,7 @@ function usesDefaultTickets(jaas: string): boolean {
   return usesTicketCache(module) && !module.options.has('ticketCache');
 }
 
-/** The worker's credentials are only for its own brokers, and for those that it lists. */
+/** Whether these brokers may receive the worker's credentials. They must be the worker's own brokers, or be listed in `connector.allowed.urls`. */
 function mayGetCredentials(servers: string | undefined, { properties, settings }: WorkerProfile): boolean {
   const addressesIn = (text = ''): string[] => text.match(/[^\s,]+/g) ?? [];
   const prefixes = ['', ...CLIENT_KINDS.map((kind) => `${kind}.`)];

@@ -1,21 +1,21 @@
 /** The records of the config topic, in the JVM's format. Source: KafkaConfigBackingStore. */
 import type { Properties } from '@skarab/connector';
 
-/** A key and a value of one of the worker's topics. A null value deletes the key. */
+/** A record of one of the worker's internal topics. A null value is a tombstone. */
 export type TextRecord = readonly [key: string, value: string | null];
 
-/** What a user wants a connector to do. */
+/** The state that the user has requested for a connector. */
 export type TargetState = 'STARTED' | 'PAUSED' | 'STOPPED';
 
 /** The key with which workers sign their requests to the leader. */
 export interface SessionKey {
-  /** In base64. */
+  /** The key bytes, in Base64. */
   readonly key: string;
   readonly algorithm: string;
   readonly createdMs: number;
 }
 
-/** Which parts of a connector a restart concerns. */
+/** Which instances a restart request applies to: the connector or also its tasks, and all or only failed ones. */
 export interface RestartScope {
   readonly includeTasks: boolean;
   readonly onlyFailed: boolean;
@@ -29,7 +29,7 @@ export const configRecords = {
     [`connector-${name}`, null],
     [`target-state-${name}`, null],
   ],
-  /** Old workers read only `state`, and do not know STOPPED. */
+  /** Builds a target state record. Older workers read only `state` and do not know STOPPED, so they see PAUSED. */
   target: (name: string, state: TargetState) =>
     record(`target-state-${name}`, { state: state === 'STOPPED' ? 'PAUSED' : state, 'state.v2': state }),
   task: (name: string, task: number, properties: Properties) => record(`task-${name}-${task}`, { properties }),

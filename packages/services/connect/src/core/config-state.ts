@@ -6,22 +6,22 @@ import { connectorJob, isTask, type Job, parseTask } from './job.ts';
 
 export interface ConnectorState {
   readonly name: string;
-  /** The configuration, with its placeholders. */
+  /** The configuration, with its placeholders unresolved. */
   readonly config: Properties;
   readonly target: TargetState;
-  /** The offset after the last change of the configuration or the target. */
+  /** The config topic offset after the last change to the configuration or target state. */
   readonly revision: number;
-  /** The committed configurations of the tasks, with their placeholders. */
+  /** The committed task configurations, with their placeholders unresolved. */
   readonly tasks: readonly Properties[];
-  /** The offset after their commit record. It identifies the generation of the tasks. */
+  /** The config topic offset after the tasks' commit record. It identifies this generation of tasks. */
   readonly tasksRevision: number;
-  /** The connector's configuration at the time of that record. It is undefined if the tasks must be computed again. */
+  /** The connector configuration from which the current tasks were generated, or undefined if they must be generated again. */
   readonly appliedConfig: Properties | undefined;
-  /** Whether the tasks of the former generation have not been fenced yet. */
+  /** Whether the previous generation's task producers still have to be fenced (zombie fencing). */
   readonly needsFencing: boolean;
 }
 
-/** A record that asks running workers to do something once. */
+/** A config topic record that triggers a one-time action on running workers: a restart or a log level change. */
 export type ConfigCommand =
   | ({ readonly kind: 'restart'; readonly connector: string } & RestartScope)
   | { readonly kind: 'logLevel'; readonly namespace: string; readonly level: string };
@@ -33,17 +33,17 @@ const TARGETS: readonly unknown[] = ['STARTED', 'PAUSED', 'STOPPED'];
 const WITHOUT_TASKS = { tasks: [], tasksRevision: -1, appliedConfig: undefined, needsFencing: false };
 
 export class ConfigState {
-  /** The offset after the last record, or -1. The workers of a group compare it. */
+  /** The offset after the last applied record, or -1. Workers compare it during a rebalance. */
   offset = -1;
-  /** The offset after the last record that calls for a rebalance. */
+  /** The offset after the last record that requires a rebalance. */
   jobsOffset = -1;
   sessionKey: SessionKey | undefined;
   readonly #connectors = new Map<string, ConnectorState>();
-  /** A target may precede its connector. */
+  /** Target states by connector name. They are kept separately, because a target state record may precede its connector's record. */
   readonly #targets = new Map<string, TargetState>();
-  /** The configurations of tasks that wait for their commit record. */
+  /** Task configurations that have been read, but whose commit record has not. */
   readonly #uncommitted = new Map<string, Map<number, Properties>>();
-  /** It outlives a connector, because its tasks may too. */
+  /** The task count from each connector's last fencing record. It is kept after the connector is deleted, because zombie tasks may still be running. */
   readonly #fencedCounts = new Map<string, number>();
 
   get(name: string): ConnectorState | undefined {
@@ -66,7 +66,7 @@ export class ConfigState {
     return connector !== undefined && (!isTask(job) || job.task < connector.tasks.length);
   }
 
-  /** Returns how many tasks the last generation had that was allowed to start transactions. */
+  /** Returns the task count of the last generation that was allowed to use transactions, which is how many producers must be fenced. */
   transactionalTasksOf(name: string): number {
     return this.#fencedCounts.get(name) ?? 0;
   }
@@ -124,7 +124,7 @@ export class ConfigState {
     getOrInsert(this.#uncommitted, job.connector, () => new Map()).set(job.task, properties);
   }
 
-  /** Compaction can remove some of the tasks that a commit record counts. The connector then has none until it has computed them again. */
+  /** Applies a commit record. If compaction has removed some of its task configurations, the connector has no tasks until it generates them again. */
   #commit(name: string, count: number): void {
     const written = this.#uncommitted.get(name) ?? new Map<number, Properties>();
     this.#uncommitted.delete(name);
@@ -143,7 +143,7 @@ export class ConfigState {
   }
 }
 
-/** Returns whether the tasks must be written. Any change of the connector's configuration counts, because tasks also take their converters from it. */
+/** Whether the task configurations must be rewritten. Any change to the connector configuration counts, because tasks also take their converters from it. */
 export function needsTasks({ config, appliedConfig, tasks }: ConnectorState, wanted: readonly Properties[]): boolean {
   if (appliedConfig === undefined || !areEqual(config, appliedConfig)) return true;
   return tasks.length !== wanted.length || tasks.some((task, i) => !areEqual(task, wanted[i]!));
@@ -154,7 +154,7 @@ function areEqual(a: Properties, b: Properties): boolean {
   return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name]);
 }
 
-/** Errors: CorruptDataError. The error of the parser would quote the text, which may contain a password. */
+/** Parses a record value as a JSON object. Errors: CorruptDataError. The parser's own error is not used, because it could quote a password. */
 export function parseFields(text: string): Fields {
   try {
     const fields: unknown = JSON.parse(text);
@@ -163,13 +163,13 @@ export function parseFields(text: string): Fields {
   throw new CorruptDataError('the value is not an object of JSON');
 }
 
-/** Errors: CorruptDataError. */
+/** Returns the `properties` of a connector or task record. Errors: CorruptDataError. */
 export function propertiesOf({ properties }: Fields): Properties {
   if (typeof properties !== 'object' || properties === null) throw new CorruptDataError('the value has no properties');
   return textsOf(properties);
 }
 
-/** Returns those properties that the config topic can keep. */
+/** Keeps only the properties with string values, which is all that the config topic stores. */
 export const textsOf = (properties: object): Properties =>
   Object.fromEntries(Object.entries(properties).filter(([, value]) => typeof value === 'string'));
 

@@ -1,6 +1,6 @@
 import { KafkaError } from '@skarab/base';
 
-/** A call of the herder was refused. The REST API responds with its status and message. */
+/** An error from a herder operation. The REST API responds with its status and message. */
 export class ConnectError extends KafkaError {
   override readonly name: string = 'ConnectError';
   /** The HTTP status. */
@@ -12,10 +12,10 @@ export class ConnectError extends KafkaError {
   }
 }
 
-/** Another worker must serve the call: the leader, or the owner of a connector or task. */
+/** Another worker must handle the request: the leader, or the owner of the connector or task. */
 export class WrongWorkerError extends ConnectError {
   override readonly name = 'WrongWorkerError';
-  /** The URL of that worker. It is undefined while it is unknown. */
+  /** The URL of the worker that can handle the request, or undefined if it is not known yet. */
   readonly url: string | undefined;
 
   constructor(url: string | undefined) {
@@ -30,12 +30,12 @@ export class WrongWorkerError extends ConnectError {
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** Looks at a property, because an error may come from another thread or another copy of its class. */
+/** Checks the `retriable` property instead of the class, because the error may come from another thread or another copy of the package. */
 export const isRetriable = (error: unknown): boolean => (error as Partial<KafkaError> | null)?.retriable === true;
 
 export const codeOf = (error: unknown): string | undefined => (error as Partial<KafkaError> | null)?.code;
 
-/** Returns a handler for the failed creation of a topic. It throws again, and names the setting to lower if the cluster has too few brokers. */
+/** Returns a `catch` handler for topic creation. If the cluster has too few brokers, it rethrows with a message that names the replication factor setting to lower. */
 export const namingReplicas =
   (setting: string) =>
   (error: unknown): never => {

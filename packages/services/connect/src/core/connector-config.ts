@@ -5,12 +5,12 @@ import type { TaskSettings } from '../worker-settings.ts';
 import { messageOf } from './connect-error.ts';
 import type { PluginType } from './plugin-catalogue.ts';
 
-/** What a job must know about its worker. It can be sent to another thread. */
+/** The worker's settings, as far as a connector or task needs them. It is plain data, so it can be sent to another thread. */
 export interface WorkerProfile {
   readonly settings: TaskSettings;
   /** The properties that the worker passes on to clients and converters. */
   readonly properties: Properties;
-  /** Undefined for a standalone worker. */
+  /** The distributed-mode settings, or undefined for a standalone worker. */
   readonly cluster: { readonly groupId: string; readonly offsetTopic: string } | undefined;
 }
 
@@ -54,7 +54,7 @@ export function checkPatterns(...patterns: readonly string[]): string | undefine
   }
 }
 
-/** Each task has connections and buffers, so that a mistyped `tasks.max` would use up the worker's memory. */
+/** The upper limit on `tasks.max`. Each task has its own connections and buffers, so a typo could otherwise exhaust the worker's memory. */
 export const MAX_TASKS = 1000;
 
 const VERSION = 'The version that the plugin must have, or a range of versions in the notation of Maven.';
@@ -163,7 +163,7 @@ export const sinkConfig = {
   ),
 };
 
-/** The settings that the JVM's worker lacks. */
+/** Connector settings that only Skarab has. */
 export const ownConfig = {
   'task.restart.enable': setting.boolean(
     "Whether the connector and its tasks restart by themselves after a failure. By default, the worker's setting applies.",
@@ -171,26 +171,26 @@ export const ownConfig = {
   ),
 };
 
-/** The settings that each transform has besides its own. */
+/** The predicate settings that every transform has in addition to its own. */
 export const conditionConfig = {
   predicate: setting.string('The name of the predicate that decides whether the transform applies.', { default: null }),
   negate: setting.boolean('Whether the transform applies where the predicate is false.', { default: false }),
 };
 
-/** A plugin that a configuration names, apart from the connector. */
+/** A reference from a connector configuration to a converter, transform or predicate. */
 export interface PluginUse {
-  /** The setting that names it. */
+  /** The setting that names the plugin's class, such as `key.converter`. */
   readonly setting: string;
   readonly className: string;
   readonly type: PluginType;
-  /** Its own properties, without their prefix. */
+  /** The plugin's own properties, with their prefix removed. */
   readonly properties: Properties;
 }
 
 export type ConverterRole = 'key' | 'value' | 'header';
 export const CONVERTER_ROLES: readonly ConverterRole[] = ['header', 'key', 'value'];
 
-/** A connector that names its own converter inherits none of the worker's properties for it. */
+/** Resolves the key, value or header converter. A connector that names its own converter inherits none of the worker's properties for it. */
 export function converterUse(role: ConverterRole, config: Properties, worker: WorkerProfile): PluginUse {
   const name = `${role}.converter`;
   const own = config[name];

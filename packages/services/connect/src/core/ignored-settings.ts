@@ -5,12 +5,12 @@ import { isClientProperty } from './client-properties.ts';
 import { CONVERTER_ROLES } from './connector-config.ts';
 
 const FILTER = /(black|white)list$|(^|\.)(exclude|include)d?([._]lists?)?$/i;
-/** The settings that a connector passes on, or that the worker reads. */
+/** Matches settings that are not for the connector plugin itself, but for its transforms, converters, clients or the worker. */
 const OF_OTHERS =
   /^(transforms|predicates|topic\.creation|(key|value|header)\.converter)\.|(^|\.)(producer|consumer|admin|cluster)\./;
 const OVERRIDE = /^(?:producer|consumer|admin)\.override\./;
 
-/** Returns a sentence for each such setting. `worker` are the worker's properties. */
+/** Returns a warning for each setting that has no effect. `worker` holds the worker's properties. */
 export function ignoredSettings(config: Properties, worker: Properties): string[] {
   return Object.entries(config).flatMap(([name, value]) => {
     const reason = reasonIgnored(name, config);
@@ -18,10 +18,7 @@ export function ignoredSettings(config: Properties, worker: Properties): string[
   });
 }
 
-/**
- * Returns the settings that look like filters but that a plugin does not declare, each with a message. Without them, a
- * connector would copy the columns, fields or topics that they were meant to keep back.
- */
+/** Finds settings that look like include or exclude filters but that the plugin does not declare, and returns an error message for each. Ignoring them would copy columns, fields or topics that the user meant to exclude. */
 export function ignoredFilters(given: Properties, declared: readonly string[]): [name: string, message: string][] {
   const filters = declared.filter((name) => FILTER.test(name));
   return Object.entries(given).flatMap(([name, value]) => {

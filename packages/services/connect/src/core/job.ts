@@ -1,18 +1,18 @@
 /** The unit of work that the group assigns to a worker: a connector, or one of its tasks. */
 export interface Job {
   readonly connector: string;
-  /** The number of the task, or `CONNECTOR`. */
+  /** The task number, or `CONNECTOR` (-1) for the connector instance itself. */
   readonly task: number;
 }
 
-/** The task number that stands for the connector itself, as in the group's protocol. */
+/** The task number that stands for the connector instance, as in the Connect group protocol. */
 const CONNECTOR = -1;
 
 export const connectorJob = (connector: string): Job => ({ connector, task: CONNECTOR });
 
 export const isTask = ({ task }: Job): boolean => task !== CONNECTOR;
 
-/** Returns a text that identifies the job in a map. */
+/** Returns a string that identifies the job, for use as a map key. */
 export const keyOf = ({ connector, task }: Job): string => `${task} ${connector}`;
 
 /** Parses the name of a task, such as `orders-0`. */

@@ -1,20 +1,20 @@
 /** Compares addresses with the entries of `connector.allowed.urls`. */
 
 const BARE_ADDRESS = /^([\w.-]+|\[[\da-f:.]+\])(:\d+)?$/i;
-/** A server may decode `..%2f` before it resolves the path. */
+/** Matches an encoded path traversal such as `..%2f`, which a server may decode before it resolves the path. */
 const HIDDEN_PARENT = /(\.|%2e){2}(%2f|%5c|;)|(%2f|%5c)(\.|%2e){2}/i;
 
-/** Returns whether an entry names the address. `*` names none, so it gives no address the worker's credentials. */
+/** Whether an allowlist entry explicitly covers the address. `*` does not count, so it never grants an address the worker's credentials. */
 export const isListed = (address: string, entries: readonly string[]): boolean =>
   entries.some((entry) => entry === address || isBelow(urlOf(address), entry));
 
-/** An address without a scheme, such as that of a broker, gets the scheme `tcp`. */
+/** Parses an address as a URL. A bare `host:port`, such as a broker's, gets the scheme `tcp`. */
 function urlOf(address: string): URL | null {
   const text = address.trim().replace(/^jdbc:/, '');
   return URL.parse(BARE_ADDRESS.test(text) ? `tcp://${text}` : text);
 }
 
-/** A URL must have the scheme, host and port of an entry, and continue its path. A bare address needs only its host. */
+/** Whether an entry covers a URL: the same scheme, host and port, and a path at or below the entry's. For a bare address, the host must match, and so must the port if it has one. */
 function isBelow(url: URL | null, entry: string): boolean {
   const allowed = urlOf(entry);
   if (url === null || allowed === null) return false;

@@ -1,4 +1,4 @@
-/** The secrets that a configuration has as they are, without a placeholder. Responses show a mask instead, which a request may send back. */
+/** Finds secrets that are written literally in a configuration, rather than as a config provider placeholder. REST responses mask them as `[hidden]`, and a request may send that mask back to keep the stored value. */
 
 import { HIDDEN, isAddressName, isSecretSetting, passwordsIn } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
@@ -12,14 +12,14 @@ export class LiteralSecrets {
   readonly #worker: WorkerProfile;
   readonly #placeholders: readonly string[];
 
-  /** `providers` are the names of the worker's providers of placeholders. */
+  /** `providers` are the names of the worker's config providers. */
   constructor(plugins: PluginCatalogue, worker: WorkerProfile, providers: Iterable<string>) {
     this.#plugins = plugins;
     this.#worker = worker;
     this.#placeholders = Array.from(providers, (name) => `\${${name}:`);
   }
 
-  /** Returns a test for the settings of a connector or of its tasks: whether a name, a type or a URL shows that the value is a secret. */
+  /** Returns a predicate that says whether a setting of this connector or its tasks is secret, judging by its name, its PASSWORD type, or credentials in a URL. */
   testFor(config: Properties): (name: string, value: string) => boolean {
     const passwordsOf = (plugin: PluginDescription | undefined, prefix: string): string[] =>
       Object.entries(plugin?.settings ?? {}).flatMap(([name, { type }]) => (type === 'PASSWORD' ? prefix + name : []));
@@ -29,12 +29,12 @@ export class LiteralSecrets {
         passwordsOf(this.#plugins.find(className, [type]), `${setting.replace(/\.type$/, '')}.`),
       ),
     ]);
-    // A URL has the type of a password only because it may contain one.
+    // A URL setting may have the PASSWORD type only because it could contain a password. It is secret only if it does.
     return (name, value) =>
       value !== '' && (isSecretSetting(name, value) || (passwords.has(name) && !name.endsWith('.url')));
   }
 
-  /** Returns the names of the literal secrets of a connector, or of one of its tasks, in which they may have other names. */
+  /** Returns the names of the settings that hold literal secrets. With `task`, it also finds secrets that the connector has copied to other settings of that task. */
   namesIn(config: Properties, task = config): string[] {
     const isSecret = this.testFor(config);
     const moved = task === config ? [] : this.namesIn(config).map((name) => config[name]!);
@@ -47,19 +47,19 @@ export class LiteralSecrets {
       .flatMap(([name, value]) => (isSecret(name, value) || isMoved(name, value) ? name : []));
   }
 
-  /** Returns the configuration of a connector, or of one of its tasks, as responses show it. */
+  /** Returns a connector or task configuration with its literal secrets masked, unless `connector.secrets.show` is set. */
   shown(config: Properties, task = config): Properties {
     if (this.#worker.settings.showsSecrets) return task;
     return { ...task, ...Object.fromEntries(this.namesIn(config, task).map((name) => [name, HIDDEN])) };
   }
 
   /**
-   * Replaces each mask in `given` with the value that the same connector has for the same setting.
-   * Errors: ConnectError 400 if it has none, or if the secret would then reach another plugin or another address.
+   * Replaces each `[hidden]` in `given` with the connector's stored value for that setting.
+   * Errors: ConnectError 400 if there is no stored secret, or if the request changes the plugin or an address, which could send the secret elsewhere.
    */
   restored(given: Properties, stored: Properties | undefined): Properties {
     const [kept, isSecret] = [new Set(stored && this.namesIn(stored)), this.testFor(given)];
-    // Other settings may really have this text, such as the replacement of MaskField.
+    // In a setting that is not a secret, `[hidden]` may be meant literally, for example as MaskField's replacement.
     const mayBeSecret = (name: string): boolean =>
       kept.has(name) || isSecret(name, HIDDEN) || isAddressName(name) || isSecretSetting(name, ':');
     const masked = Object.keys(given).filter((name) => given[name] === HIDDEN && mayBeSecret(name));
@@ -78,7 +78,7 @@ export class LiteralSecrets {
     return config;
   }
 
-  /** A value with a placeholder may have a literal secret beside it, such as in a second header. */
+  /** Whether all secrets in a value are placeholders. A value may also mix a placeholder with a literal secret, such as in a second header. */
   #isOnlyReferenced(value: string): boolean {
     if (!this.#placeholders.some((start) => value.includes(start))) return false;
     return passwordsIn(value.replace(/\$\{[^}]*\}/g, '$')).every((secret) => secret.includes('$'));

@@ -5,7 +5,7 @@ import type { TextRecord } from './config-records.ts';
 
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(' ', ''), 'hex');
 
-/** The stream's header, the description of HashMap, and the load factor 0.75. */
+/** The Java serialization header, HashMap's class descriptor, and the load factor 0.75. */
 const MAP_START = Buffer.concat([
   hex('aced0005 7372 0011'),
   Buffer.from('java.util.HashMap'),
@@ -15,9 +15,9 @@ const MAP_START = Buffer.concat([
   Buffer.from('threshold'),
   hex('7870 3f400000'),
 ]);
-/** Introduces the counts of buckets and of entries. */
+/** The block data marker before the HashMap's bucket count and entry count. */
 const COUNTS = hex('7708');
-/** The first array describes its class, and the others refer to that description. */
+/** The prefix of the first `byte[]`, which includes its class descriptor. Later arrays use `NEXT_ARRAY`, a back-reference to it. */
 const FIRST_ARRAY = hex('7572 0002 5b42 acf317f8060854e0 02 0000 7870');
 const NEXT_ARRAY = hex('7571 007e0002');
 const NULL = hex('70');
@@ -48,7 +48,7 @@ export function encodeOffsetFile(records: readonly TextRecord[]): Buffer {
   ]);
 }
 
-/** An empty file has no offsets. Errors: CorruptDataError. */
+/** Parses an offsets file. An empty file has no offsets. Errors: CorruptDataError. */
 export function decodeOffsetFile(file: Buffer): TextRecord[] {
   if (file.length === 0) return [];
   let position = 0;

@@ -1,4 +1,4 @@
-/** The plugins that a worker has, by the names that configurations use. */
+/** The worker's plugins, looked up by the names that configurations use. */
 import { ConfigError } from '@skarab/base';
 import type { Plugin, PluginSetting } from '@skarab/connector';
 
@@ -9,7 +9,7 @@ export const CONNECTOR_TYPES: readonly PluginType[] = ['sink', 'source'];
 
 export type SettingDescription = Omit<PluginSetting, 'read'>;
 
-/** What the worker knows about a plugin without its code. It can be sent to another thread. */
+/** A plugin's metadata, without its code. It is plain data, so it can be sent to another thread. */
 export interface PluginDescription {
   readonly className: string;
   readonly aliases: readonly string[];
@@ -21,13 +21,13 @@ export interface PluginDescription {
 }
 
 export interface CatalogueEntry extends PluginDescription {
-  /** Undefined in a thread that has not loaded the plugin. */
+  /** The plugin's code, or undefined in a thread that has not loaded it. */
   readonly plugin: Plugin | undefined;
 }
 
 const SUFFIX = /(?<=.)(Connector|HeaderConverter|Converter|Transformation|Predicate)$/;
 
-/** Returns whether a full or short name means the file source or the file sink. */
+/** Whether a full or short class name refers to the file source or file sink connector. */
 export const isFileConnector = (name: string): boolean =>
   /^(org\.apache\.kafka\.connect\.file\.)?FileStream(Source|Sink)(Connector)?$/.test(name.trim());
 
@@ -56,7 +56,7 @@ export class PluginCatalogue {
     return this.entries.filter((entry) => entry.types.some((type) => types.includes(type)));
   }
 
-  /** Finds a plugin by its class name or an alias, or else by a short name that only it has, such as `FileStreamSource`. */
+  /** Finds a plugin by class name or alias, or else by an unambiguous short name such as `FileStreamSource`. */
   find(given: string | undefined, types: readonly PluginType[]): CatalogueEntry | undefined {
     const name = given?.trim() ?? '';
     const candidates = this.ofTypes(types);
@@ -71,7 +71,7 @@ export class PluginCatalogue {
     return short.length === 1 ? short[0] : undefined;
   }
 
-  /** Like `find`, for the value of the setting `setting`. Errors: ConfigError, which lists the plugins that exist. */
+  /** Like `find`, but throws if there is no match. `setting` is the setting to blame. Errors: ConfigError, which lists the available plugins. */
   require(setting: string, name: string, types: readonly PluginType[]): CatalogueEntry {
     const entry = this.find(name, types);
     if (entry !== undefined) return entry;
@@ -85,14 +85,14 @@ export class PluginCatalogue {
   }
 }
 
-/** Returns the code of a plugin. Errors: ConfigError if this thread cannot have it. */
+/** Returns a plugin's code. Errors: ConfigError if it cannot be loaded in this thread. */
 export function codeOfPlugin<Kind extends Plugin>({ plugin, className }: CatalogueEntry): Kind {
   if (plugin !== undefined) return plugin as Kind;
   const text = `${className} was passed as an option of the worker, and so it cannot work with plugins from plugin.path`;
   throw new ConfigError('plugin.path', null, text, text);
 }
 
-/** Returns whether a version is the required one, or lies in one of the required ranges of Maven, such as `[1.2,2.0)`. */
+/** Whether a version equals the required one, or lies in a required Maven version range such as `[1.2,2.0)`. */
 export function hasVersion(version: string, requirement: string): boolean {
   const compare = (other: string): number => version.localeCompare(other.trim(), 'en', { numeric: true });
   const ranges = [...requirement.matchAll(/([[(])([^,\])]*)(?:,([^\])]*))?([\])])/g)];

@@ -1,11 +1,11 @@
-/** The value of `response.http.headers.config`. Source: RestServerConfig; Jetty's HeaderFilter. */
+/** Parses the setting `response.http.headers.config`. Source: RestServerConfig; Jetty's HeaderFilter. */
 import { ConfigError } from '@skarab/base';
 
 const RULE = /^(set|add)(Date)?\s+([!#$%&'*+.^`|~\w-]+)\s*:\s*([\t -~]+)$/i;
-/** The server needs these headers to frame its responses. */
+/** Headers that may not be configured, because the server uses them to frame responses. */
 const RESERVED = /^(connection|content-(length|encoding)|keep-alive|proxy-connection|te|transfer-encoding|upgrade)$/;
 
-/** Returns the headers by the time of a response. The value of a date is its distance from that time. Errors: ConfigError. */
+/** Returns a function that computes the configured headers for a response. The value of a date header is an offset in milliseconds from the response time. Errors: ConfigError. */
 export function responseHeaders(text: string): (nowMs: number) => Record<string, string[]> {
   const entries = (text.match(/(?:"[^"]*"|[^,])+/g) ?? []).flatMap(
     (entry) =>

@@ -2,30 +2,30 @@
 import { type BackoffSettings, backoffMs, stackOf } from '@skarab/base';
 import { codeOf, isRetriable } from './connect-error.ts';
 
-/** Why a job has ended. It can be sent to another thread. */
+/** Why a connector or task failed. It is plain data, so it can be sent to another thread. */
 export interface Failure {
-  /** `retriable` means that the other system is away, `fenced` that Kafka has ended the task's transaction, and `permanent` that a person must act. */
+  /** `retriable`: the external system is unavailable. `fenced`: Kafka fenced the task's producer or aborted its transaction. `permanent`: an operator must intervene. */
   readonly kind: 'retriable' | 'fenced' | 'permanent' | 'other';
   readonly trace: string;
 }
 
 export interface Recovery {
-  /** The state that the job shows until it runs again. */
+  /** The state that the job reports until it restarts. */
   readonly state: 'RUNNING' | 'FAILED';
-  /** Undefined if the job waits for a person. */
+  /** The delay before the automatic restart, or undefined if it must be restarted by hand. */
   readonly delayMs: number | undefined;
 }
 
-/** A trace must fit into a record of the status topic. */
+/** Stack traces are truncated, so that they fit into a status topic record. */
 const MAX_TRACE_LENGTH = 32_000;
-/** A worker that wakes up after its session can fence the task that has replaced its own. Kafka reports that, and a timeout, with one of these. */
+/** The errors for a fenced producer or a transaction timeout. They can hit a healthy task, when a zombie worker wakes up and fences its replacement. */
 const FENCED = /^(PRODUCER_FENCED|INVALID_PRODUCER_EPOCH|INVALID_TXN_STATE|INVALID_PRODUCER_ID_MAPPING)$/;
-/** A task whose transactions always time out must not restart for ever. */
+/** The limit on automatic restarts after fencing, so that a task whose transactions always time out does not restart forever. */
 const MAX_FENCES = 10;
-/** No transaction takes this long, so that such a run has committed some. */
+/** A run this long must have committed transactions, so it resets the count of fencing errors. */
 const PROVEN_MS = 3_600_000;
 
-/** `hide` removes the secrets from a text. */
+/** Classifies an error, and captures its stack trace with secrets redacted. */
 export function failureOf(error: unknown, hide: (text: string) => string): Failure {
   return { kind: kindOf(error), trace: hide(stackOf(error)).slice(0, MAX_TRACE_LENGTH) };
 }
@@ -50,7 +50,7 @@ export class RestartPolicy {
     this.#restartsFailed = restartsFailed;
   }
 
-  /** `ranMs` is how long the job has run. After a run that was longer than the longest back-off, the back-off begins again. */
+  /** Decides whether and when to restart after a failure. `ranMs` is how long the job had run; a run longer than the maximum backoff resets the backoff. */
   onFailure({ kind }: Failure, ranMs: number): Recovery {
     if (ranMs > PROVEN_MS) this.#fences = 0;
     const isPassing = kind === 'retriable' || (kind === 'fenced' && ++this.#fences <= MAX_FENCES);

@@ -1,18 +1,18 @@
-/** Keeps the values of placeholders, and passwords, out of topics, responses and logs. */
+/** Keeps passwords and resolved placeholder values out of topics, REST responses and logs. */
 import { ConfigError } from '@skarab/base';
 import { type ConfigProvider, HIDDEN, passwordsIn, replaceVariables } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
 
-/** What stands for each secret: its placeholder, or `[hidden]`. It can be sent to another thread. */
+/** Maps each secret value to its replacement: its placeholder, or `[hidden]`. It can be sent to another thread. */
 export type Secrets = ReadonlyMap<string, string>;
 
-/** The start of a value that is encrypted. To a JVM worker, it is the placeholder of an unknown provider. */
+/** The prefix of an encrypted value. A JVM worker sees it as a placeholder of an unknown config provider. */
 export const ENCRYPTED = '${skarab-encrypted:';
-/** Shorter values occur in any text. */
+/** Shorter secrets are not redacted, because they would match parts of ordinary messages. */
 export const MIN_SECRET_LENGTH = 4;
 const PLAIN_WORD = /^[a-z]{1,10}$/;
 
-/** Replaces the placeholders, and adds their values to `secrets`. Errors: ConfigError if a provider fails, or if a value is still encrypted. */
+/** Resolves config provider placeholders, and records the resolved values in `secrets`. Errors: ConfigError if a provider fails, or if a value could not be decrypted. */
 export function resolvePlaceholders(
   properties: Properties,
   providers: ReadonlyMap<string, ConfigProvider>,
@@ -30,7 +30,7 @@ export function resolvePlaceholders(
   return Object.fromEntries(entries);
 }
 
-/** Adds the values of the properties that are secrets, and the passwords within them. */
+/** Adds the values of secret properties to `secrets`, along with any passwords embedded in them. */
 export function addPasswords(
   properties: Properties,
   isSecret: (name: string, value: string) => boolean,
@@ -41,7 +41,7 @@ export function addPasswords(
       if (!secrets.has(secret)) secrets.set(secret, HIDDEN);
 }
 
-/** Returns a function that replaces the secrets in a text. It also finds them trimmed, and in the quotes of JSON. */
+/** Returns a function that redacts secrets in a string. It also matches their trimmed and JSON-escaped forms. */
 export function hiding(secrets: Secrets): (text: string) => string {
   const spellings = [...secrets].flatMap(([value, mask]) =>
     [value, value.trim(), JSON.stringify(value).slice(1, -1)].map((spelling) => [spelling, mask] as const),
@@ -49,13 +49,13 @@ export function hiding(secrets: Secrets): (text: string) => string {
   return replacing(new Map(spellings), aroundSecret);
 }
 
-/** Splits a text at a secret. A plain word stays where it is only a part of a longer one: `[hidden]ql` would show that the password is `postgres`. */
+/** Splits a string at each occurrence of a secret. A secret that is a plain word matches only as a whole word, because `[hidden]ql` would reveal that the password is `postgres`. */
 function aroundSecret(text: string, value: string): string[] {
-  // The letter of an escape, such as `\n` or `%3a`, does not belong to the word after it.
+  // The lookbehind treats a backslash or percent escape, such as `%3a`, as a word boundary.
   return text.split(PLAIN_WORD.test(value) ? new RegExp(`(?<!(?<![%\\\\]\\w?)[a-z])${value}(?![a-z])`) : value);
 }
 
-/** Puts the placeholders back into the configuration of a task, also where the connector has moved a value to another property. */
+/** Replaces resolved secrets in a task configuration with their placeholders, even where the connector has copied a value to another property. */
 export function restorePlaceholders(
   task: Properties,
   connector: { readonly stored: Properties; readonly resolved: Properties },
@@ -77,7 +77,7 @@ function replacing(
     .filter(({ length }) => length >= MIN_SECRET_LENGTH)
     .sort((a, b) => b.length - a.length);
   if (values.length === 0) return (text) => text;
-  // A regular expression would do, but V8 refuses one that is as long as a large certificate.
+  // Split once per secret instead of building one regular expression, which V8 rejects if it is as long as a large certificate.
   return (text) => {
     let parts = [text];
     for (const value of values)

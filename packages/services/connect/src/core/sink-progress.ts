@@ -1,10 +1,10 @@
-/** How far a sink task has come in each of its partitions, and which offsets it may commit. All of them are those from before the transforms. */
+/** Tracks a sink task's position in each partition, and which offsets it may commit. All partitions and offsets are the original ones, from before any transform. */
 import type { PartitionOffset, TopicPartition } from '@skarab/connector';
 
 interface Progress extends TopicPartition {
-  /** The offset after the records that the task has taken. It is undefined before the first ones. */
+  /** The offset after the last record passed to `put`, or undefined before the first one. */
   position: number | undefined;
-  /** Where the records begin that may not be durable. */
+  /** The first offset that may not be durable in the target system. A rewind seeks here. */
   safe: number | undefined;
   committed: number | undefined;
 }
@@ -14,7 +14,7 @@ const keyOf = ({ topic, partition }: TopicPartition): string => `${partition} ${
 export class SinkProgress {
   readonly #partitions = new Map<string, Progress>();
 
-  /** Returns those of the partitions that are assigned. Default: all. */
+  /** Returns the assigned partitions, optionally only those among `partitions`. */
   assigned(partitions?: readonly TopicPartition[]): TopicPartition[] {
     return this.#chosen(partitions).map(({ topic, partition }) => ({ topic, partition }));
   }
@@ -30,7 +30,7 @@ export class SinkProgress {
     for (const partition of partitions) this.#partitions.delete(keyOf(partition));
   }
 
-  /** Call this when reading continues at another offset. */
+  /** Call this when the consumer seeks to another offset. */
   onSeek(place: PartitionOffset): void {
     const [progress] = this.#chosen([place]);
     if (progress === undefined) return;
@@ -38,7 +38,7 @@ export class SinkProgress {
     progress.safe = place.offset;
   }
 
-  /** Call this when the task has taken the records from `firstOffset` to `lastOffset`, or when they were dropped on purpose. */
+  /** Call this when `put` has accepted the records from `firstOffset` to `lastOffset`, or when they were filtered out or skipped. */
   onPut(partition: TopicPartition, firstOffset: number, lastOffset: number): void {
     const progress = this.#partitions.get(keyOf(partition));
     if (progress === undefined) return;
@@ -46,17 +46,17 @@ export class SinkProgress {
     progress.position = lastOffset + 1;
   }
 
-  /** Returns the offsets after the records that the task has taken. */
+  /** Returns each partition's offset after the last record passed to `put`. */
   positions(partitions?: readonly TopicPartition[]): PartitionOffset[] {
     return this.#offsets('position', partitions);
   }
 
-  /** Returns where reading must continue if the task has lost the records that are not durable. */
+  /** Returns the offsets to seek to if the task has lost its records that were not yet durable. */
   safeOffsets(): PartitionOffset[] {
     return this.#offsets('safe', undefined);
   }
 
-  /** Returns those offsets that are new. A task cannot vouch for a partition that it does not have, or for records that it has not taken. */
+  /** Filters the offsets that the task reported as durable. It drops those that are already committed, belong to unassigned partitions, or are past what the task has received. */
   committable(durable: readonly PartitionOffset[]): PartitionOffset[] {
     return durable.flatMap(({ topic, partition, offset }) => {
       const { position = -1, committed } = this.#partitions.get(keyOf({ topic, partition })) ?? {};

@@ -1,8 +1,19 @@
-/** Finds the offsets that a source task may store: in each source partition, the last one before which all records are done. Source: SubmittedRecords. */
+/**
+ * Decides which source offsets a task may store, with at-least-once delivery. Source: SubmittedRecords.
+ *
+ * A source's records go to different Kafka partitions, so they are acknowledged out of order. Storing the offset of the latest acknowledged record could lose an earlier one that is still in flight. So each source partition has a queue in source order, and only the acknowledged prefix of that queue counts. For example:
+ *
+ * ```text
+ * source offset   10    11    12          13
+ * acknowledged    yes   yes   in flight   yes      the task may store 11
+ * ```
+ *
+ * If the worker crashes now, the task resumes after 11: it sends 12 again, and duplicates 13. Had it stored 13, record 12 could be lost. When 12 is acknowledged, the offset to store jumps to 13.
+ */
 import { getOrInsert } from '@skarab/base';
 import { type SourceKey, type SourcePosition, stringifyJson } from '@skarab/connector';
 
-/** The place of a record or a position among those of its source partition. */
+/** A record, or an offset without a record, in the queue of its source partition. */
 export interface Ticket {
   readonly lane: Lane;
   readonly offset: SourceKey | undefined;
@@ -12,16 +23,16 @@ export interface Ticket {
 
 interface Lane {
   readonly partition: SourceKey;
-  /** The oldest and the newest ticket, from the first one on that is not done. */
+  /** The head and tail of a linked list that starts at the oldest unacknowledged record. */
   first: Ticket | undefined;
   last: Ticket | undefined;
-  /** The offset that may be stored, unless it has been. */
+  /** The latest offset that is safe to store, or undefined if it has already been stored. */
   ready: SourceKey | undefined;
 }
 
 export class SourceProgress {
   readonly #lanes = new Map<string, Lane>();
-  /** Consecutive records mostly have the same partition, so that its key need not be computed. */
+  /** The most recently used queue. Consecutive records usually share a source partition, so this avoids serializing its key. */
   #recent: Lane | undefined;
 
   /** Registers a record of a source partition, in the order of the source. */
@@ -42,7 +53,7 @@ export class SourceProgress {
     if (lane.first === undefined) lane.last = undefined;
   }
 
-  /** Returns the offsets that have moved since they were last stored. */
+  /** Returns the offsets that are safe to store and have advanced since they were last stored. */
   ready(): SourcePosition[] {
     return [...this.#lanes.values()].flatMap(({ partition, ready }) =>
       ready === undefined ? [] : [{ sourcePartition: partition, sourceOffset: ready }],

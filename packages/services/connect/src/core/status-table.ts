@@ -1,4 +1,4 @@
-/** The states of connectors and tasks and the topics that they use, as the records of the status topic describe them. Source: KafkaStatusBackingStore. */
+/** The statuses of connectors and tasks, and their active topics, as replayed from the status topic. Source: KafkaStatusBackingStore. */
 import { CorruptDataError, getOrInsert } from '@skarab/base';
 import type { TextRecord } from './config-records.ts';
 import { parseFields } from './config-state.ts';
@@ -20,7 +20,7 @@ export interface Status {
 interface Entry {
   readonly job: Job;
   status: Status;
-  /** The last record. It differs from `status` if it was stale. */
+  /** The status in the most recent record. It differs from `status` if that record was stale and so was ignored. */
   last: Status;
 }
 
@@ -34,7 +34,7 @@ export function statusRecord(job: Job, status: Status | undefined): TextRecord {
   return [key, JSON.stringify({ state, trace, worker_id: workerId, generation, version })];
 }
 
-/** Without `use`, the record says that the connector no longer uses the topic. */
+/** Builds a topic tracking record. Without `use`, it is a tombstone that says that the connector no longer uses the topic. */
 export function topicRecord(connector: string, topic: string, use?: { task: number; nowMs: number }): TextRecord {
   const value = use && { topic: { name: topic, connector, task: use.task, discoverTimestamp: use.nowMs } };
   return [`status-topic-${topic}:connector-${connector}`, value === undefined ? null : JSON.stringify(value)];
@@ -49,7 +49,7 @@ export class StatusTable {
     return this.#entries.get(keyOf(job))?.status;
   }
 
-  /** Returns the status that compaction would keep. */
+  /** Returns the status in the job's most recent record, which is the one that compaction keeps, even if it is stale. */
   lastOf(job: Job): Status | undefined {
     return this.#entries.get(keyOf(job))?.last;
   }
@@ -66,14 +66,14 @@ export class StatusTable {
     return [...this.#topics.keys()];
   }
 
-  /** A group that has expired counts its generations from 1 again. A status from before that must not outrank the new ones. */
+  /** Call this after each rebalance. An expired group restarts its generations at 1, so statuses with a higher generation are demoted and cannot outrank new ones. */
   onGeneration(generation: number): void {
     this.#isInGroup = true;
     for (const entry of this.#entries.values())
       if (entry.status.generation > generation) entry.status = { ...entry.last, generation: -1 };
   }
 
-  /** Returns the job that the record is about, if there is one. Errors: CorruptDataError. */
+  /** Applies a status topic record, and returns the connector or task that it describes, if any. Errors: CorruptDataError. */
   apply(key: string, value: string | null): Job | undefined {
     const [, kind, name = ''] = KEY.exec(key) ?? [];
     if (kind === 'topic') this.#applyTopic(name, value !== null);
@@ -89,7 +89,7 @@ export class StatusTable {
     return job;
   }
 
-  /** The old records that a starting worker reads may span an expiry of the group. Among them, only an UNASSIGNED can be told to be stale. */
+  /** Whether a status was written by a previous owner of the job. Before this worker has joined the group, only UNASSIGNED can be judged stale, because old records may span a reset of the generations. */
   #isStale(status: Status, known: Status): boolean {
     if (status.workerId === known.workerId) return false;
     if (status.state === 'UNASSIGNED') return status.generation <= known.generation;

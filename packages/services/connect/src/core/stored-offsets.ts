@@ -1,4 +1,4 @@
-/** The stored offsets of sources, in the JVM's format: the key is `["CONNECTOR",{PARTITION}]`, and the value is the offset, both as JSON. */
+/** Source offsets in the JVM's storage format. The key is `["CONNECTOR",{PARTITION}]` and the value is the offset, both as JSON. */
 import { getOrInsert } from '@skarab/base';
 import { inHashSetOrder } from '@skarab/base/java';
 import {
@@ -10,7 +10,7 @@ import {
 } from '@skarab/connector';
 import type { TextRecord } from './config-records.ts';
 
-/** The values of one connector's offsets, by their keys. */
+/** One connector's stored offsets: serialized offsets by serialized key. */
 export type StoredOffsets = ReadonlyMap<string, string>;
 
 const offsetKey = (connector: string, partition: SourceKey | null): string => stringifyJson([connector, partition]);
@@ -27,7 +27,7 @@ export function positionsIn(stored: StoredOffsets): SourcePosition[] {
   });
 }
 
-/** Returns the offset of each partition. One that was stored with its fields in another order counts too, because users may have set it. */
+/** Returns the stored offset of each source partition. A key whose fields are in a different order also matches, because a user may have set it through the REST API. */
 export function lookUp(
   connector: string,
   stored: StoredOffsets,
@@ -45,7 +45,7 @@ export function lookUp(
   });
 }
 
-/** Returns the records for the changes that a user requests. They have the keys that exist, or else the order of fields that the JVM would use. */
+/** Builds the records for a user's offset changes. It reuses existing keys, and otherwise orders the key's fields as the JVM would. */
 export function changeRecords(
   connector: string,
   stored: StoredOffsets,
@@ -61,7 +61,7 @@ export function changeRecords(
 const spellingsIn = (stored: StoredOffsets): Map<string, string[]> =>
   Map.groupBy(stored.keys(), (key) => normalized(partitionIn(key)));
 
-/** JVM connectors may have the partition null. */
+/** Serializes a source partition with sorted fields, for comparison. JVM connectors may use a null partition. */
 const normalized = (partition: SourceKey | null): string =>
   stringifyJson(partition && Object.entries(partition).sort(([a], [b]) => (a < b ? -1 : 1)));
 
@@ -80,7 +80,7 @@ export class OffsetTable {
     return [...this.#connectors.values()].flatMap((offsets) => [...offsets]);
   }
 
-  /** Errors: SyntaxError and TypeError for a key of another format. */
+  /** Applies an offset record. Errors: SyntaxError or TypeError if the key has another format. */
   apply(key: string, value: string | null): void {
     const [connector] = JSON.parse(key) as [string];
     const offsets = getOrInsert(this.#connectors, connector, () => new Map());

@@ -1,4 +1,4 @@
-/** The settings with which a source creates its topics. Source: KIP-158. */
+/** The `topic.creation.*` settings, with which the worker creates a source connector's topics. Source: KIP-158. */
 import type { NewTopic } from '@skarab/client';
 import { JavaPattern, type Properties, setting, withoutPrefix } from '@skarab/connector';
 import { aliasesIn, checkPatterns } from './connector-config.ts';
@@ -13,7 +13,7 @@ const PATTERNS = setting.list('Patterns of topic names.', { default: '', check: 
 export const createsTopics = (config: Properties): boolean =>
   Object.keys(config).some((name) => name.startsWith(PREFIX));
 
-/** Returns a function that describes a new topic, by the first group that includes it. Errors: ConfigError. */
+/** Returns a function that gives a new topic the settings of the first topic creation group that matches its name. Errors: ConfigError. */
 export function topicCreation(config: Properties): (name: string) => NewTopic {
   const defaults = withoutPrefix(config, `${PREFIX}default.`);
   const groupOf = (alias: string) => {

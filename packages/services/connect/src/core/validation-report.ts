@@ -6,7 +6,7 @@ import { messageOf } from './connect-error.ts';
 import { sinkConfig, sourceConfig } from './connector-config.ts';
 import type { PluginDescription, SettingDescription } from './plugin-catalogue.ts';
 
-/** Describes a setting to a form. */
+/** Describes a setting, so that a UI can render a form field for it. */
 export interface Definition {
   readonly name: string;
   readonly type: string;
@@ -40,7 +40,7 @@ export interface Validation {
   readonly configs: readonly Entry[];
 }
 
-/** The place, width and title of the worker's own settings in a form. */
+/** The form order, width and display name of each setting that the worker defines for all connectors. */
 const FORM: Readonly<Record<string, readonly [order: number, width: string, title: string]>> = {
   name: [1, 'MEDIUM', 'Connector name'],
   'connector.class': [2, 'LONG', 'Connector class'],
@@ -73,7 +73,7 @@ const FORM: Readonly<Record<string, readonly [order: number, width: string, titl
   'errors.deadletterqueue.context.headers.enable': [8, 'MEDIUM', 'Enable Error Context Headers'],
 };
 
-/** Describes the settings of a plugin. A connector also has those that the worker reads. */
+/** Returns the definitions of a plugin's settings. For a connector, they include the common settings that the worker reads. */
 export function definitionsOf({ types, settings, version }: PluginDescription): Definition[] {
   const ofWorker = types.includes('source') ? sourceConfig : types.includes('sink') ? sinkConfig : {};
   const common = Object.entries<SettingDescription>(ofWorker).filter(([name]) => !Object.hasOwn(settings, name));
@@ -105,7 +105,7 @@ function definitionOf(name: string, described: SettingDescription): Definition {
   };
 }
 
-/** Returns the fields in which the definition of one of the worker's own settings differs from a plugin's. */
+/** Returns the form order, width and display name of one of the common connector settings. */
 export function formOf(name: string): Partial<Definition> {
   const [order_in_group, width, display_name] = FORM[name]!;
   return { order_in_group, width, display_name };
@@ -118,7 +118,7 @@ const ONLY_TYPE: Readonly<Record<string, RegExp>> = {
   BOOLEAN: /^(true|false)$/i,
 };
 
-/** Returns a value as Java prints it after parsing, or null if it does not have the type. */
+/** Returns a value as Java prints it after parsing, or null if it is not valid for the type. */
 function normalized(type: string, given: string): string | null {
   const text = given.trim();
   if (type === 'PASSWORD') return HIDDEN;
@@ -132,7 +132,7 @@ export class ValidationReport {
   readonly #resolved: Properties;
   readonly #entries = new Map<string, Entry>();
 
-  /** `stored` is the configuration with its placeholders, which the report shows instead of their values. */
+  /** `stored` has the placeholders unresolved. The report shows those instead of the resolved values. */
   constructor(stored: Properties, resolved: Properties) {
     this.#stored = stored;
     this.#resolved = resolved;
@@ -142,7 +142,7 @@ export class ValidationReport {
     return [...this.#entries.values()].reduce((sum, { value }) => sum + value.errors.length, 0);
   }
 
-  /** Adds a setting and checks its value. Returns whether that is valid. */
+  /** Adds a setting to the report and validates its value. Returns true if it is valid. */
   add(name: string, declared: PluginSetting, form: Partial<Definition> = {}, recommended = declared.choices): boolean {
     const definition = { ...definitionOf(name, declared), ...form };
     const entry = this.#entryOf(name);
@@ -166,7 +166,7 @@ export class ValidationReport {
     return added.every(Boolean);
   }
 
-  /** Runs a check, and reports what it throws as an error of the setting. Returns whether it has passed. */
+  /** Runs a check, and records what it throws as an error of the setting. Returns true if it passed. */
   check(name: string, run: () => unknown): boolean {
     try {
       run();
@@ -199,7 +199,7 @@ export class ValidationReport {
     return { name: className, error_count: this.errorCount, groups, configs };
   }
 
-  /** A parser may quote a part of a value, or a short one, which `hide` does not find. */
+  /** Replaces an error message that quotes part of a resolved placeholder. Ordinary redaction would miss a partial or very short secret. */
   #safe(name: string, error: string): string {
     const stored = this.#stored[name];
     if (stored === this.#resolved[name]) return error;

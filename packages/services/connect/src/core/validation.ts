@@ -1,4 +1,4 @@
-/** Checks the configuration of a connector, as far as that needs no other system. Source: AbstractHerder. */
+/** Validates a connector configuration, without contacting any external system. Source: AbstractHerder. */
 import { ConfigError } from '@skarab/base';
 import {
   JavaPattern,
@@ -41,9 +41,9 @@ export interface Subject {
   readonly worker: WorkerProfile;
   readonly plugins: PluginCatalogue;
   readonly report: ValidationReport;
-  /** Creates a converter, transform or predicate and drops it. Errors: those of the plugin. */
+  /** Creates and discards a converter, transform or predicate, to surface its configuration errors. Errors: those of the plugin. */
   tryOut(plugin: Plugin, use: PluginUse): void;
-  /** Returns why a Kafka client would refuse properties that override others. */
+  /** Returns the errors that a Kafka client would raise for the overrides in `given`, applied on top of `inherited`. */
   clientErrors(kind: ClientKind, prefix: string, given: Properties, inherited: Properties): ConfigError[];
 }
 
@@ -65,7 +65,7 @@ export function checkConfig(subject: Subject): void {
   for (const role of CONVERTER_ROLES) checkConverter(subject, role);
 }
 
-/** A plugin from `plugin.path` may read settings that it does not declare. */
+/** Rejects undeclared settings that look like filters. Plugins from `plugin.path` are exempt, because they may read settings that they do not declare. */
 function checkFilters({ config, report, plugins }: Subject, prefix: string, entry: CatalogueEntry): void {
   if (entry.module !== undefined) return;
   // The three connectors of MirrorMaker usually share one configuration.
@@ -132,7 +132,7 @@ function checkStage(subject: Subject, list: StageList, alias: string): void {
   if (isValid) tryOut(subject, entry.plugin!, use, prefix);
 }
 
-/** The JVM puts required settings first, and then sorts by importance and name. */
+/** Sorts settings as the JVM does: required ones first, and then by importance and name. */
 function inFormOrder(table: PluginSettings): PluginSettings {
   const rankOf = ([name, { defaultText, importance }]: [string, PluginSetting]): string =>
     `${Number(defaultText !== undefined)}${['HIGH', 'MEDIUM', 'LOW'].indexOf(importance)}${name}`;

@@ -4,7 +4,7 @@ import type { RestartScope } from './config-records.ts';
 import { isTask, type Job } from './job.ts';
 import type { JobState, Status } from './status-table.ts';
 
-/** It is `unknown` if this worker lacks the plugin. */
+/** Whether a connector is a source or a sink. It is `unknown` if this worker does not have the plugin. */
 export type ConnectorType = 'source' | 'sink' | 'unknown';
 
 /** A connector with its configuration and its tasks. */
@@ -15,7 +15,7 @@ export interface ConnectorInfo {
   readonly type: ConnectorType;
 }
 
-/** The state of a connector or a task, and the worker that has it. */
+/** The state of a connector or task, and the worker that runs it. */
 export interface StateView {
   readonly state: JobState;
   readonly worker_id: string;
@@ -45,7 +45,7 @@ export function stateView({ state, workerId, trace, version }: Status): StateVie
   };
 }
 
-/** Returns whether a request to restart a connector concerns one of its jobs. */
+/** Whether a restart request with this scope applies to a connector instance or task in this state. */
 export function isRestarted(
   job: Job,
   state: JobState | undefined,

@@ -2,33 +2,33 @@
 import { Reader, Writer } from '@skarab/protocol';
 import type { Job } from './job.ts';
 
-/** The index of a name is its version. */
+/** The rebalance protocol names. Each name's index is its protocol version. */
 export const PROTOCOL_NAMES = ['default', 'compatible', 'sessioned'] as const;
 export const EAGER = 0;
 export const SESSIONED = 2;
 
 export interface Assignment {
   readonly version: number;
-  /** Whether the leader could not read as much of the config topic as another worker, and so has assigned nothing. */
+  /** Whether the leader assigned nothing because it could not read the config topic as far as another worker had (CONFIG_MISMATCH). */
   readonly isMismatch: boolean;
   /** The leader's member ID. */
   readonly leader: string;
   readonly leaderUrl: string;
-  /** How much of the config topic the assignment covers. */
+  /** The config topic offset on which the assignment is based. */
   readonly offset: number;
-  /** All jobs of the worker with the eager protocol, and otherwise its additional jobs. */
+  /** With the eager protocol, all of the worker's jobs. With the cooperative protocols, only the newly assigned ones. */
   readonly jobs: readonly Job[];
   readonly revoked: readonly Job[];
-  /** When the workers must join again, or 0. */
+  /** The scheduled rebalance delay, after which the workers must rejoin, or 0. */
   readonly delayMs: number;
 }
 
 export interface WorkerMetadata {
   readonly version: number;
   readonly url: string;
-  /** How much of the config topic the worker has read. */
+  /** The config topic offset up to which the worker has read. */
   readonly offset: number;
-  /** The worker's last assignment, with all the jobs that it still has. The eager protocol leaves it out. */
+  /** The worker's current assignment, listing all jobs that it still runs. The eager protocol omits it. */
   readonly assignment: Assignment | undefined;
 }
 
@@ -42,7 +42,7 @@ export function encodeMetadata({ version, url, offset, assignment }: WorkerMetad
   return writer.toBytes();
 }
 
-/** Errors: ProtocolError. */
+/** Decodes a worker's JoinGroup metadata. Errors: ProtocolError. */
 export function decodeMetadata(bytes: Uint8Array): WorkerMetadata {
   const reader = new Reader(bytes);
   const [version, url, offset] = [reader.int16(), reader.string(false), Number(reader.int64())];
@@ -65,7 +65,7 @@ export function encodeAssignment(assignment: Assignment): Uint8Array {
   return writer.toBytes();
 }
 
-/** Errors: ProtocolError. */
+/** Decodes a SyncGroup assignment. Errors: ProtocolError. */
 export function decodeAssignment(bytes: Uint8Array): Assignment {
   const reader = new Reader(bytes);
   return {

@@ -29,13 +29,10 @@ export interface PutOptions {
   readonly target?: TargetState | undefined;
 }
 
-/** The group's protocol limits the size of a name. */
+/** A limit on connector names, because they are sent as strings in the group protocol. */
 const MAX_NAME_LENGTH = 1000;
 
-/**
- * The connectors of a cluster, as one worker sees them. Errors are `ConnectError`s with the status of the REST API. A call that only the leader or the owner
- * of a task can serve fails on other workers with a `WrongWorkerError`.
- */
+/** Manages the connectors of a cluster through one worker. Errors are `ConnectError`s with the REST API's status. An operation that needs the leader, or the owner of a task, fails on other workers with `WrongWorkerError`. */
 export class Herder {
   readonly #parts: LinkParts;
   readonly #leader: Leader;
@@ -60,7 +57,7 @@ export class Herder {
     return this.#parts.hosts.surroundings.plugins;
   }
 
-  /** Resolves when this worker has read all changes of connectors that were made before the call. */
+  /** Resolves when this worker has read the config topic to its end, and so sees all earlier changes. */
   refresh(): Promise<void> {
     return this.#parts.stores.configLog.readToEnd();
   }
@@ -70,7 +67,7 @@ export class Herder {
     return this.#parts.stores.config.names();
   }
 
-  /** Returns a connector's configuration, with its placeholders and with `[hidden]` for its literal secrets, and its tasks. */
+  /** Returns a connector's configuration and task IDs. Placeholders are unresolved, and literal secrets are masked as `[hidden]`. */
   info(name: string): ConnectorInfo {
     const { config, tasks } = this.#leader.existing(name);
     const jobs = tasks.map((_, task) => ({ connector: name, task }));
@@ -84,12 +81,12 @@ export class Herder {
     return tasks.map((own, task) => ({ id: { connector: name, task }, config: secrets.shown(config, own) }));
   }
 
-  /** Hides the literal secrets of a configuration. @internal */
+  /** Masks the literal secrets of a configuration. @internal */
   shown(config: Properties): Properties {
     return this.#parts.hosts.secrets.shown(config);
   }
 
-  /** Replaces each `[hidden]` with the secret that the connector has there. @internal */
+  /** Replaces each `[hidden]` with the connector's stored value for that setting. @internal */
   async restored(name: string, given: Properties): Promise<Properties> {
     const { hosts, stores } = this.#parts;
     if (Object.values(given).includes(HIDDEN)) await this.refresh();
@@ -134,7 +131,7 @@ export class Herder {
     await this.#parts.stores.statuses.flush();
   }
 
-  /** Checks a configuration. It fails with 400 only if the connector's class is missing or unknown, a provider fails, or `[hidden]` stands for no stored secret. */
+  /** Validates a configuration, and returns the errors per setting. It throws 400 only if the connector class is missing or unknown, a config provider fails, or `[hidden]` has no stored secret. */
   async validate(given: Properties): Promise<Validation> {
     const { hosts } = this.#parts;
     const config = await this.restored(given['name'] ?? '', given);
@@ -157,7 +154,7 @@ export class Herder {
     return this.#put(name, given, options);
   }
 
-  /** With `revision`, the connector must still have it after the validation. */
+  /** Implements `put`. If `revision` is given, it fails with 409 when the connector has changed during validation. */
   async #put(name: string, given: Properties, options: PutOptions & { readonly revision?: number }) {
     const { mayReplace = true, target, revision } = options;
     if ((given['name'] ?? name) !== name)
@@ -206,7 +203,7 @@ export class Herder {
     });
   }
 
-  /** Resumes, pauses or stops a connector. A stopped one has no tasks. Only the leader can stop one. */
+  /** Resumes, pauses or stops a connector. Stopping also removes its tasks, and must be done on the leader. */
   async setTarget(name: string, target: TargetState): Promise<void> {
     const unknown = `Unknown connector ${name}`;
     if (target === 'STOPPED')
@@ -220,7 +217,7 @@ export class Herder {
     await this.refresh();
   }
 
-  /** Restarts one task, or a connector without its tasks if the task is -1. Only its owner can do that. */
+  /** Restarts one task, or only the connector instance if `task` is -1. It must be called on the worker that runs it. */
   async restartJob(job: Job): Promise<void> {
     const { membership, stores } = this.#parts;
     this.#leader.existing(job.connector, `Unknown connector: ${job.connector}`);
@@ -229,7 +226,7 @@ export class Herder {
     throw new WrongWorkerError(membership.isLeader ? membership.ownerUrl(job) : membership.leaderUrl);
   }
 
-  /** Has all workers restart their parts of a connector, and returns the states that they are about to have. Only the leader can do that. */
+  /** Restarts a connector, and optionally its tasks, on all workers. Returns their statuses, with RESTARTING for the affected ones. Only the leader can do that. */
   restart(name: string, scope: RestartScope): Promise<ConnectorStatus> {
     return this.#leader.change(async (append) => {
       this.#leader.existing(name, `Unknown connector: ${name}`);
@@ -247,17 +244,17 @@ export class Herder {
     return this.#offsets.read(name);
   }
 
-  /** Changes offsets of a stopped connector, or without `changes` deletes them all. Resolves with a message. Only the leader can do that. */
+  /** Alters the offsets of a stopped connector, or resets them all if `changes` is omitted. Returns the message for the user. Only the leader can do that. */
   changeOffsets(name: string, changes?: readonly ConnectorOffset[]): Promise<string> {
     return this.#offsets.change(name, changes);
   }
 
-  /** Has all workers set the level of a logger. */
+  /** Sets a logger's level on all workers. */
   setClusterLogLevel(namespace: string, level: string): Promise<void> {
     return this.#parts.stores.configLog.append([configRecords.logLevel(namespace, level)]);
   }
 
-  /** Serves the request of another worker. `mustBeSigned` demands a signature even if the group's protocol has none. */
+  /** Handles an internal request from another worker. `mustBeSigned` requires a signature even if the group does not use the `sessioned` protocol. */
   onWorkerRequest(request: WorkerRequest, mustBeSigned = false): Promise<void> {
     return this.#parts.requests.receive(request, mustBeSigned);
   }
@@ -271,7 +268,7 @@ export class Herder {
   }
 }
 
-/** Errors: ConnectError 400 unless the list is empty. */
+/** Throws if validation found any errors. Errors: ConnectError 400. */
 export function refuseInvalid(errors: readonly string[]): void {
   if (errors.length === 0) return;
   const lines = [

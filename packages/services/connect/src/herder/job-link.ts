@@ -1,4 +1,4 @@
-/** Serves what one run of a job asks of its worker. */
+/** Implements the `WorkerLink` through which one run of a connector or task calls its worker. */
 import { backoffMs, ConcurrencyLimit, StateError, sleep, withDeadline } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import { type ConnectorState, needsTasks, textsOf } from '../core/config-state.ts';
@@ -16,7 +16,7 @@ export interface LinkParts extends WorkerParts {
 
 export interface LinkedRun {
   readonly spec: JobSpec;
-  /** The connector as it was when the run began. */
+  /** The connector's state when this run started. */
   readonly connector: ConnectorState;
   /** Is aborted when the job must stop. */
   readonly signal: AbortSignal;
@@ -26,16 +26,16 @@ export interface LinkedRun {
 
 export interface JobLink {
   readonly link: WorkerLink;
-  /** Call this when the connector has a new generation of tasks. */
+  /** Call this when a new generation of task configurations has been committed. */
   onTasksChanged(): void;
   close(): Promise<void>;
 }
 
-/** A connector waits so long before it replaces foreign tasks, so that it does not compete with a superseded run of itself. */
+/** How long a connector waits before it overwrites task configurations that it did not generate. The delay keeps it from fighting with a zombie instance of itself. */
 const REPAIR_DELAY_MS = 1000;
 const BACKOFF = { initialMs: 100, maxMs: 10_000 };
 
-/** After `close`, a job that was abandoned can change nothing any more. */
+/** Creates the link for one run. After `close`, calls from an abandoned job have no effect. */
 export function linkOf(parts: LinkParts, run: LinkedRun): JobLink {
   const { stores, requests, settings } = parts;
   const { spec, connector } = run;
@@ -80,10 +80,7 @@ export function linkOf(parts: LinkParts, run: LinkedRun): JobLink {
   return { link, close, onTasksChanged: () => void tasks.repair() };
 }
 
-/**
- * Keeps the stored tasks equal to those that the connector has last computed. A leader that dies or wakes up in the middle of a change can leave other ones,
- * or none.
- */
+/** Keeps the task configurations in the config topic equal to those that the connector last generated. A leader that dies or stalls in the middle of a write can leave different ones, or none. */
 class PublishedTasks {
   readonly #parts: LinkParts;
   readonly #run: LinkedRun;
@@ -115,7 +112,7 @@ class PublishedTasks {
     });
   }
 
-  /** Gives up the tasks, so that a run that has failed stores none. */
+  /** Forgets the generated task configurations, so that a run that has ended cannot store them. */
   forget(): void {
     this.#wanted = undefined;
   }
@@ -124,7 +121,7 @@ class PublishedTasks {
     const { name, revision } = this.#run.connector;
     const attempt = async (): Promise<void> => {
       const current = await latestOf(this.#parts, this.#run);
-      // If the connector has changed, this run is about to be stopped.
+      // Skip the write if the connector's configuration has changed, because this run is about to be stopped.
       if (this.#wanted !== undefined && current?.revision === revision && needsTasks(current, this.#wanted))
         await this.#parts.requests.send('tasks', name, this.#wanted);
     };
@@ -140,7 +137,7 @@ async function latestOf(
   return stores.config.get(connector.name);
 }
 
-/** Ends the wait for a read at once when the job must stop. The read itself goes on. */
+/** Awaits a read, but rejects immediately if the signal aborts. The read itself is not cancelled. */
 function unlessAborted<Result>(read: Promise<Result>, signal: AbortSignal): Promise<Result> {
   const { promise, resolve, reject } = Promise.withResolvers<Result>();
   const onAbort = (): void => reject(signal.reason);
@@ -149,7 +146,7 @@ function unlessAborted<Result>(read: Promise<Result>, signal: AbortSignal): Prom
   return promise;
 }
 
-/** Repeats `work` while its errors are retriable. Errors: any other one; AbortError once the job must stop. */
+/** Retries `work` with backoff while its errors are retriable. Errors: any non-retriable error; AbortError once the job must stop. */
 async function persistently<Result>(
   { clock, logger }: WorkerParts,
   { spec, signal }: LinkedRun,

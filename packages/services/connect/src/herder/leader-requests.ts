@@ -1,4 +1,4 @@
-/** Both ends of the requests that a job needs the leader for. */
+/** Sends and receives the internal requests that only the leader can serve: storing task configurations, and zombie fencing. */
 import { Buffer } from 'node:buffer';
 import type { Properties } from '@skarab/connector';
 import { ConnectError, WrongWorkerError } from '../core/connect-error.ts';
@@ -28,14 +28,14 @@ export class LeaderRequests {
       await this.#port(membership.leaderUrl, { kind, connector, body, signature });
     } catch (error) {
       membership.hasten();
-      // The first session key may not have arrived yet.
+      // Retry later: the request was unsigned only because the first session key has not been read yet.
       if (signature === undefined && membership.isSessioned) throw new WrongWorkerError(membership.leaderUrl);
       throw error;
     }
     await stores.configLog.readToEnd();
   }
 
-  /** `mustBeSigned` demands a signature even if the group's protocol has none. Errors: ConnectError. */
+  /** Verifies and serves a request from another worker. `mustBeSigned` requires a signature even if the group does not use the `sessioned` protocol. Errors: ConnectError. */
   async receive(request: WorkerRequest, mustBeSigned: boolean): Promise<void> {
     const { membership, stores, settings, hosts } = this.#parts;
     if (hosts.isStandalone) throw new ConnectError(403, 'A standalone worker takes no requests from other workers.');

@@ -1,4 +1,4 @@
-/** What only the leader does: it changes connectors and tasks, one change at a time, fences former tasks, and renews the session key. */
+/** The leader's duties: it writes connector and task changes one at a time, fences zombie tasks, and rotates the session key. */
 import { Buffer } from 'node:buffer';
 import { ConcurrencyLimit, getOrInsert, type Timer } from '@skarab/base';
 import type { Producer } from '@skarab/client';
@@ -22,7 +22,7 @@ export class Leader {
   readonly #parts: WorkerParts;
   readonly #changes = new ConcurrencyLimit(1);
   readonly #ofConnectors = new Map<string, { readonly limit: ConcurrencyLimit; users: number }>();
-  /** With exactly-once sources, the leader writes in transactions, so that its successor can fence it. */
+  /** The transactional producer for the config topic. It is used with exactly-once source support, so that a new leader can fence this one. */
   #producer: Producer | undefined;
   #timer: Timer | undefined;
   #isClosed = false;
@@ -31,13 +31,13 @@ export class Leader {
     this.#parts = parts;
   }
 
-  /** Errors: WrongWorkerError unless this worker leads. */
+  /** Checks that this worker is the leader. Errors: WrongWorkerError otherwise. */
   check(): void {
     const { isLeader, leaderUrl } = this.#parts.membership;
     if (!isLeader || this.#isClosed) throw new WrongWorkerError(this.#isClosed ? undefined : leaderUrl);
   }
 
-  /** Runs `decide` alone, and with all earlier changes applied. Errors: WrongWorkerError; those of `decide` and of Kafka. */
+  /** Runs `decide` exclusively, after reading the config topic to its end. Errors: WrongWorkerError; those of `decide` and of Kafka. */
   async change<Result>(decide: (append: Append) => Promise<Result>): Promise<Result> {
     this.check();
     return this.#changes.run(async () => {
@@ -48,7 +48,7 @@ export class Leader {
     });
   }
 
-  /** Runs `work` after the earlier work for the same connector. Waits for a connector's own systems belong here, because in `change` they would delay all others. */
+  /** Runs `work` after all earlier work for the same connector. Use it instead of `change` for calls to external systems, which would otherwise block changes to every other connector. */
   async forConnector<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
     const queue = getOrInsert(this.#ofConnectors, name, () => ({ limit: new ConcurrencyLimit(1), users: 0 }));
     queue.users++;
@@ -59,19 +59,19 @@ export class Leader {
     }
   }
 
-  /** Errors: ConnectError 404. */
+  /** Returns a connector's state. Errors: ConnectError 404 if it does not exist. */
   existing(name: string, message = `Connector ${name} not found`): ConnectorState {
     const connector = this.#parts.stores.config.get(name);
     if (connector === undefined) throw new ConnectError(404, message);
     return connector;
   }
 
-  /** Returns the record of the connector that has `config`, or of one of its tasks, as the config topic keeps it. */
+  /** Encrypts the literal secrets in a connector or task record, if a key is configured. `config` is the connector's configuration. */
   encrypted(record: TextRecord, config: Properties): TextRecord {
     return this.#parts.stores.cipher?.encrypt(record, config) ?? record;
   }
 
-  /** The commit record follows only when all tasks are stored. */
+  /** Writes a connector's task configurations, and then their commit record, once all of them are stored. */
   putTasks(name: string, tasks: readonly Properties[]): Promise<void> {
     return this.change(async (append) => {
       const { target, config } = this.existing(name);
@@ -83,13 +83,13 @@ export class Leader {
     });
   }
 
-  /** Fences the producers of all tasks of the former generation, and records that the new ones may start. Call it within `forConnector`. */
+  /** Zombie fencing: fences the producers of the previous task generation, and then writes the task count record that lets the new tasks start. Call it inside `forConnector`. */
   async fence(name: string): Promise<void> {
     const { stores } = this.#parts;
     const { needsFencing, tasks, tasksRevision, config } = await this.change(async () => this.existing(name));
     if (!needsFencing) return;
     const former = stores.config.transactionalTasksOf(name);
-    // A single task fences its single predecessor by itself.
+    // No explicit fencing is needed from one task to one task: the new task has the same transactional ID, so it fences the old one itself.
     if (former > 0 && (former > 1 || tasks.length !== 1)) await this.#fenceProducers(name, config, former);
     await this.change(async (append) => {
       if (this.existing(name).tasksRevision !== tasksRevision)
@@ -98,7 +98,7 @@ export class Leader {
     });
   }
 
-  /** Takes up or lays down the leader's duties. */
+  /** Starts or stops the leader's duties after a rebalance. The leader also removes the statuses of deleted connectors and tasks. */
   onRebalanced(): void {
     const { membership, stores } = this.#parts;
     this.#timer?.cancel();
@@ -116,7 +116,7 @@ export class Leader {
     await this.#resign();
   }
 
-  /** Errors: ConnectError, with the status 400 if a retry would not help, such as without the rights. */
+  /** Fences the transactional producers of the tasks 0 to `count - 1`. Errors: ConnectError, with the status 400 if a retry would not help, such as for missing ACLs. */
   async #fenceProducers(connector: string, config: Properties, count: number): Promise<void> {
     const { hosts, settings } = this.#parts;
     const spec = hosts.specOf(connectorJob(connector), config);
@@ -156,7 +156,7 @@ export class Leader {
     return Math.ceil((keyBits ?? (keyAlgorithm === 'HmacSHA1' ? 512 : Number(keyAlgorithm.slice(-3)))) / 8);
   }
 
-  /** Returns for how long the session key will do. */
+  /** Returns the time until the session key must be rotated. It is 0 or less if there is no usable key. */
   #keyLifeMs(): number {
     const { stores, settings, clock, membership } = this.#parts;
     const { sessionKey } = stores.config;
@@ -171,7 +171,7 @@ export class Leader {
       : sessionKey.createdMs + settings.keyTtlMs - clock.nowMs();
   }
 
-  /** Fences the former leader, which also ends a transaction that it has left open. */
+  /** Initializes the transactional producer, which fences the previous leader and aborts any transaction that it left open. */
   async #claim(): Promise<void> {
     const { kafka, settings } = this.#parts;
     if (this.#producer !== undefined || settings.exactlyOnce === 'disabled') return;

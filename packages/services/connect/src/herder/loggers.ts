@@ -32,7 +32,7 @@ export class Loggers {
     );
   }
 
-  /** Sets the level of a logger and of those below it. Returns those whose level has changed. */
+  /** Sets the level of a logger and its descendants. Returns the names of the loggers whose level changed. */
   set(namespace: string, level: LoggerLevel): string[] {
     this.#levels.register(namespace);
     const below = [...this.all()].filter(

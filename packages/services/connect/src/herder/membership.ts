@@ -1,4 +1,4 @@
-/** A worker's place in its cluster: who leads, and which jobs it has. */
+/** A worker's view of its cluster: who the leader is, and which connectors and tasks this worker is assigned. */
 import type { ConfigState } from '../core/config-state.ts';
 import type { Job } from '../core/job.ts';
 
@@ -6,26 +6,26 @@ export interface Membership {
   /** The generation of the last assignment. */
   readonly generation: number;
   readonly isLeader: boolean;
-  /** It is undefined before the first assignment. */
+  /** The leader's URL, or undefined before the first assignment. */
   readonly leaderUrl: string | undefined;
   /** Whether requests between workers must be signed. */
   readonly isSessioned: boolean;
-  /** Whether the group has not been reached for so long that it may have removed this worker. */
+  /** Whether the coordinator has been unreachable for so long that the group may have removed this worker. */
   readonly isCutOff: boolean;
   /** The jobs that this worker has. */
   jobs(): readonly Job[];
-  /** How much of the config topic the assignment covers. Tasks of a later generation wait for the next one. */
+  /** The config topic offset on which the assignment is based. Task configurations committed after it wait for the next rebalance. */
   readonly offset: number;
-  /** Only the leader knows the owners. */
+  /** Returns the URL of the worker that runs a job. Only the leader knows it. */
   ownerUrl(job: Job): string | undefined;
-  /** Begins a rebalance if the configurations call for one. */
+  /** Triggers a rebalance if connectors or tasks were added, removed or reconfigured. */
   onConfigChanged(): void;
-  /** Call this when a worker did not respond, so that a rebalance is noticed early. */
+  /** Sends the next heartbeat early. Call it when another worker did not respond, to notice a rebalance sooner. */
   hasten(): void;
   close(): Promise<void>;
 }
 
-/** A standalone worker leads, and has all jobs. */
+/** Returns the membership of a standalone worker, which is always the leader and runs every job. */
 export function standaloneMembership(config: ConfigState): Membership {
   return {
     generation: 0,

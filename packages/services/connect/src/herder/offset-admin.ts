@@ -18,9 +18,9 @@ import type { WorkerParts } from './worker-parts.ts';
 
 /** The offset of one partition. A sink's has the fields `kafka_topic`, `kafka_partition` and `kafka_offset`. */
 export interface ConnectorOffset {
-  /** The part of the source system, or the partition of a topic. */
+  /** The source partition, or for a sink the topic and partition. */
   readonly partition: SourceKey;
-  /** In a change, null deletes the offset. */
+  /** The offset. In an alter request, null deletes it. */
   readonly offset: SourceKey | null;
 }
 
@@ -59,7 +59,7 @@ export class OffsetAdmin {
     });
   }
 
-  /** Without `changes`, all offsets are deleted. Resolves with the message for the user. */
+  /** Alters offsets, or resets all of them if `changes` is undefined. Returns the message for the user. */
   change(name: string, changes: readonly ConnectorOffset[] | undefined): Promise<string> {
     return this.#leader.forConnector(name, async () => {
       const connector = await this.#leader.change(async () => this.#leader.existing(name));
@@ -85,7 +85,7 @@ export class OffsetAdmin {
     });
   }
 
-  /** The last commit of a task would write over the change. All workers have stopped their tasks once the rebalance has ended. */
+  /** Waits until the connector's tasks have stopped everywhere, because a task's final commit would overwrite the change. That is guaranteed once the rebalance has finished. */
   async #untilStopped({ tasksRevision }: ConnectorState): Promise<void> {
     const { membership, clock } = this.#parts;
     for (let checks = 0; membership.offset < tasksRevision; checks++) {
@@ -183,7 +183,7 @@ function unlessMissing(error: unknown): void {
   if (codeOf(error) !== 'GROUP_ID_NOT_FOUND') throw error;
 }
 
-/** Errors: ConnectError 400. */
+/** Parses and validates an offset change for a sink connector. Errors: ConnectError 400. */
 function sinkChangeOf({ partition: given, offset }: ConnectorOffset): SinkOffsetChange {
   const refuse = (message: string): never => {
     throw new ConnectError(400, message);

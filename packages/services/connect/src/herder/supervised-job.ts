@@ -1,4 +1,4 @@
-/** One revision of a connector or task on this worker: starts it, reports its state, restarts it after failures, and stops it in time. */
+/** Runs one revision of a connector or task on this worker: starts it, reports its status, restarts it after failures, and enforces the shutdown timeout. */
 import { type Timer, withDeadline } from '@skarab/base';
 import type { TargetState } from '../core/config-records.ts';
 import type { ConnectorState } from '../core/config-state.ts';
@@ -13,7 +13,7 @@ export class SupervisedJob {
   readonly revision: number;
   /** Resolves when the job has stopped. */
   readonly ended: Promise<void>;
-  /** It is undefined until the job has started or failed. */
+  /** The last reported state, or undefined until the job has started or failed. */
   state: JobState | undefined;
   /** The last generation in which this worker has owned the job. */
   generation: number;
@@ -41,7 +41,7 @@ export class SupervisedJob {
     return this.#connector.target;
   }
 
-  /** Call this when the connector or the group has changed, but not the job's revision. */
+  /** Applies a new target state or group generation. Call it only if the job's revision is unchanged. */
   update(connector: ConnectorState): void {
     const isChanged = connector.target !== this.#target;
     if (connector.tasksRevision !== this.#connector.tasksRevision) this.#onTasksChanged?.();
@@ -62,7 +62,7 @@ export class SupervisedJob {
     return (await this.#host?.metrics()) ?? [];
   }
 
-  /** Writes a state to the status topic. Default: the current one again. */
+  /** Writes a status to the status topic. Without arguments, it writes the current status again. */
   report(state = this.state, trace = state === this.state ? this.#trace : undefined): void {
     const { stores, workerId, hosts } = this.#parts;
     [this.state, this.#trace] = [state, trace];
@@ -107,7 +107,7 @@ export class SupervisedJob {
     }
   }
 
-  /** Resolves when the target changes, or the job must stop. */
+  /** Resolves when the target state changes, or when the job must stop. */
   #nextTarget(): Promise<void> {
     return new Promise((resolve) => {
       this.#onTargetChanged = resolve;
@@ -125,7 +125,7 @@ export class SupervisedJob {
       this.#showTarget();
     };
     const onStalled = (reason: string | undefined): void => {
-      // The first reason stays, so that retries do not fill the status topic.
+      // Report only the start and the end of a stall, so that retries do not flood the status topic.
       if (this.state !== 'RUNNING' || signal.aborted || (reason === undefined) === (this.#trace === undefined)) return;
       this.#trace = reason;
       this.report();
@@ -158,6 +158,6 @@ export class SupervisedJob {
   }
 }
 
-/** A job restarts when its revision changes. */
+/** Returns the config topic offset that identifies a job's current configuration. The job restarts when it changes. */
 export const revisionOf = (job: Job, connector: ConnectorState): number =>
   isTask(job) ? connector.tasksRevision : connector.revision;

@@ -1,4 +1,4 @@
-/** Makes the jobs that run on this worker equal to those that it should have. It compares the two after every change, and so it cannot miss an event. */
+/** Reconciles the connectors and tasks that run on this worker with its assignment. It compares actual and desired state after every change, so it cannot miss an event. */
 import type { RestartScope } from '../core/config-records.ts';
 import type { ConnectorState } from '../core/config-state.ts';
 import { isTask, type Job, keyOf } from '../core/job.ts';
@@ -43,7 +43,7 @@ export class Supervisor {
     }
   }
 
-  /** Resolves when the jobs have stopped that this worker should not have, and their states are stored. */
+  /** Reconciles, and resolves when all revoked jobs have stopped and their statuses are stored. */
   async settle(): Promise<void> {
     this.reconcile();
     if (this.#stopping.size === 0) return;
@@ -51,7 +51,7 @@ export class Supervisor {
     await this.#parts.stores.statuses.flush();
   }
 
-  /** Resolves when the job has stopped, and so its next run begins. */
+  /** Restarts a job. Resolves when the old run has stopped and the new one is starting. */
   async restart(job: Job): Promise<void> {
     const running = this.#running.get(keyOf(job));
     if (running === undefined) return;
@@ -66,7 +66,7 @@ export class Supervisor {
       if (job.connector === connector && isRestarted(job, state, scope)) void this.restart(job);
   }
 
-  /** Writes the state of a job again if a former owner has written over it, because compaction would keep that record. */
+  /** Rewrites a job's status if a previous owner has overwritten it, because compaction would keep that stale record. */
   defendStatus(job: Job): void {
     const { stores, workerId, membership } = this.#parts;
     const last = stores.statuses.table.lastOf(job);
@@ -79,7 +79,7 @@ export class Supervisor {
     return this.settle();
   }
 
-  /** A new generation of tasks waits for a rebalance, in which all workers stop the former one. */
+  /** Returns the jobs that should run here. A new task generation waits for the rebalance in which all workers stop the previous one. */
   #wanted(): Map<string, { job: Job; connector: ConnectorState }> {
     const { membership, stores } = this.#parts;
     const wanted = new Map<string, { job: Job; connector: ConnectorState }>();

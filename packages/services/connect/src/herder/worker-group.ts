@@ -26,7 +26,7 @@ export interface GroupParts {
   readonly stores: WorkerStores;
   /** The URL by which the other workers reach this one. */
   readonly url: string;
-  /** Starts and stops jobs as the membership now says, and resolves when those have stopped that must. */
+  /** Starts and stops jobs to match the assignment, and resolves when the revoked ones have stopped. */
   settle(): Promise<void>;
   /** Called when an assignment is in effect. */
   onRebalanced(): void;
@@ -39,13 +39,13 @@ export class WorkerGroup implements Membership {
   readonly #worker: GroupWorker;
   #jobs: readonly Job[] = [];
   #assignment: Assignment | undefined;
-  /** The last plan that this worker has made, with its generation. */
+  /** The last assignment plan that this worker computed as leader, with its generation. */
   #led: { readonly plan: Plan; readonly generation: number } | undefined;
-  /** The same, once the group has accepted it. */
+  /** That plan once its generation has completed, or undefined if this worker did not lead the current generation. */
   #plan: Plan | undefined;
   #delay: Timer | undefined;
   #watch: Timer | undefined;
-  /** Whether the last JoinGroup request claims jobs that this worker has given up since. */
+  /** Whether the last JoinGroup request listed jobs that this worker has stopped since. */
   #isClaimStale = false;
   #isClosed = false;
 
@@ -103,7 +103,7 @@ export class WorkerGroup implements Membership {
     this.#worker.hasten();
   }
 
-  /** Stops all jobs first, because their next owners start them as soon as this worker has left. */
+  /** Leaves the group. Jobs are stopped first, because their next owners start them as soon as this worker has left. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#delay?.cancel();
@@ -171,8 +171,8 @@ export class WorkerGroup implements Membership {
     if (isMismatch) throw new StateError('the leader has not read as much of the config topic as another worker');
     this.offset = offset;
     this.#parts.onRebalanced();
-    // The others get the revoked jobs only after this worker has stopped them and joined again.
-    // The leader assigns no job that a worker has claimed, so a stale claim needs another rebalance too.
+    // Rejoin after a revocation: other workers get those jobs only in the next rebalance.
+    // Also rejoin if our JoinGroup listed jobs that we have since stopped, because the leader does not reassign jobs that a worker reports as its own.
     if (revoked.length > 0 || this.#isClaimStale) this.#worker.rejoin();
     else this.onConfigChanged();
   }
@@ -182,7 +182,7 @@ export class WorkerGroup implements Membership {
     await this.#parts.settle();
   }
 
-  /** A worker that cannot reach its coordinator gives up its jobs, because the group may have given them to others. */
+  /** Checks contact with the coordinator periodically. A worker that has lost it stops its jobs, because the group may have reassigned them. */
   #watchContact(): void {
     const { clock, settings, logger } = this.#parts;
     if (this.#jobs.length > 0 && this.isCutOff) {

@@ -1,4 +1,4 @@
-/** The metrics of a worker, of its connectors and tasks, and of their plugins. The names follow those that the JMX exporter gives the JVM's. */
+/** The metrics of a worker, its connectors and tasks, and their plugins. The names match what the Prometheus JMX exporter produces for a JVM worker. */
 import { withDeadline } from '@skarab/base';
 import type { CollectedSeries, Labels, MetricsRegistry } from '@skarab/telemetry';
 import { isTask } from '../core/job.ts';
@@ -7,7 +7,7 @@ import type { SupervisedJob } from './supervised-job.ts';
 import type { Supervisor } from './supervisor.ts';
 import type { WorkerParts } from './worker-parts.ts';
 
-/** A scrape leaves out the metrics of a thread that is blocked for this long. */
+/** A scrape omits the metrics of a plugin thread that does not respond within this time. */
 const SAMPLE_TIMEOUT_MS = 1000;
 
 export function addWorkerMetrics(

@@ -5,14 +5,14 @@ import type { WorkerStores } from '../store/worker-stores.ts';
 import type { WorkerSettings } from '../worker-settings.ts';
 import type { Membership } from './membership.ts';
 
-/** What the parts of a herder share. */
+/** The dependencies that the herder's components share. */
 export interface WorkerParts {
   readonly kafka: Kafka;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
   readonly settings: WorkerSettings;
-  /** The worker's name in states, as HOST:PORT. */
+  /** The `worker_id` in statuses, as HOST:PORT. */
   readonly workerId: string;
   readonly stores: WorkerStores;
   readonly hosts: PluginHosts;

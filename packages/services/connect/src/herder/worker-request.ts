@@ -6,17 +6,17 @@ import { ConnectError } from '../core/connect-error.ts';
 
 /** A request of a worker to its leader. */
 export interface WorkerRequest {
-  /** `tasks` stores the configurations of a connector's tasks, and `fence` fences the tasks of its former generation. */
+  /** `tasks` stores a connector's task configurations. `fence` fences the zombie tasks of its previous generation. */
   readonly kind: 'tasks' | 'fence';
   /** The name of the connector. */
   readonly connector: string;
-  /** The configurations as JSON, or nothing. */
+  /** For `tasks`, the task configurations as JSON. For `fence`, it is empty. */
   readonly body: Uint8Array;
-  /** The HMAC of the body in base64, with the session key. */
+  /** The Base64 HMAC of the body, computed with the session key. */
   readonly signature: { readonly algorithm: string; readonly value: string } | undefined;
 }
 
-/** Takes a request to the `herder.onWorkerRequest` of the worker with this URL, and settles as that call does. A `retriable` error is retried. */
+/** Delivers a request to `herder.onWorkerRequest` on the worker with this URL, and resolves or rejects as that call does. A `retriable` error is retried. */
 export type LeaderPort = (leaderUrl: string, request: WorkerRequest) => Promise<void>;
 
 const hashOf = (algorithm: string): string => algorithm.replace(/^Hmac/i, '').toLowerCase();
@@ -28,12 +28,12 @@ export function sign(body: Uint8Array, algorithm: string, key: SessionKey | unde
   return key && { algorithm, value: hmac(algorithm, key, body).toString('base64') };
 }
 
-/** Errors: ConnectError 400. */
+/** Checks that a request has a signature. Errors: ConnectError 400. */
 export function requireSignature(signature: WorkerRequest['signature']): asserts signature {
   if (signature === undefined) throw new ConnectError(400, 'Internal request missing required signature');
 }
 
-/** Errors: ConnectError. */
+/** Verifies a request's signature against the session key and the accepted algorithms. Errors: ConnectError. */
 export function checkSignature(
   { body, signature }: WorkerRequest,
   accepted: readonly string[],
@@ -51,7 +51,7 @@ export function checkSignature(
     throw new ConnectError(503, message, { retriable: true });
   }
   const [given, expected] = [Buffer.from(signature.value, 'base64'), hmac(signature.algorithm, key, body)];
-  // The key may have changed a moment ago.
+  // The error is retriable, because the session key may have just been rotated.
   if (given.length !== expected.length || !crypto().timingSafeEqual(given, expected))
     throw new ConnectError(403, 'Internal request contained invalid signature.', { retriable: true });
 }

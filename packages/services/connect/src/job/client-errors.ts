@@ -1,11 +1,11 @@
-/** Finds the properties that a Kafka client would refuse, before a task needs that client. */
+/** Finds invalid Kafka client properties during validation, before a task creates the client. */
 import { ConfigError } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { parseSecurityConfigs } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
 import { type ClientKind, knownToClients } from '../core/client-properties.ts';
 
-/** These make sense only together, and a connector may complete those of the worker. So only their single values are checked. */
+/** Security properties are validated only one by one, because the connector may supply just some of them and the worker the rest. */
 const OF_SECURITY = /^(ssl|sasl|security)\./;
 const PROTOCOL = /^\s*(SASL_)?(PLAINTEXT|SSL)\s*$/i;
 
@@ -19,7 +19,7 @@ function checkAlone(name: string, value: string): void {
   else kafkaWith({ [name]: value });
 }
 
-/** Returns the errors of the properties `given`, which override `inherited`. Each names its property with `prefix`. It opens no connection. */
+/** Validates the client properties in `given` on top of `inherited`, without opening a connection. Each error names its property with `prefix`. */
 export function clientErrors(
   kind: ClientKind,
   prefix: string,

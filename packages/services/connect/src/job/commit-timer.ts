@@ -1,10 +1,10 @@
 import { sleep } from '@skarab/base';
 import type { JobScope } from './job-scope.ts';
 
-/** Requests within this time share a commit, and the records that a source yields right after its request are part of it. */
+/** The delay between a commit request and the commit. It merges requests, and includes the records that a source yields right after its request. */
 const REQUEST_DELAY_MS = 10;
 
-/** Commits the offsets of a task regularly, and soon after the task has requested it. */
+/** Commits a task's offsets periodically, and shortly after the task requests it. */
 export class CommitTimer {
   readonly #scope: JobScope;
   #wake = new AbortController();

@@ -1,4 +1,4 @@
-/** The dead letter queue of a sink task. Source: DeadLetterQueueReporter. */
+/** The dead letter queue (DLQ) of a sink task. Source: DeadLetterQueueReporter. */
 import { stackOf } from '@skarab/base';
 import type { ConsumerRecord, HeaderValue, Producer } from '@skarab/client';
 import type { SettingsOf } from '@skarab/connector';
@@ -7,12 +7,12 @@ import type { sinkConfig } from '../core/connector-config.ts';
 import type { JobScope } from './job-scope.ts';
 import type { Stage } from './record-stages.ts';
 
-/** The JVM's classes for the codes of errors, because users select dead letters by them. */
+/** The Java exception class to put in the DLQ headers for each error code, because users filter DLQ records by it. */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
   DATA: 'org.apache.kafka.connect.errors.DataException',
   RETRIABLE: 'org.apache.kafka.connect.errors.RetriableException',
 };
-/** An error may quote its record, which the dead letter contains already. */
+/** The limit on the message and stack trace headers. An error may quote its whole record, which the DLQ record already contains. */
 const MAX_TEXT_LENGTH = 8000;
 
 export class DeadLetters {
@@ -21,7 +21,7 @@ export class DeadLetters {
   readonly #hasContext: boolean;
   readonly #producer: Producer;
   #count = 0;
-  /** Stays set, because no offset after a lost dead letter may be committed. */
+  /** The first produce error. It is never cleared, because no offset after a lost DLQ record may be committed. */
   #failure: Error | undefined;
 
   private constructor(scope: JobScope, topic: string, hasContext: boolean) {
@@ -34,7 +34,7 @@ export class DeadLetters {
     scope.addMetric('counter', name, 'Records for the dead letter queue', () => this.#count);
   }
 
-  /** Creates the topic if it is missing. Resolves with undefined if the connector has no queue. Errors: AdminError. */
+  /** Opens the DLQ, and creates its topic if it is missing. Returns undefined if the connector has no DLQ. Errors: AdminError. */
   static async open(scope: JobScope, settings: SettingsOf<typeof sinkConfig>): Promise<DeadLetters | undefined> {
     const name = settings['errors.deadletterqueue.topic.name'];
     if (name === '') return undefined;
@@ -69,7 +69,7 @@ export class DeadLetters {
     return this.#producer.drained();
   }
 
-  /** Resolves when Kafka has all dead letters so far. Errors: Error if one was lost. */
+  /** Resolves when Kafka has acknowledged all DLQ records so far. Errors: Error if one could not be written. */
   async flush(): Promise<void> {
     await this.#producer.flush();
     if (this.#failure !== undefined) throw this.#failure;

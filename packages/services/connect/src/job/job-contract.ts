@@ -1,4 +1,4 @@
-/** What passes between a worker and the code that runs a plugin. Both may be in different threads, so everything here is plain data. */
+/** The interface between a worker and the code that runs a plugin. They may be in different threads, so everything that crosses it is plain data. */
 import type { Properties, SinkOffsetChange, SourceOffsetChange } from '@skarab/connector';
 import type { TextRecord } from '../core/config-records.ts';
 import type { WorkerProfile } from '../core/connector-config.ts';
@@ -12,27 +12,27 @@ export interface JobSpec {
   readonly job: Job;
   /** The connector's configuration, with its placeholders replaced. */
   readonly config: Properties;
-  /** The task's configuration, or again the connector's. */
+  /** The task's configuration for a task, and the connector's for a connector instance. */
   readonly properties: Properties;
   readonly secrets: Secrets;
   readonly worker: WorkerProfile;
 }
 
-/** What a job may ask of its worker. */
+/** The calls that a running connector or task can make to its worker. */
 export interface WorkerLink {
   onStarted(): void;
-  /** Reports why a task that runs makes no progress, or with undefined that it does again. */
+  /** Reports why a running task is making no progress. Undefined means that it has recovered. */
   onStalled(reason: string | undefined): void;
   /** Reports that the task uses a topic. */
   onTopic(topic: string): void;
-  /** Resolves when the cluster has these tasks, or the job is stopping. */
+  /** Stores the connector's task configurations. Resolves when they are in the config topic, or when the job is stopping. */
   publishTasks(tasks: readonly Properties[]): Promise<void>;
   /** Returns all offsets of the connector that were stored before the call. */
   readOffsets(): Promise<StoredOffsets>;
   writeOffsets(records: readonly TextRecord[]): Promise<void>;
-  /** Copies offsets that a transaction has stored to the worker's topic, if the connector has another one. */
+  /** Copies offsets that were committed to the connector's own offsets topic to the worker's offsets topic. It does nothing if they are the same topic. */
   copyOffsets(records: readonly TextRecord[]): void;
-  /** Resolves when no task of a former generation can write any more. */
+  /** Resolves when all tasks of the previous generation have been fenced. */
   fenceFormerTasks(): Promise<void>;
   /** Rejects if the task was superseded or revoked. */
   confirmOwnership(): Promise<void>;
@@ -48,18 +48,18 @@ export interface MetricSample {
 
 export type OffsetChanges = readonly SourceOffsetChange[] | readonly SinkOffsetChange[];
 
-/** Runs the plugins of one configuration, for one job or one inquiry. */
+/** Runs the plugins of one connector configuration, either as a connector or task, or for a one-off call such as validation. */
 export interface PluginHost {
-  /** Resolves when the job has ended, with its failure unless it was stopped. */
+  /** Runs the job. Resolves with its failure, or with undefined after a normal stop. */
   run(): Promise<Failure | undefined>;
   setPaused(isPaused: boolean): void;
   /** Asks the job to finish its work and end. */
   stop(): void;
   metrics(): Promise<readonly MetricSample[]>;
-  /** `stored` is the configuration with its placeholders. */
+  /** Validates the configuration. `stored` has the placeholders unresolved. */
   validate(stored: Properties): Promise<Validation>;
   /** Resolves with the result of the connector's `alterOffsets`. */
   checkOffsets(changes: OffsetChanges): Promise<boolean>;
-  /** Ends whatever still runs, without waiting for the plugin. */
+  /** Releases all resources immediately, without waiting for the plugin to stop. */
   dispose(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** One run of a connector or task: its stop, its first failure, its metrics, and what it must release. */
+/** The state of one run of a connector or task: its stop signal, first failure, metrics, and the resources to release. */
 import { setMaxListeners } from 'node:events';
 import { type Clock, type Logger, StateError, type Timer } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
@@ -27,7 +27,7 @@ interface Client {
   close(options: { timeoutMs: number }): Promise<void>;
 }
 
-/** The part of the time for stopping in which a sink may still write. */
+/** The fraction of the graceful shutdown timeout during which a sink may still flush. */
 const FINISHING_SHARE = 0.8;
 const METRIC_NAME = /^[a-zA-Z_]\w*$/;
 
@@ -40,11 +40,11 @@ export class JobScope {
   readonly hide: (text: string) => string;
   /** Resolves when `signal` is aborted. */
   readonly stopping: Promise<void>;
-  /** The first error before the stop. */
+  /** The error that caused the job to stop, if any. */
   failure: Failure | undefined;
   isPaused = false;
   onPauseChanged: (() => void) | undefined;
-  /** Whether the plugin's signal is aborted only late in a stop, so that it can finish its work first. */
+  /** Whether the plugin's abort signal is delayed during a stop, so that it can flush first. It is set for sink tasks. */
   finishesWork = false;
   readonly #surroundings: Surroundings;
   readonly #stop = new AbortController();
@@ -80,7 +80,7 @@ export class JobScope {
     return this.#stop.signal;
   }
 
-  /** Whether the plugin was told to end its waits. What it returns afterwards proves nothing. */
+  /** Whether the plugin's signal has been aborted. After that, a call may return without having finished, so its result must not be trusted. */
   get isInterrupted(): boolean {
     return this.#pluginStop.signal.aborted;
   }
@@ -121,7 +121,7 @@ export class JobScope {
     return !this.signal.aborted;
   }
 
-  /** Errors: ConfigError. */
+  /** Creates the context for a converter, transform or predicate. Errors: ConfigError. */
   pluginContext<Table extends PluginSettings>(
     plugin: PluginIdentity<Table>,
     properties: Properties,
@@ -129,7 +129,7 @@ export class JobScope {
     return { settings: readSettings(plugin.settings, properties), properties, logger: this.logger, clock: this.clock };
   }
 
-  /** Errors: ConfigError. */
+  /** Creates the context for a connector or task. Errors: ConfigError. */
   connectorContext<Table extends PluginSettings>(plugin: PluginIdentity<Table>): ConnectorContext<Table> {
     return {
       ...this.pluginContext(plugin, this.spec.properties),
@@ -145,12 +145,12 @@ export class JobScope {
     };
   }
 
-  /** Returns the cluster with the properties of the worker and the connector for one kind of client. Errors: ConfigError. */
+  /** Returns a `Kafka` for one kind of client, configured from the worker's properties and the connector's overrides. Errors: ConfigError. */
   kafkaFor(kind: ClientKind, defaults: Properties): Kafka {
     return kafkaOf(this.#surroundings, clientProperties(kind, this.spec.config, this.spec.worker, defaults));
   }
 
-  /** Returns the name of one of the job's clients, such as `connector-producer-orders-0`. */
+  /** Returns the `client.id` property for one of the job's clients, such as `connector-producer-orders-0`. */
   clientId(role: string): Properties {
     return { 'client.id': `connector-${role}-${this.spec.job.connector}-${this.spec.job.task}` };
   }
@@ -173,12 +173,12 @@ export class JobScope {
     });
   }
 
-  /** Has `release` called at the end of the job, before those that were added earlier. */
+  /** Registers a cleanup function for the end of the job. They run in reverse order of registration. */
   defer(release: () => unknown): void {
     this.#releases.push(release);
   }
 
-  /** Has a Kafka client closed at the end of the job, even if the plugin never ends. */
+  /** Registers a Kafka client to be closed at the end of the job, even if the plugin hangs. */
   own<Owned extends Client>(client: Owned): Owned {
     this.#clients.push(client);
     if (this.#isDisposed) void this.dispose();

@@ -33,7 +33,7 @@ export class LocalHost implements PluginHost {
   async run(): Promise<Failure | undefined> {
     const scope = this.#scope;
     await this.#run().catch(scope.fail);
-    // A plugin that has failed may also hang in `close`, and its failure must not wait for that.
+    // Limit the wait: a failed plugin may also hang in `close`, and that must not delay reporting its failure.
     const late = Promise.withResolvers<void>();
     const timer = scope.clock.after(scope.spec.worker.settings.stopTimeoutMs, late.resolve);
     await Promise.race([scope.release(), late.promise]);

@@ -1,4 +1,4 @@
-/** What a task does with a record that fails: retry, report, and then skip it or fail. Source: KIP-298. */
+/** Error handling for a record that fails: retry it, report it, and then skip it or fail the task. Source: KIP-298. */
 import { backoffMs, KafkaError, type LogFields, sleep } from '@skarab/base';
 import { PermanentError, readSettings, type SettingsOf } from '@skarab/connector';
 import { isRetriable, messageOf } from '../core/connect-error.ts';
@@ -7,11 +7,11 @@ import type { JobScope } from './job-scope.ts';
 import type { Eventually, Stage } from './record-stages.ts';
 
 export interface ErrorRoute<Item> {
-  /** Returns what a log line says about a record with `errors.log.include.messages`. */
+  /** Returns the log fields that describe a record if `errors.log.include.messages` is set. */
   describe(item: Item): LogFields;
-  /** Returns the words by which the trace of a failed task names a record. They quote none of its content. */
+  /** Identifies a record in a failed task's trace, without quoting any of its content. */
   placeOf(item: Item): string;
-  /** Writes a dead letter. */
+  /** Writes the record to the dead letter queue. */
   report?(item: Item, stage: Stage, error: unknown): void;
 }
 
@@ -39,7 +39,7 @@ export class RecordErrors<Item> {
     count('retries', 'Retries of converters and transforms', () => this.#retries);
   }
 
-  /** Returns `convert` with the handling of errors. It returns null for a record that is skipped. Errors: those of `giveUp`; AbortError. */
+  /** Wraps `convert` with retries and error tolerance. The wrapper returns null for a skipped record. Errors: those of `handleFailure`; AbortError. */
   guard<Result>(
     stages: { readonly current: Stage },
     convert: (item: Item) => Eventually<Result | null>,
@@ -82,9 +82,9 @@ export class RecordErrors<Item> {
     return this.#settings['errors.tolerance'] === 'all';
   }
 
-  /** Reports a record, and returns if it may be skipped. Errors: KafkaError TOLERANCE, with `error` as its cause. */
+  /** Logs and reports a failed record, and returns normally if `errors.tolerance` allows skipping it. Errors: KafkaError TOLERANCE, with `error` as its cause. */
   giveUp(item: Item, stage: Stage, error: unknown): void {
-    // Such an error would hit every record, as when a registry refuses the converter's login.
+    // Never tolerate these errors. They would affect every record, as when a schema registry rejects the converter's credentials.
     if (error instanceof PermanentError || (error as Error | undefined)?.name === 'PatternLimitError') throw error;
     const { logger, clock } = this.#scope;
     const where = { stage: stage.name, class: stage.className };

@@ -27,7 +27,7 @@ import {
 import { codeOfPlugin } from '../core/plugin-catalogue.ts';
 import type { JobScope } from './job-scope.ts';
 
-/** A step on the way of a record, as the headers of dead letters name it. */
+/** A processing stage of a record, as named in the DLQ header `__connect.errors.stage`. */
 export interface Stage {
   readonly name:
     | 'TRANSFORMATION'
@@ -45,7 +45,7 @@ export type Eventually<Value> = Value | Promise<Value>;
 const BYTE_ARRAY_CONVERTER = 'org.apache.kafka.connect.converters.ByteArrayConverter';
 
 export class RecordStages {
-  /** The stage that has run last, and so the one that has thrown. */
+  /** The stage that ran most recently. After an exception, it is the stage that failed. */
   current: Stage;
   readonly #transforms: readonly (Stage & { readonly apply: Transform })[];
   readonly #key: Stage & { readonly converter: Converter };
@@ -54,7 +54,7 @@ export class RecordStages {
   #consumed: ConsumerRecord | undefined;
   readonly #headerOf = (name: string): Uint8Array | null | undefined => this.#consumed?.header(name);
 
-  /** Errors: ConfigError. */
+  /** Creates the converters and transforms. Errors: ConfigError. */
   constructor(scope: JobScope) {
     const { config, worker } = scope.spec;
     const converterFor = (role: 'key' | 'value') => {
@@ -71,14 +71,14 @@ export class RecordStages {
     this.current = this.#key;
   }
 
-  /** Whether keys, values and headers of bytes pass unchanged. */
+  /** Whether records pass through byte for byte: there are no transforms, and all converters are ByteArrayConverter. */
   get keepsBytes(): boolean {
     const converters = [this.#key, this.#value, this.#header];
     return this.#transforms.length === 0 && converters.every(({ className }) => className === BYTE_ARRAY_CONVERTER);
   }
 
   /**
-   * Returns null if a transform drops the record.
+   * Transforms and serializes a source record. Returns null if a transform drops it.
    *
    * Walk: connect-source 2 — applies the transforms, and converts headers, key and value to bytes.
    */
@@ -93,9 +93,9 @@ export class RecordStages {
   }
 
   /**
-   * Returns null if a transform drops the record.
+   * Deserializes and transforms a consumed record. Returns null if a transform drops it.
    *
-   * Walk: connect-sink 2 — converts key, value and headers from bytes, and applies the transforms. The record keeps its place in Kafka as its origin.
+   * Walk: connect-sink 2 — converts key, value and headers from bytes, and applies the transforms. The record keeps its original topic, partition and offset in `origin`.
    */
   decode(consumed: ConsumerRecord, origin: PartitionOffset): Eventually<SinkRecord | null> {
     this.#consumed = consumed;

@@ -21,12 +21,12 @@ import { RecordErrors } from './record-errors.ts';
 import { type Eventually, RecordStages, type Stage } from './record-stages.ts';
 import { UsedTopics } from './used-topics.ts';
 
-/** A rebalance of the consumers waits for the current back-off. */
+/** The backoff for retrying `put`. The maximum is short, because a consumer rebalance has to wait for it. */
 const BACKOFF = { initialMs: 100, maxMs: 5000 };
-/** The classic protocol is the JVM's default, and tasks of both kinds may share a group. */
+/** Use the classic group protocol, because it is the JVM's default, and JVM and Skarab tasks may share a consumer group. */
 const CONSUMER_DEFAULTS = { 'auto.offset.reset': 'earliest', 'group.protocol': 'classic' };
 
-/** The origin of a record that may become a dead letter, with the bytes for that. */
+/** A record's `origin` that also keeps the consumed record, so that its original bytes can go to the DLQ. */
 class Origin implements PartitionOffset {
   readonly topic: string;
   readonly partition: number;
@@ -102,9 +102,9 @@ class SinkPump {
   readonly #parts: SinkParts;
   readonly #consumer: Consumer;
   readonly #progress = new SinkProgress();
-  /** The task has one call at a time. */
+  /** Serializes the calls to the task, which handles only one at a time. */
   readonly #calls = new ConcurrencyLimit(1);
-  /** Once the task has thrown, nothing that it reports is trusted. */
+  /** Set once the task has thrown. It then gets no more calls, so none of its offsets are committed. */
   #isBroken = false;
   #rewinds = 0;
   #read = 0;
@@ -136,7 +136,11 @@ class SinkPump {
     );
   }
 
-  /** Walk: connect-sink 1 — takes the next batch of one partition from the consumer, once the task has taken the last one. */
+  /**
+   * Consumes and delivers records until the task stops.
+   *
+   * Walk: connect-sink 1 — takes the next batch of one partition from the consumer, once the task has taken the last one.
+   */
   async run(): Promise<void> {
     const { scope, decode, deadLetters } = this.#parts;
     const topics = new UsedTopics(scope);
@@ -174,13 +178,17 @@ class SinkPump {
     await this.#consumer.close({ timeoutMs: scope.spec.worker.settings.stopTimeoutMs / 4 });
   }
 
-  /** Walk: connect-sink 3 — passes the records to the task's `put`, and again after a back-off while its target is away. */
+  /**
+   * Calls `put`, and retries with backoff after a retriable error.
+   *
+   * Walk: connect-sink 3 — passes the records to the task's `put`, and again after a backoff while the target system is unavailable.
+   */
   async #deliver(batch: ConsumerBatch, records: readonly SinkRecord[]): Promise<void> {
     const { scope, task } = this.#parts;
     for (let failures = 0; ; failures++) {
       let obstacle: unknown;
       await this.#call(async () => {
-        // After a seek, a pause or a rebalance, the consumer returns these records again.
+        // Skip a batch that a seek, pause or rebalance has invalidated. The consumer returns its records again.
         if (!batch.isCurrent) return;
         try {
           if (records.length > 0) await task.put(records);
@@ -200,7 +208,7 @@ class SinkPump {
     }
   }
 
-  /** Never rejects: an error fails the job. */
+  /** Runs a call to the task after all earlier ones. Never rejects: an error fails the job instead. */
   #call(work: () => Promise<void>): Promise<void> {
     const { scope } = this.#parts;
     return this.#calls.run(async () => {
@@ -227,7 +235,7 @@ class SinkPump {
     await this.#parts.task.onRevoked?.(partitions);
   }
 
-  /** Partitions that were lost in the meantime are left out. */
+  /** Seeks to the given offsets, skipping partitions that are no longer assigned. */
   async #seek(places: readonly PartitionOffset[]): Promise<void> {
     for (const { topic, partition, offset } of places) {
       if (!this.#consumer.assignment.some((one) => one.topic === topic && one.partition === partition)) continue;
@@ -237,9 +245,9 @@ class SinkPump {
   }
 
   /**
-   * Returns false if the task may have lost the records that were not durable.
+   * Flushes the task and commits. Returns false if the flush failed, so the task may have lost records that were not durable.
    *
-   * Walk: connect-sink 4 — has the task flush, waits for the dead letters, and commits the offsets that the task reports as durable.
+   * Walk: connect-sink 4 — has the task flush, waits for the DLQ, and commits the offsets that the task reports as durable.
    */
   async #flush(positions: readonly PartitionOffset[], isLast: boolean): Promise<boolean> {
     const { scope, task, deadLetters } = this.#parts;

@@ -22,12 +22,12 @@ import { AtLeastOnceWriter, isBatch, type SourceWriter } from './source-writer.t
 import { TransactionalWriter } from './transactional-writer.ts';
 import { UsedTopics } from './used-topics.ts';
 
-/** A task waits for Kafka however long it is away, because giving up would only repeat records. */
+/** Producer settings that wait indefinitely while Kafka is unavailable. Giving up would only restart the task and duplicate records. */
 const PATIENT = { 'max.block.ms': String(MAX_INT), 'delivery.timeout.ms': String(MAX_INT) };
 const TRANSACTION_TIMEOUT_MS = 60_000;
 /** The default of the brokers' `transaction.max.timeout.ms`. */
 const MAX_TRANSACTION_TIMEOUT_MS = 900_000;
-/** The clock is read after this many items. It is one less than a power of two. */
+/** The time slice is checked once every 64 items, using this bit mask. */
 const CLOCK_MASK = 63;
 
 export async function runSourceTask(scope: JobScope, plugin: SourceConnector): Promise<void> {
@@ -65,7 +65,7 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
   await withDeadline(scope.clock, worker.settings.stopTimeoutMs / 4, pumping, () => {});
 }
 
-/** Returns undefined unless the worker writes exactly once. The offsets may be read only afterwards, when no other task can change them. */
+/** Sets up the transactional producer, or returns undefined without exactly-once support. Source offsets may be read only after this, when all zombie tasks are fenced and can no longer change them. */
 async function openTransactions(scope: JobScope) {
   const { job, config, worker } = scope.spec;
   const { cluster, settings } = worker;
@@ -131,7 +131,11 @@ class SourcePump {
     );
   }
 
-  /** Walk: connect-source 1 — asks the task for its next batch, unless it is paused or the producer is full. */
+  /**
+   * Polls the task and sends its batches until the job stops.
+   *
+   * Walk: connect-source 1 — asks the task for its next batch, unless it is paused or the producer is full.
+   */
   async run(task: SourceTask): Promise<void> {
     if (!(await this.#scope.mayContinue())) return;
     for await (const batch of task.batches()) {
@@ -165,14 +169,14 @@ class SourcePump {
     }
   }
 
-  /** Errors: AbortError, which ends the batch in its middle. */
+  /** Awaits a promise, and then throws if the job is stopping, which abandons the rest of the batch. Errors: AbortError. */
   async #unlessStopped<Result>(wait: Promise<Result>): Promise<Result> {
     const result = await wait;
     this.#scope.signal.throwIfAborted();
     return result;
   }
 
-  /** Returns false if the topic may have to be created. */
+  /** Records that the task uses a topic. Returns false if the topic may still have to be created. */
   #use(topic: string): boolean {
     this.#topics.add(topic);
     return this.#newTopic === undefined || this.#created.has(topic);

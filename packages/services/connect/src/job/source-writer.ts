@@ -10,18 +10,18 @@ import type { JobScope } from './job-scope.ts';
 import type { RecordErrors } from './record-errors.ts';
 import type { EncodedRecord, Stage } from './record-stages.ts';
 
-/** The way of a source task's items into Kafka, with or without transactions. */
+/** Writes a source task's records and offsets to Kafka. There is one implementation for at-least-once and one for exactly-once. */
 export interface SourceWriter {
-  /** Surrounds the calls for one batch of the task. */
+  /** Runs `send`, which makes the `write` and `skip` calls for one batch from the task. */
   withBatch(send: () => Promise<void>): Promise<void>;
-  /** Returns false if the caller must await `drained` before the next record. */
+  /** Produces a record. Returns false if the caller must await `drained` before the next one. */
   write(record: SourceRecord, encoded: EncodedRecord): boolean;
-  /** Takes a position without a record, or a record that was dropped on purpose. */
+  /** Advances the source offset without producing: for an offset-only item, or for a record that was filtered out or skipped. */
   pass(position: Partial<SourcePosition>, dropped?: SourceRecord): void;
   drained(): Promise<void>;
-  /** Takes the end of a transaction, as the connector defines it. */
+  /** Commits or aborts at a connector-defined transaction boundary. */
   endTransaction(isCommit: boolean): Promise<void>;
-  /** Called regularly, and when the task requests it. */
+  /** Commits offsets. It is called periodically, and when the task requests it. */
   commit(): Promise<void>;
   /** Called once, when the task stops or has failed. */
   finish(): Promise<void>;
@@ -34,7 +34,7 @@ export interface WriterParts {
   readonly errors: RecordErrors<SourceRecord>;
 }
 
-/** Waits for the outcome of one record. The producer calls its methods. */
+/** The producer callback for one record. It reports the record's offset or error to `onOutcome`. */
 export class Delivery {
   index = 0;
   readonly record: SourceRecord;
@@ -74,10 +74,10 @@ export function produce(producer: Producer, encoded: EncodedRecord, delivery: De
 
 type OnOutcome = (delivery: Delivery, place: PartitionOffset | undefined, error: unknown) => void;
 
-/** The producer limits the bytes in flight. This limits the objects that small records keep alive. */
+/** The limit on unacknowledged records. The producer limits only bytes, so tiny records could otherwise keep too many objects alive. */
 const MAX_IN_FLIGHT = 16_384;
 const PRODUCE: Stage = { name: 'KAFKA_PRODUCE', className: 'org.apache.kafka.clients.producer.KafkaProducer' };
-/** Only errors that concern the record itself can be tolerated. Any other one would skip all records. */
+/** The produce errors caused by the record itself. Only these can be tolerated, because any other would skip every record. */
 const OF_RECORD =
   /^(MESSAGE_TOO_LARGE|RECORD_LIST_TOO_LARGE|INVALID_(RECORD|TIMESTAMP|TOPIC_EXCEPTION)|CORRUPT_MESSAGE)$/;
 
@@ -104,7 +104,11 @@ export class AtLeastOnceWriter implements SourceWriter {
     return send();
   }
 
-  /** Walk: connect-source 3 — gives the record its place among those of its source partition, and passes it to the producer. */
+  /**
+   * Queues the record in its source partition, and produces it.
+   *
+   * Walk: connect-source 3 — queues the record in its source partition, and passes it to the producer.
+   */
   write(record: SourceRecord, encoded: EncodedRecord): boolean {
     const delivery = new Delivery(record, this.#ticketOf(record), this.#onOutcome);
     this.#inFlight++;
@@ -151,7 +155,11 @@ export class AtLeastOnceWriter implements SourceWriter {
     return sourcePartition === undefined ? undefined : this.#progress.add(sourcePartition, sourceOffset);
   }
 
-  /** Walk: connect-source 4 — when Kafka has acknowledged the record, moves the offset of its source partition up to the first record still in flight. */
+  /**
+   * Handles the acknowledgement or failure of one record.
+   *
+   * Walk: connect-source 4 — when Kafka has acknowledged the record, moves the offset of its source partition up to the first record still in flight.
+   */
   #settle({ record, ticket }: Delivery, place: PartitionOffset | undefined, error: unknown): void {
     const { scope, task, errors } = this.#parts;
     if (this.#isFinished) return;
@@ -168,7 +176,11 @@ export class AtLeastOnceWriter implements SourceWriter {
     }
   }
 
-  /** Walk: connect-source 5 — stores the offsets that have moved, and only then notifies the task, which may confirm them to its source. */
+  /**
+   * Waits up to `timeoutMs` for records in flight, and stores the offsets that are safe.
+   *
+   * Walk: connect-source 5 — stores the offsets that have moved, and only then notifies the task, which may confirm them to its source.
+   */
   async #commit(timeoutMs: number): Promise<void> {
     const { scope, task } = this.#parts;
     if (this.#inFlight > 0 && !(await withDeadline(scope.clock, timeoutMs, this.#flush(), () => false)))
@@ -188,7 +200,7 @@ export class AtLeastOnceWriter implements SourceWriter {
     await task.onCommitted?.(positions);
   }
 
-  /** Commits share a flush, so that they do not pile up while Kafka is away. */
+  /** Flushes the producer. Concurrent commits share one flush, so that flushes do not pile up while Kafka is unavailable. */
   #flush(): Promise<boolean> {
     const end = (): boolean => {
       this.#flushing = undefined;

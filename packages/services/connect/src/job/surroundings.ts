@@ -1,4 +1,4 @@
-/** What the jobs of one thread share. */
+/** The plugins, clock, logger and Kafka access that all jobs in one thread share. */
 import type { Clock, Logger, Random } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import type { Properties } from '@skarab/connector';
@@ -16,7 +16,7 @@ export interface Surroundings {
   readonly clients: ServiceEnvironment['clients'];
 }
 
-/** Errors: ConfigError. */
+/** Creates a `Kafka` from client properties. Without `bootstrap.servers`, it uses the worker's cluster. Errors: ConfigError. */
 export function kafkaOf({ kafka, clients, logger }: Surroundings, properties: Properties): Kafka {
   const known = knownToClients(properties);
   if (kafka !== undefined && known['bootstrap.servers'] === undefined) return kafka.withSettings(known);

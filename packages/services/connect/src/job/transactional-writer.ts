@@ -1,4 +1,17 @@
-/** Writes the records of a source task together with their offsets in transactions, so that each record arrives exactly once. Source: KIP-618. */
+/**
+ * Exactly-once delivery for source tasks. Source: KIP-618.
+ *
+ * Without transactions, records are written first and their source offset later, so a crash in between duplicates them. Here the offset is a record in the offsets topic, written in the same transaction as the data. For example:
+ *
+ * ```text
+ * transaction 1   records 1 to 100,   offset { position: 100 }   committed
+ * transaction 2   records 101 to 160, and then the worker crashes
+ * ```
+ *
+ * The next task first fences the old producer, which aborts transaction 2. Only then does it read its offset, finds 100, and sends 101 onwards again. `read_committed` consumers never see the aborted records, so they see each record once.
+ *
+ * A transaction must not commit in the middle of a batch, because a batch may carry its offset only in its last item. Its first records would then be committed without the offset that covers them.
+ */
 import { ConcurrencyLimit } from '@skarab/base';
 import type { OpenTransaction } from '@skarab/client';
 import { type PartitionOffset, PermanentError, type SourcePosition, type SourceRecord } from '@skarab/connector';
@@ -8,23 +21,23 @@ import type { EncodedRecord } from './record-stages.ts';
 import { Delivery, isBatch, produce, type SourceWriter, type WriterParts } from './source-writer.ts';
 
 export interface TransactionParts extends WriterParts {
-  /** `poll`, `interval` or `connector`. */
+  /** The setting `transaction.boundary`: `poll`, `interval` or `connector`. */
   readonly boundary: string;
   readonly offsetTopic: string;
-  /** The first transaction. One is always open, because it costs nothing before its first record. */
+  /** The first transaction. The writer always keeps one open, which costs nothing until it has a record. */
   readonly transaction: OpenTransaction<string | Uint8Array, string | Uint8Array>;
 }
 
 export class TransactionalWriter implements SourceWriter {
   readonly #parts: TransactionParts;
-  /** Keeps a commit out of the middle of a batch, whose position may be in its last item. */
+  /** Keeps an interval commit from running in the middle of a batch, whose offset may be only in its last item. */
   readonly #exclusive = new ConcurrencyLimit(1);
   #transaction: TransactionParts['transaction'];
   #progress = new SourceProgress();
-  /** The records that the task learns about after the commit. */
+  /** The records of the open transaction with their Kafka offsets. They are reported to `onWritten` after the transaction ends. */
   #outcomes: [SourceRecord, PartitionOffset | undefined][] = [];
   #isEmpty = true;
-  /** Set while a batch or a commit is incomplete, and so for good if it fails. */
+  /** Set while a batch or commit is in progress. If that fails, it stays set, so the partial transaction can never be committed. */
   #isTorn = false;
 
   constructor(parts: TransactionParts) {
@@ -68,7 +81,7 @@ export class TransactionalWriter implements SourceWriter {
     if (this.#parts.boundary === 'interval') await this.#whole(() => this.#end(true));
   }
 
-  /** Closing the producer aborts what was not committed, so that readers need not wait for the transaction's timeout. */
+  /** Commits a pending interval, and closes the producer. Closing aborts anything uncommitted, so consumers need not wait for the transaction timeout. */
   async finish(): Promise<void> {
     const { producer, scope, boundary } = this.#parts;
     try {

@@ -1,9 +1,9 @@
 import type { JobScope } from './job-scope.ts';
 
-/** A user may clear the topics of a connector at any time, so they are reported again after this time. */
+/** Topics are reported again at this interval, because a user may reset a connector's active topics at any time. */
 const REPORT_INTERVAL_MS = 1000;
 
-/** Reports the topics that a task uses to the worker, at almost no cost for each record. */
+/** Reports a task's active topics to the worker, for topic tracking, with almost no cost per record. */
 export class UsedTopics {
   /** The topic of the last record. A caller can skip `add` for it. */
   last: string | undefined;
@@ -15,7 +15,7 @@ export class UsedTopics {
     this.#scope = scope;
   }
 
-  /** Call this before each batch. */
+  /** Forgets the reported topics once the interval has passed. Call it before each batch. */
   refresh(): void {
     const nowMs = this.#scope.clock.monotonicMs();
     if (nowMs - this.#sinceMs < REPORT_INTERVAL_MS) return;

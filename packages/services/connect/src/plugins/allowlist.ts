@@ -1,8 +1,7 @@
 /**
- * The files and URLs that the configuration of a connector may name.
+ * Restricts the files and URLs that a connector configuration may name.
  *
- * The author of a connector is not the operator of the worker. Without this check, a key store, an assertion file or a
- * token endpoint would let him read the worker's files and send them anywhere (CVE-2025-27817).
+ * Whoever creates a connector is not necessarily the worker's operator. Without this check, a keystore, an assertion file or a token endpoint would let them read the worker's files and send them anywhere (CVE-2025-27817).
  */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -15,14 +14,14 @@ import { type TaskSettings, taskSettings } from '../worker-settings.ts';
 
 type Allowlist = keyof Pick<TaskSettings, 'allowedPaths' | 'fileDirectories' | 'allowedUrls' | 'allowedOauthUrls'>;
 
-/** A file or an address that a setting names, and the list that must have it. */
+/** A file or address that a setting names, and the allowlist that must cover it. */
 interface Resource {
   readonly setting: string;
   readonly list: Allowlist;
   readonly value: string;
 }
 
-/** These also match with any prefix, such as that of a converter, a client or a mirrored cluster. */
+/** Patterns for the names of settings that hold a file or URL. They match with any prefix, such as a converter's, a client's or a mirrored cluster's. */
 const FILE = /\.(location|file|filename)$|(^|\.)(keytab|ticketCache|sslrootcert|sslcert|sslkey)$/i;
 const OAUTH_URL = /(^|\.)sasl\.oauthbearer\.\w+\.endpoint\.url$/;
 const AWS_REGION = /^[a-z\d-]*$/;
@@ -42,7 +41,7 @@ export function resourcesIn(config: Properties, isFileConnector: boolean): Resou
   });
 }
 
-/** One URL stands for a bucket in any region. A region becomes a part of the host name, so a malformed one has no URL. */
+/** Returns the URL that represents an AWS bucket in any region. A malformed region yields '', because the region becomes part of the real host name. */
 const awsUrlOf = (bucket: string, region = ''): string =>
   AWS_REGION.test(region) ? `https://s3.amazonaws.com/${bucket}` : '';
 
@@ -55,13 +54,13 @@ function resourcesOf(name: string, text: string): [Allowlist, string][] {
   if (OAUTH_URL.test(name)) return [['allowedOauthUrls', value]];
   if (!ADDRESS.test(name)) return [];
 
-  // A comma separates the addresses of a list, but may also be a part of one URL.
+  // A comma may separate addresses, or be part of a single URL, so check both interpretations.
   const addresses = name.endsWith('servers') ? value.split(',') : value.split(/,(?=\s*\w+:\/\/)/);
   return [...new Set([value.includes('://') ? value : addresses[0]!, ...addresses])].flatMap(resourcesOfAddress);
 }
 
 function resourcesOfAddress(address: string): [Allowlist, string][] {
-  // Files are looked for with the lenient parser that the connectors use, which skips spaces and needs no slashes.
+  // Use the same lenient URL parser as the connectors (it skips spaces and needs no slashes), so that no file reference is missed.
   const url = URL.parse(address.trim().replace(/^jdbc:/, ''));
   if (url?.protocol === 'file:') return [['allowedPaths', url.host === '' ? fileURLToPath(url) : address]];
   const files = [...(url?.searchParams ?? [])].filter(([name, value]) => /^ssl/.test(name) && FILE.test(name) && value);
@@ -70,11 +69,11 @@ function resourcesOfAddress(address: string): [Allowlist, string][] {
 
 const asFile = (path: string): [Allowlist, string] => ['allowedPaths', path.replace(/^FILE:/, '')];
 
-/** MirrorMaker has a `location` that names a cluster, and other plugins have switches whose names end in `file`. */
+/** Whether a setting that looks like a file really is one. MirrorMaker's `offset-syncs.topic.location` names a cluster, and some boolean settings end in `file`. */
 const isPath = (name: string, value: string): boolean =>
   !name.endsWith('.topic.location') && !/^(true|false)$/i.test(value);
 
-/** A client refuses a configuration that cannot be parsed, before it reads anything. */
+/** Returns the options of a JAAS configuration. An unparsable one has none, which is safe because the client rejects it before reading any file. */
 function loginOptionsOf(text: string): [string, string][] {
   try {
     return [...parseJaasConfig(text).options];
@@ -90,7 +89,7 @@ function isAllowed({ list, value }: Resource, settings: TaskSettings): boolean {
   return entries.length === 0 || entries.includes('*') || isListed(value, entries);
 }
 
-/** The value is not quoted, because a placeholder may have filled it with a secret. */
+/** Builds the error for a file or address that is not allowed. It omits the value, which a placeholder may have filled with a secret. */
 function refusalOf({ setting, list }: Pick<Resource, 'setting' | 'list'>): ConfigError {
   const what = list.endsWith('Urls') ? 'an address' : 'a file';
   const text = `${setting} names ${what} that is not allowed. Add it to ${taskSettings[list].kafkaName} of the worker.`;
@@ -104,7 +103,7 @@ export function checkAllowlist(config: Properties, isFileConnector: boolean, set
   checkAwsCredentials(config, settings);
 }
 
-/** Without a key of its own, the S3 sink signs with the worker's credentials, and sends their session token. */
+/** Checks that an S3 sink without its own access key targets an allowlisted store. Such a sink signs with the worker's AWS credentials, and sends their session token. */
 function checkAwsCredentials(config: Properties, { allowedUrls }: TaskSettings): void {
   if (config['s3.bucket.name'] === undefined || config['aws.access.key.id']?.trim()) return;
   const storeUrl = config['store.url']?.trim();
@@ -118,11 +117,7 @@ function checkAwsCredentials(config: Properties, { allowedUrls }: TaskSettings):
   throw new ConfigError(setting, null, text, text);
 }
 
-/**
- * Confines the providers that have no allowlist of their own. File providers read only the files that connectors may
- * name, and the environment provider reads nothing. Their `get` throws a ConfigError for anything else, whether it exists
- * or not.
- */
+/** Restricts config providers that have no allowlist of their own. File providers may read only the files that connectors may name, and the environment provider may read nothing. For anything else, `get` throws a ConfigError, whether it exists or not. */
 export function confinedProviders(providers: ConfigProviderFactory, settings: TaskSettings): ConfigProviderFactory {
   return (className, parameters) => {
     const provider = providers(className, parameters);
@@ -132,7 +127,7 @@ export function confinedProviders(providers: ConfigProviderFactory, settings: Ta
     if (parameters.get('allowed.paths')) return provider;
 
     const get = (path: string, key: string): string | undefined => {
-      // The directory provider normalizes its path before it follows links.
+      // Check the path that the directory provider will open: it normalizes the path before following symbolic links.
       const file = kind === 'Directory' ? join(path, key) : path;
       if (allowedPath(file, settings.allowedPaths) !== undefined) return provider.get(path, key);
       throw refusalOf({ setting: `The placeholder for ${file}`, list: 'allowedPaths' });
@@ -141,7 +136,7 @@ export function confinedProviders(providers: ConfigProviderFactory, settings: Ta
   };
 }
 
-/** The environment often has the worker's own credentials. */
+/** Rejects access to an environment variable, because the environment often holds the worker's own credentials. */
 function rejectVariable(_path: string, name: string): never {
   const setting = 'config.providers.NAME.param.allowlist.pattern';
   const text = `Connectors may not read the environment variable ${name}. Allow it with ${setting} of the worker.`;

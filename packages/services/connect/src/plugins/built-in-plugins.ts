@@ -9,7 +9,7 @@ import { type CatalogueEntry, describePlugin } from '../core/plugin-catalogue.ts
 
 export const VERSION = manifest.version;
 
-/** Returns the plugins that every worker has, followed by `further` ones. */
+/** Returns the built-in plugins, followed by `further`. */
 export function builtInPlugins(further: readonly Plugin[] = []): CatalogueEntry[] {
   const all = [...standard, ...postgres, ...s3, ...http, ...mirror, ...further];
   return all.map((plugin) => ({ ...describePlugin(plugin, VERSION), plugin }));

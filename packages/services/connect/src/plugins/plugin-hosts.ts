@@ -14,7 +14,7 @@ import type { Surroundings } from '../job/surroundings.ts';
 import { checkAllowlist } from './allowlist.ts';
 import { ThreadHost } from './thread-host.ts';
 
-/** It is shorter than the time for which another worker waits for a forwarded request. */
+/** The timeout for validation and similar plugin calls. It is shorter than the time another worker waits for a forwarded request. */
 const INQUIRY_TIMEOUT_MS = 25_000;
 const MAX_INQUIRIES = 8;
 const MAX_WAITING_INQUIRIES = 1000;
@@ -56,7 +56,7 @@ export class PluginHosts {
     return this.surroundings.plugins.find(config['connector.class'], CONNECTOR_TYPES);
   }
 
-  /** Replaces the placeholders, whose values may have changed since the last start. Errors: ConfigError if a provider fails, or if a file or URL is not allowed. */
+  /** Builds a job's specification, and resolves its placeholders again, because their values may have changed. Errors: ConfigError if a config provider fails, or if a file or URL is not allowed. */
   specOf(job: Job, stored: Properties, storedTask?: Properties): JobSpec {
     const secrets = new Map<string, string>();
     const config = resolvePlaceholders(stored, this.#providers, secrets);
@@ -68,7 +68,7 @@ export class PluginHosts {
     return { job, config, properties, secrets, worker: this.#worker };
   }
 
-  /** A job runs in a thread of its own if one of its plugins comes from `plugin.path`. The caller must dispose of the host. */
+  /** Creates the host for a job. It runs in its own thread if any of its plugins comes from `plugin.path`. The caller must dispose of it. */
   open(spec: JobSpec, link: WorkerLink, usesStages: boolean): PluginHost {
     const { plugins } = this.surroundings;
     const stages = usesStages ? pluginUses(spec.config, spec.worker) : [];
@@ -82,7 +82,7 @@ export class PluginHosts {
       : new ThreadHost(spec, this.surroundings, modules, link);
   }
 
-  /** Has the plugins of a configuration do something outside a job. Errors: those of `ask`; ConnectError if it takes too long. */
+  /** Makes a one-off plugin call, such as validation, in a temporary host. Errors: those of `ask`; ConnectError if it times out. */
   async inquire<Result>(name: string, stored: Properties, ask: (host: PluginHost) => Promise<Result>): Promise<Result> {
     if (this.#inquiries.waitingCount >= MAX_WAITING_INQUIRIES)
       throw new ConnectError(503, 'Too many validations are pending. Try again later.');

@@ -1,4 +1,4 @@
-/** Finds the npm packages in `plugin.path`, and learns their plugins in a thread. */
+/** Finds the npm packages in `plugin.path`, and loads each in a temporary thread to list its plugins. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -17,7 +17,7 @@ interface Manifest {
 const LOAD_TIMEOUT_MS = 60_000;
 const THREADS = 4;
 
-/** A package that cannot be loaded is logged and left out, so that it does not stop the connectors of others. */
+/** Returns the plugins in `plugin.path`. A package that fails to load is logged and skipped, so that it does not affect other connectors. */
 export async function pluginsIn(path: readonly string[], clock: Clock, logger: Logger): Promise<CatalogueEntry[]> {
   const skip = (directory: string) => (error: unknown) => {
     logger.error({ directory, error }, 'cannot load the plugins of a directory of plugin.path');
@@ -31,7 +31,7 @@ export async function pluginsIn(path: readonly string[], clock: Clock, logger: L
   return (await Promise.all(found)).flat();
 }
 
-/** An entry is a package itself, or a directory in which `npm install` has installed some, or a directory of packages. */
+/** Returns the package directories for one `plugin.path` entry, which may be a package, a directory in which `npm install` was run, or a directory of packages. */
 async function packagesIn(entry: string, logger: Logger): Promise<string[]> {
   const skip = (directory: string): void =>
     logger.info(
@@ -67,7 +67,7 @@ async function manifestOf(directory: string): Promise<Manifest | undefined> {
   }
 }
 
-/** Follows the conditions of `exports` that apply to an import by Node.js. */
+/** Resolves a package's entry point from its `exports`, using the conditions that Node.js applies to an import. */
 function entryPointOf(exports: unknown): string | undefined {
   if (typeof exports !== 'object' || exports === null) return typeof exports === 'string' ? exports : undefined;
   const applying = Object.entries(exports).filter(([key]) => /^(\.|node|import|default|\d+)$/.test(key));

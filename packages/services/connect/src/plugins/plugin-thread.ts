@@ -10,7 +10,7 @@ import type { Surroundings } from '../job/surroundings.ts';
 import { builtInPlugins } from './built-in-plugins.ts';
 import { pluginErrors, type ThreadSide, type WorkerSide } from './thread-contract.ts';
 
-/** Gives plugins the worker's own copy of the contract, so that both have the same classes, such as `Decimal`. */
+/** Makes plugins import the worker's copy of `@skarab/connector`, so that both use the same classes, such as `Decimal`. */
 function shareContract(): void {
   Reflect.set(globalThis, Symbol.for('@skarab/connector'), contract);
   const source = `export const { ${Object.keys(contract).join(', ')} } = globalThis[Symbol.for('@skarab/connector')];`;
@@ -37,7 +37,7 @@ function loggerWith(context: LogFields): Logger {
   return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child };
 }
 
-/** A thread cannot share the clock or the randomness that a program has given its worker. */
+/** Creates this thread's context. It uses the system clock and randomness, because custom ones cannot be shared across threads. */
 function surroundingsOf(plugins: PluginCatalogue, clock = systemClock, random = systemRandom): Surroundings {
   return { plugins, clock, random, logger: loggerWith({}), kafka: undefined, clients: {} };
 }

@@ -1,4 +1,4 @@
-/** What a worker and the thread of a plugin offer each other. */
+/** The calls that the worker and a plugin thread can make to each other. */
 
 import type { LogFields, Logger } from '@skarab/base';
 import { stackOf } from '@skarab/base';
@@ -10,7 +10,7 @@ import type { JobSpec, PluginHost, WorkerLink } from '../job/job-contract.ts';
 export interface ThreadSide extends Omit<PluginHost, 'dispose'> {
   /** Loads a package, and describes its plugins. */
   describe(module: string, version: string): Promise<PluginDescription[]>;
-  /** Loads the modules that a job needs. It precedes the calls of `PluginHost`. */
+  /** Loads the modules that a job needs. It must be called before any `PluginHost` method. */
   load(spec: JobSpec, plugins: readonly PluginDescription[], modules: readonly string[]): Promise<void>;
 }
 

@@ -1,4 +1,4 @@
-/** Runs plugins in a thread of their own, with their converters, transforms and Kafka clients. No record passes between the threads. */
+/** Runs a job in its own thread, together with its converters, transforms and Kafka clients. Records never cross between threads. */
 import { startThread, type Timer } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import { CallableThread, type ThreadCalls } from '@skarab/threads/calls';
@@ -10,7 +10,7 @@ import type { JobSpec, MetricSample, OffsetChanges, PluginHost, WorkerLink } fro
 import type { Surroundings } from '../job/surroundings.ts';
 import { pluginErrors, type ThreadSide, type WorkerSide } from './thread-contract.ts';
 
-/** Starts a thread. Its pending calls fail when it ends, also by an uncaught error or by `process.exit`. */
+/** Starts a plugin thread. Pending calls reject when it ends, including after an uncaught error or `process.exit`. */
 export function startPluginThread(served: Partial<WorkerSide>): { calls: ThreadCalls<ThreadSide>; end(): void } {
   const thread = startThread('plugin-thread', import.meta.url);
   // These listeners come first, so that their errors, which name the plugin, are the reason of `close`.
@@ -20,7 +20,7 @@ export function startPluginThread(served: Partial<WorkerSide>): { calls: ThreadC
   thread.on('exit', (code) => calls.close(new Error(`The plugin has ended its thread, with the exit code ${code}`)));
   const calls = new CallableThread<ThreadSide>(thread, { methods: served, errors: pluginErrors });
   const end = (): void => {
-    // A thread that is blocked in a system call ends only afterwards.
+    // Unreference the thread, because one that is blocked in a system call cannot be terminated until the call returns.
     thread.unref();
     void calls.terminate(new Error('The worker has ended the thread of the plugin'));
   };
@@ -44,7 +44,7 @@ export class ThreadHost implements PluginHost {
     this.#thread = startPluginThread({ ...link, log });
     this.#loaded = this.#thread.calls.call('load', spec, descriptions, modules);
     this.#loaded.catch(() => {});
-    // A blocked thread cannot report that itself.
+    // Ping the thread periodically, because a blocked thread cannot report that it is blocked.
     const watch = (): void => {
       if (this.#sampling === undefined) this.metrics().catch(() => {});
       else logger.warn({ ...spec.job }, 'the thread of a plugin does not respond; a restart of the task ends it');
@@ -67,7 +67,7 @@ export class ThreadHost implements PluginHost {
     this.#loaded.then(() => this.#thread.calls.send('stop')).catch(() => {});
   }
 
-  /** Scrapes share a call, so that they do not pile up behind a blocked thread. */
+  /** Samples the thread's metrics. Concurrent scrapes share one call, so that calls do not pile up behind a blocked thread. */
   metrics(): Promise<readonly MetricSample[]> {
     this.#sampling ??= this.#inquire((calls) => calls.call('metrics')).finally(() => {
       this.#sampling = undefined;

@@ -1,4 +1,4 @@
-/** The bodies of the REST API. */
+/** The schemas of the REST API's request and response bodies. */
 import { ANY_OBJECT, COUNT, describedAs, INTEGER, mapOf, maybe, titled, tolerantObject } from '@skarab/http/api';
 import * as v from 'valibot';
 
@@ -13,7 +13,7 @@ const STATE = {
   version: v.optional(v.string()),
 };
 
-/** Anything but `true` counts as false, as on the JVM. */
+/** A boolean query parameter. As on the JVM, anything but `true` counts as false. */
 export const flag = (fallback: boolean) =>
   describedAs(
     v.optional(v.boolean(), fallback),

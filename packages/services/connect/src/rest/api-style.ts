@@ -13,17 +13,17 @@ import type { Herder } from '../herder/herder.ts';
 import { errorResponse } from './worker-routes.ts';
 
 export interface ApiParts {
-  /** Errors: ConnectError 503 while the worker is starting. */
+  /** Returns the worker. Errors: ConnectError 503 while it is starting. */
   worker(): ConnectWorker;
   /** The scheme of the listener. */
   readonly scheme: string;
-  /** The login of the listener, and the certificates with which requests are forwarded. */
+  /** The listener's authentication, and the TLS certificates with which requests are forwarded. */
   readonly security: HttpSecurity;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** What a handler receives. `name` is the first parameter of the path. */
+/** The argument of a route handler. `name` is the first path parameter, such as the connector name. */
 export interface ApiCall {
   readonly worker: ConnectWorker;
   readonly herder: Herder;
@@ -33,7 +33,7 @@ export interface ApiCall {
   forwardAs(body: object): void;
 }
 
-/** In a configuration, numbers and booleans count as their text, so that `1.0` stays what it is. */
+/** Parses a JSON configuration. Numbers and booleans become strings with their original spelling, so `1.0` stays `1.0`. */
 export const parseConfigJson = (text: string): unknown => parseWithSource(text, (source) => source);
 
 export function connectRoutes(parts: ApiParts, parse: (text: string) => unknown = parseJson): DeclareRoute<ApiCall> {
@@ -44,7 +44,7 @@ export function connectRoutes(parts: ApiParts, parse: (text: string) => unknown 
       const body = await request.bytes();
       bodies.set(request, body);
       try {
-        // Unlike a buffer, the decoder drops the byte order mark that editors of Windows write.
+        // Use TextDecoder, because unlike `Buffer.toString` it drops the byte order mark that some Windows editors write.
         return parse(new TextDecoder().decode(body));
       } catch {
         throw new HttpError(400, 'The request body is not valid JSON');
@@ -74,18 +74,18 @@ export function connectRoutes(parts: ApiParts, parse: (text: string) => unknown 
       }
     },
   });
-  // Jersey accepts a slash at the end of every path.
+  // Accept a trailing slash on every path, as the JVM's REST framework (Jersey) does.
   return (line, summary, shape, handle) => declare(line, summary, { ...shape, acceptsEndSlash: true }, handle);
 }
 
-/** As on the JVM, a body must be JSON. */
+/** Rejects a request body whose content type is not JSON with 415, as the JVM does. */
 function checkContentType({ method, headers }: HttpRequest): void {
   const type = headers['content-type'];
   if (method === 'GET' || method === 'HEAD' || type === undefined) return;
   if (!/^application\/json\b/i.test(type)) throw new HttpError(415, '');
 }
 
-/** A request is forwarded at most twice, to the leader and on to the owner of a task. The parameter `forward` counts that, as on the JVM. */
+/** Forwards a request to the worker that can handle it. As on the JVM, the query parameter `forward` limits this to two hops: to the leader, and from there to the task's owner. */
 async function forward(
   parts: ApiParts,
   request: HttpRequest,
@@ -99,7 +99,7 @@ async function forward(
   const path = `${request.url.split('?')[0]}?${query}`;
   const worker = parts.worker();
   const { authentication, ...withoutLogin } = parts.security;
-  // All callers have the same rights, so the certificate of this worker can stand in for that of its caller.
+  // All authenticated callers have the same permissions, so this worker's client certificate can stand in for the caller's.
   const identity = authentication?.forwardingHeaders({ caller: request.caller, method: request.method, url: path });
   const security = identity === undefined ? withoutLogin : parts.security;
   const response = await forwardRequest(refusal.url, request, { path, body }, security).catch((error: unknown) => {
@@ -108,10 +108,10 @@ async function forward(
     throw new ConnectError(error.isUnsent ? 409 : 500, `IO Error trying to forward REST request: ${error.message}`);
   });
   if (response.status >= 300) return response;
-  // The client may read its change from this worker next.
+  // Catch up with the config topic, so that the client can read its own write from this worker.
   await worker.herder.refresh().catch((error: unknown) => parts.logger.warn({ error }, 'cannot read the change yet'));
   if (response.body === '') return { ...response, headers: {} };
-  // A JVM leader hides nothing.
+  // Mask secrets in the response here, because a JVM leader does not.
   const info = JSON.parse(String(response.body)) as Partial<ConnectorInfo>;
   if (info.config === undefined) return response;
   return { ...response, body: JSON.stringify({ ...info, config: worker.herder.shown(info.config) }) };

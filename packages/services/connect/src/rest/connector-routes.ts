@@ -16,14 +16,14 @@ import { type ApiCall, type ApiParts, connectRoutes, parseConfigJson } from './a
 const ONE = '/connectors/:connector';
 const ACCEPTED = { statuses: [202] };
 
-/** Errors: ConnectError 400. */
+/** Rejects a configuration that has null values. Errors: ConnectError 400. */
 export function withoutNulls(config: Readonly<Record<string, string | null>>): Properties {
   const nulls = Object.values(config).filter((value) => value === null);
   refuseInvalid(nulls.map(() => 'Null value can not be supplied as the configuration value.'));
   return config as Properties;
 }
 
-/** The body of `POST /connectors` is often sent to `PUT …/config`. */
+/** Explains a common mistake: sending the body format of `POST /connectors` to `PUT …/config`. */
 function explainWrapped(error: unknown): never {
   if (!(error instanceof HttpError && error.message.startsWith('config must be'))) throw error;
   throw new ConnectError(
@@ -45,7 +45,7 @@ function taskOf({ name, request }: ApiCall): Job {
   return { connector: name, task: Number(task) };
 }
 
-/** A connector that has no status yet is left out, as on the JVM. */
+/** Builds the response for `?expand=`. As on the JVM, a connector that has no status yet is omitted. */
 function expanded(herder: Herder, parts: readonly string[]) {
   const entries = herder.connectors().flatMap((name) => {
     try {
@@ -92,7 +92,7 @@ export function configRoutes(parts: ApiParts): DeclaredRoute[] {
       { ...change, statuses: [200, 201] },
       async (call, { body }) => {
         const config = await call.herder.restored(call.name, withoutNulls(await body().catch(explainWrapped)));
-        // A JVM leader would store the masks.
+        // Forward the real secrets, because a JVM leader would store `[hidden]` literally.
         call.forwardAs(config);
         const { isNew, info } = await call.herder.put(call.name, config);
         return isNew ? asIs(created(call, info, scheme)) : info;

@@ -10,7 +10,7 @@ import * as schemas from './api-schemas.ts';
 import { type ApiParts, connectRoutes, parseConfigJson } from './api-style.ts';
 import { withoutNulls } from './connector-routes.ts';
 
-/** Tools choose their requests by the version of Kafka Connect. */
+/** The Kafka version that `GET /` reports. Tools decide from it which API features they can use. */
 const KAFKA_VERSION = '4.3.1';
 
 const withoutSuffix = (name: string): string => name.replace(/(?<=.)Connector$/, '');

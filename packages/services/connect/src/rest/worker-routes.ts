@@ -13,7 +13,7 @@ const MAX_QUOTED_LENGTH = 500;
 export const errorResponse = (status: number, message: string): HttpResponse =>
   json(status, { error_code: status, message });
 
-/** Returns the way to the leader over HTTP. `prefix` precedes the paths, such as `/primary/backup` for a flow of MirrorMaker. */
+/** Returns a `LeaderPort` that sends requests over HTTP. `prefix` is put before each path, such as `/primary/backup` for a MirrorMaker flow. */
 export function httpLeaderPort(security: HttpSecurity = {}, prefix = ''): LeaderPort {
   return async (leaderUrl, { kind, connector, body, signature }) => {
     const path = `${prefix}/connectors/${encodeURIComponent(connector)}/${kind}`;
@@ -26,10 +26,7 @@ export function httpLeaderPort(security: HttpSecurity = {}, prefix = ''): Leader
   };
 }
 
-/**
- * Returns the routes by which other workers reach a leader. They need no login, because the requests are signed; with `security.authentication`, they must
- * be. `prefix` may have parameters, by which `herderOf` finds the worker. That function may throw a `ConnectError`.
- */
+/** Returns the routes for internal requests to the leader. They skip HTTP authentication, because requests are signed with the session key; with `security.authentication`, the signature is mandatory. `prefix` may contain path parameters, which `herderOf` uses to select the worker. `herderOf` may throw a `ConnectError`. */
 export function workerRoutes(
   herderOf: (request: HttpRequest) => Herder,
   security: HttpSecurity = {},
@@ -39,7 +36,7 @@ export function workerRoutes(
     const { [SIGNATURE]: value, [ALGORITHM]: algorithm } = request.headers;
     const signature = typeof value === 'string' && typeof algorithm === 'string' ? { algorithm, value } : undefined;
     try {
-      // Anyone can send this request, so its body is not read in vain.
+      // This route is unauthenticated, so reject an unsigned request before reading its body.
       if (security.authentication !== undefined) requireSignature(signature);
       const herder = herderOf(request);
       const received = { kind, connector: request.params['connector']!, body: await request.bytes(), signature };

@@ -19,19 +19,19 @@ export class ConfigCipher {
   readonly #keys: readonly Buffer[];
   readonly #secrets: LiteralSecrets;
   readonly #random: Random;
-  /** The keys of the records whose last value was encrypted. */
+  /** The record keys whose latest value was encrypted. */
   readonly #encrypted = new Set<string>();
-  /** The keys of the records that need no further warning. */
+  /** The record keys for which the cleartext warning has already been logged. */
   readonly #warned = new Set<string>();
 
-  /** The first key encrypts, and all decrypt. */
+  /** The first key is used to encrypt. All keys are tried to decrypt, which allows key rotation. */
   constructor(keys: readonly string[], secrets: LiteralSecrets, random: Random) {
     this.#keys = keys.map((key) => crypto().createHash('sha256').update(key).digest());
     this.#secrets = secrets;
     this.#random = random;
   }
 
-  /** Encrypts the record of the connector that has `config`, or that of one of its tasks. Without a key, it stays as it is. */
+  /** Encrypts the literal secrets in a connector or task record. `config` is the connector's configuration. Without a key, the record is returned unchanged. */
   encrypt([key, value]: TextRecord, config: Properties): TextRecord {
     if (this.#keys.length === 0 || value === null) return [key, value];
     const properties = { ...propertiesOf(parseFields(value)) };
@@ -44,7 +44,7 @@ export class ConfigCipher {
     return [key, JSON.stringify({ properties })];
   }
 
-  /** Decrypts any record. A value that no key fits stays encrypted, so that only its own connector fails. Errors: CorruptDataError. */
+  /** Decrypts a config topic record. A value that no key can decrypt stays encrypted, so only its own connector fails. Errors: CorruptDataError. */
   decrypt(key: string, value: string | null): string | null {
     this.#encrypted.delete(key);
     if (value === null) this.#warned.delete(key);
@@ -57,7 +57,7 @@ export class ConfigCipher {
     return JSON.stringify({ properties: Object.fromEntries(entries) });
   }
 
-  /** Warns once for each connector whose secrets anybody can read who may read the config topic. */
+  /** Warns once per connector whose secrets are stored in cleartext, where anyone who can read the config topic sees them. */
   warnIfReadable({ name, config }: ConnectorState, logger: Logger): void {
     const key = `connector-${name}`;
     const settings = this.#encrypted.has(key) || this.#warned.has(key) ? [] : this.#secrets.namesIn(config);

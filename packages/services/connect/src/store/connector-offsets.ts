@@ -1,4 +1,4 @@
-/** The offsets of one source connector: in the worker's store, and first in a topic of its own if it has one. Source: ConnectorOffsetBackingStore. */
+/** The offsets of one source connector. They are in the worker's offset store, and also in the connector's own offsets topic if it has one, which then takes precedence. Source: ConnectorOffsetBackingStore. */
 import type { Logger } from '@skarab/base';
 import { OnDemand } from '@skarab/service';
 import type { TextRecord } from '../core/config-records.ts';
@@ -43,23 +43,23 @@ export class ConnectorOffsets {
     return new Map([...this.#shared.table.of(this.#name), ...(own?.table.of(this.#name) ?? [])]);
   }
 
-  /** `append` replaces the writing to the first store, such as by a transaction. */
+  /** Stores offsets. `append` overrides how they are written to the primary store, for example in a transaction. */
   async write(records: readonly TextRecord[], append?: RecordLog['append']): Promise<void> {
     const own = await this.#own?.get();
-    // The worker's store is the fallback. An offset that is deleted only in the connector's topic would come back from there.
+    // Write tombstones to the worker's store first. It is the fallback for reads, so an offset deleted only from the connector's topic would reappear.
     if (own !== undefined) await this.#shared.log.append(records.filter(([, value]) => value === null));
     await (append === undefined ? (own ?? this.#shared).log.append(records) : append(records));
     this.copy(records);
   }
 
-  /** Copies offsets of the connector's own topic to the worker's store, so that the connector can go back to it. A failure is only logged. */
+  /** Copies offsets from the connector's own topic to the worker's store in the background, so that the connector can later switch back to it. A failure is only logged. */
   copy(records: readonly TextRecord[]): void {
     if (this.#own === undefined) return;
     for (const [key, value] of records) this.#copies.set(key, value);
     this.#copying ??= Promise.resolve().then(() => this.#copyAll());
   }
 
-  /** Waits for the copies, so that none can follow a later reset. */
+  /** Waits for pending copies, so that none can overwrite a later offset reset. */
   async close(): Promise<void> {
     await this.#copying;
     await this.#own?.close();

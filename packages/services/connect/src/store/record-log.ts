@@ -1,4 +1,4 @@
-/** Where a worker keeps configurations, states or offsets: in a compacted topic, or, if it is standalone, in memory. */
+/** The log behind the config, status and offset stores: a compacted topic, or memory for a standalone worker. */
 import { type Clock, type Logger, StateError } from '@skarab/base';
 import type { Admin, Kafka } from '@skarab/client';
 import { type OwnTopic, prepareTopic, TopicLog } from '@skarab/service';
@@ -8,9 +8,9 @@ import { ConnectError } from '../core/connect-error.ts';
 export type ApplyRecord = (key: string, value: string | null, offset: number) => void;
 
 export interface RecordLog {
-  /** Resolves when the records are stored. They may be applied later. */
+  /** Resolves when the records are stored. This worker may not have read them back yet. */
   append(records: readonly TextRecord[]): Promise<void>;
-  /** Resolves when all records are applied that were stored before the call. It waits for transactions that are open. */
+  /** Resolves when all records stored before the call have been applied. It waits for open transactions to end. */
   readToEnd(): Promise<void>;
   close(): Promise<void>;
 }
@@ -81,8 +81,8 @@ export class KafkaLog implements RecordLog {
   }
 
   /**
-   * A committed record can lie behind the open transaction of another task, and so the end is the high watermark, unless `isolationLevel` says otherwise.
-   * Errors: AdminError; a retriable ConnectError if nothing is read for 10 s.
+   * Reads up to the high watermark by default, because a committed record may follow another task's open transaction. With `read_committed`, it reads only to the last stable offset.
+   * Errors: AdminError; a retriable ConnectError if there is no progress for 10 s.
    */
   async readToEnd(isolationLevel: 'read_committed' | 'read_uncommitted' = 'read_uncommitted'): Promise<void> {
     const { topic } = this.log;

@@ -1,4 +1,4 @@
-/** The states of all connectors and tasks, and this worker's changes of them, which it repeats until they are stored. */
+/** The statuses of all connectors and tasks. This worker's updates are written in the background, and retried after retriable errors. */
 import { type Clock, type Logger, sleep, withDeadline } from '@skarab/base';
 import type { TextRecord } from '../core/config-records.ts';
 import { isRetriable, messageOf } from '../core/connect-error.ts';
@@ -14,7 +14,7 @@ export class StatusStore {
   readonly #log: RecordLog;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  /** Only the last change of each key waits. */
+  /** The updates that are waiting to be written. Only the latest one per key is kept. */
   readonly #pending = new Map<string, string | null>();
   readonly #closed = new AbortController();
   #writing: Promise<void> | undefined;
@@ -26,7 +26,7 @@ export class StatusStore {
     this.#logger = logger;
   }
 
-  /** Without a status, the job is removed. */
+  /** Queues a status update. An undefined status removes the job's status. */
   put(job: Job, status: Status | undefined): void {
     this.#write(statusRecord(job, status));
   }
@@ -40,7 +40,7 @@ export class StatusStore {
     for (const topic of [...this.table.topicsOf(connector)]) this.#write(topicRecord(connector, topic));
   }
 
-  /** Resolves when the changes so far are stored, or after a short time. */
+  /** Resolves when the queued updates are stored, or after `FLUSH_TIMEOUT_MS`. */
   async flush(): Promise<void> {
     if (this.#writing !== undefined) await withDeadline(this.#clock, FLUSH_TIMEOUT_MS, this.#writing, () => {});
   }

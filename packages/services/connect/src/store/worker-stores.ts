@@ -1,4 +1,4 @@
-/** The three stores of a worker, and the events of their records. */
+/** Opens a worker's config, status and offset stores, and notifies a listener of new records. */
 
 import type { Kafka } from '@skarab/client';
 import { type Properties, withoutPrefix } from '@skarab/connector';
@@ -26,23 +26,23 @@ export interface StoreOptions extends Surroundings {
   readonly kafka: Kafka;
   readonly settings: WorkerSettings;
   readonly properties: Properties;
-  /** It is undefined for a standalone worker, which has no config topic. */
+  /** Encrypts secrets in the config topic. It is undefined for a standalone worker, which has no such topic. */
   readonly cipher: ConfigCipher | undefined;
-  /** Makes the worker standalone. */
+  /** The offsets file. Setting it makes the worker standalone. */
   readonly offsetFile: string | undefined;
   /** Called if a topic cannot be read any more. */
   readonly fail: (error: Error) => void;
 }
 
-/** The properties with the prefix of a store that do not configure its topic. */
+/** The properties under `config.storage.`, `status.storage.` and `offset.storage.` that are not topic configurations. */
 const NOT_OF_TOPIC = /^(topic|partitions|replication\.factor|file\.filename)$/;
 
-/** A worker that has waited this long for its first response says so. */
+/** The worker logs a warning if Kafka's first response takes longer than this. */
 const SLOW_START_MS = 3000;
 
 export class WorkerStores {
   readonly config = new ConfigState();
-  /** It is set once the old records are read, so that their commands are not repeated. */
+  /** The listener is set only after the existing records are read, so that old restart requests are not executed again. */
   listener: StoreListener | undefined;
   configLog!: RecordLog;
   statuses!: StatusStore;
@@ -85,7 +85,7 @@ export class WorkerStores {
       );
       this.#closers.unshift(() => opened.close());
       opened.log.failed.catch((error: Error) => this.#isClosed || this.#options.fail(error));
-      // A transaction that a dead leader has left open ends only when the next leader fences it.
+      // Read only to the last stable offset here. A dead leader's open transaction ends only when the next leader fences it, and that may be this worker.
       if (kind !== 'offset') await opened.readToEnd('read_committed');
       return opened;
     };
@@ -101,7 +101,7 @@ export class WorkerStores {
     this.#offsets = { table, log };
   }
 
-  /** Resolves with false if the config topic has not been read up to `offset`, and no record has arrived for `worker.sync.timeout.ms`. */
+  /** Waits until the config topic has been read up to `offset`. Returns false if there is no progress for `worker.sync.timeout.ms`. */
   async reachesConfig(offset: number): Promise<boolean> {
     const { configLog } = this;
     return !(configLog instanceof KafkaLog) || configLog.log.reaches(0, offset, this.#options.settings.syncTimeoutMs);
@@ -114,7 +114,7 @@ export class WorkerStores {
     const topic = config['offsets.storage.topic']?.trim();
     const servers = clientProperties('producer', config, worker)['bootstrap.servers'];
     const isElsewhere = servers !== worker.properties['bootstrap.servers'];
-    // A transaction can write the offsets only to the cluster of its records.
+    // With exactly-once, a connector that produces to another cluster needs an offsets topic there, because a transaction cannot span clusters.
     const hasOwn =
       topic === undefined ? isElsewhere && worker.settings.exactlyOnce === 'enabled' : isElsewhere || topic !== shared;
     const openOwn = shared !== undefined && hasOwn ? () => this.#openOwn(topic ?? shared, spec) : undefined;
@@ -139,7 +139,7 @@ export class WorkerStores {
     };
   }
 
-  /** The topic is read and written with the connector's own logins. */
+  /** Opens a connector's own offsets topic, with the connector's client overrides and credentials. */
   async #openOwn(name: string, { config, worker }: JobSpec): Promise<OwnOffsetStore> {
     const { clock, logger } = this.#options;
     const kafkaFor = (kind: 'admin' | 'consumer' | 'producer') =>

@@ -3,7 +3,7 @@ import { KafkaError } from '@skarab/base';
 
 /** A value does not fit its schema, or cannot be converted. In a converter or a transform, `errors.tolerance` decides what happens to the record. */
 export class DataError extends KafkaError {
-  /** The name of the class, as traces print it. */
+  /** Always `DataError`. */
   override readonly name = 'DataError';
 
   /** The message must not quote secrets, because it reaches the status topic and dead letter queues. */
@@ -12,12 +12,9 @@ export class DataError extends KafkaError {
   }
 }
 
-/**
- * The other system is away or busy, and the worker retries after a back-off. It passes the same records to a sink's `put` again. It closes a source task and
- * starts it again from its stored offsets. It calls a converter or a transform again for as long as `errors.retry.timeout` allows.
- */
+/** The external system is unavailable or busy, so the worker retries after a backoff. For a sink, it calls `put` again with the same records. For a source, it closes the task and restarts it from its stored offsets. For a converter or transform, it calls it again for as long as `errors.retry.timeout` allows. */
 export class RetriableError extends KafkaError {
-  /** The name of the class, as traces print it. */
+  /** Always `RetriableError`. */
   override readonly name = 'RetriableError';
 
   /** The worker logs the message with each retry. */
@@ -26,12 +23,12 @@ export class RetriableError extends KafkaError {
   }
 }
 
-/** A person must act, for example because the source has lost changes. The task fails whatever `errors.tolerance` says, and no restart policy restarts it. */
+/** An operator must intervene, for example because the source has lost changes. The task fails regardless of `errors.tolerance`, and is not restarted automatically. */
 export class PermanentError extends KafkaError {
-  /** The name of the class, as traces print it. */
+  /** Always `PermanentError`. */
   override readonly name = 'PermanentError';
 
-  /** The message says what to do. It appears in the task's status. */
+  /** The message should say how to fix the problem. It appears in the task's status. */
   constructor(message: string, options: { cause?: unknown } = {}) {
     super('PERMANENT', message, options);
   }

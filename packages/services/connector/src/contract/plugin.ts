@@ -7,11 +7,11 @@ import type { PluginSettings, Properties, SettingsOf } from '../settings/setting
 export interface PluginIdentity<Table extends PluginSettings> {
   /** The name that configurations use, such as `org.apache.kafka.connect.file.FileStreamSourceConnector`. Its last part also works alone. */
   readonly className: string;
-  /** Further names that select the plugin. */
+  /** Additional names that select the plugin. */
   readonly aliases?: readonly string[];
   /** The version that the REST API shows. Default: that of the plugin's package. */
   readonly version?: string;
-  /** The settings by their names in configurations. */
+  /** The plugin's settings, keyed by property name. */
   readonly settings: Table;
 }
 
@@ -20,9 +20,9 @@ export type Sample = readonly [labels: Readonly<Record<string, string>>, value: 
 
 /** Adds metrics to the worker's `/metrics`. The worker adds the labels `connector` and `task`, and removes the metrics when their owner stops. */
 export interface PluginMetrics {
-  /** Adds a value that rises and falls. `read` is called for each scrape. */
+  /** Registers a gauge. `read` is called on each scrape. */
   gauge(name: string, help: string, read: () => number | Iterable<Sample>): void;
-  /** Adds a value that only rises. Its name ends in `_total`. */
+  /** Registers a counter, whose name should end in `_total`. `read` is called on each scrape. */
   counter(name: string, help: string, read: () => number | Iterable<Sample>): void;
 }
 
@@ -30,7 +30,7 @@ export interface PluginMetrics {
 export interface PluginContext<Table extends PluginSettings> {
   /** The parsed and checked settings, with defaults. */
   readonly settings: SettingsOf<Table>;
-  /** The whole configuration, with placeholders replaced. For a converter, transform or predicate, the names lack its prefix. It may contain secrets. */
+  /** The raw configuration, with placeholders resolved. For a converter, transform or predicate, the prefix is removed from the names. It may contain secrets. */
   readonly properties: Properties;
   /** Writes to the worker's log. */
   readonly logger: Logger;
@@ -42,13 +42,13 @@ export interface PluginContext<Table extends PluginSettings> {
 export interface ConnectorContext<Table extends PluginSettings> extends PluginContext<Table> {
   /** The name of the connector. */
   readonly name: string;
-  /** Is aborted when the connector or task must stop. Every wait must then end. */
+  /** Aborts when the connector or task must stop. Pass it to everything that the plugin waits for. */
   readonly signal: AbortSignal;
   /** The source of randomness. A test can replace it. */
   readonly random: Random;
   /** The metrics of this connector or task. */
   readonly metrics: PluginMetrics;
-  /** Returns a Kafka cluster from the properties of Java clients, for connectors whose other system is Kafka. Errors: `ConfigError`. */
+  /** Creates a Kafka client from Java-style client properties, for connectors whose external system is Kafka. Errors: `ConfigError`. */
   kafka(properties: Properties): Kafka;
   /**
    * Returns the path to open for a file that a setting names, with its symbolic links resolved. Call it each time before you open the file.
@@ -58,7 +58,7 @@ export interface ConnectorContext<Table extends PluginSettings> extends PluginCo
   resolveFile(path: string): string;
 }
 
-/** A reason why a configuration cannot work. */
+/** A validation error for one setting. */
 export interface Problem {
   /** The name of the setting that must change. */
   readonly setting: string;
@@ -68,14 +68,11 @@ export interface Problem {
 
 /** What sources and sinks have in common. */
 export interface Connector<Table extends PluginSettings> extends PluginIdentity<Table> {
-  /** The value of `task.class` in the configurations of tasks. Only a connector that also exists for the JVM needs it. */
+  /** The value of `task.class` in task configurations. It is needed only for a connector that also exists for the JVM. */
   readonly taskClass?: string;
-  /** Checks rules about several settings, and may try to connect. It is called only if each setting is valid by itself. */
+  /** Validates rules that involve several settings, and may test the connection. It is called only if each setting is valid on its own. */
   validate?(context: ConnectorContext<Table>): readonly Problem[] | Promise<readonly Problem[]>;
-  /**
-   * Divides the work into at most `maxTasks` configurations, and yields a new list whenever the work changes. It runs on one worker until the signal is aborted.
-   * Default: a source has one task and a sink has `maxTasks`, each with the configuration of the connector.
-   */
+  /** Yields the task configurations, at most `maxTasks` of them, and yields a new list whenever the work changes. It runs on one worker until the signal aborts. Default: one task for a source and `maxTasks` for a sink, each with the connector's configuration. */
   tasks?(
     context: ConnectorContext<Table>,
     maxTasks: number,

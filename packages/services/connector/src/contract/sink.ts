@@ -1,4 +1,4 @@
-/** The contract of a connector that writes records of Kafka to another system. */
+/** The interfaces of a sink connector, which writes Kafka records to an external system. */
 import type { PartitionOffset, SinkRecord, TopicPartition } from '../data/record.ts';
 import type { PluginSettings } from '../settings/setting.ts';
 import type { Connector, ConnectorContext } from './plugin.ts';
@@ -7,53 +7,50 @@ import type { Connector, ConnectorContext } from './plugin.ts';
 export interface SinkTaskContext<Table extends PluginSettings> extends ConnectorContext<Table> {
   /** The number of the task within its connector, from 0. */
   readonly taskId: number;
-  /**
-   * Gives up on a record of the current or an earlier `put`. With `errors.tolerance=all`, the worker logs it or writes it to the dead letter queue, before it
-   * commits its offset. Otherwise this throws, and the task must let that error pass.
-   */
+  /** Reports a record of the current or an earlier `put` as bad, like Java's `ErrantRecordReporter`. With `errors.tolerance=all`, the worker logs it or writes it to the dead letter queue (DLQ) before committing its offset. Otherwise this throws, and the task must let the error propagate. */
   reject(record: SinkRecord, error: unknown): void;
-  /** Has the worker call `flush` soon, instead of after `offset.flush.interval.ms`. It may be called at any time, also from a timer. */
+  /** Asks the worker to call `flush` soon, instead of after `offset.flush.interval.ms`. It may be called at any time, also from a timer. */
   requestCommit(): void;
 }
 
-/** What a method returns that may have offsets to report. */
+/** The return type of a method that may return offsets, synchronously or asynchronously. */
 type OffsetsOrNothing =
   | void
   | Promise<void>
   | readonly PartitionOffset[]
   | Promise<readonly PartitionOffset[] | undefined>;
 
-/** A running sink task. The worker calls one method at a time. All partitions and offsets are those from before the transforms. */
+/** A running sink task. The worker calls one method at a time. All partitions and offsets are the original ones, from before any transform. */
 export interface SinkTask {
-  /** Takes up partitions, before their first records. A task that keeps offsets in its own system returns where reading must continue. */
+  /** Called when partitions are assigned, before their first records. A task that stores offsets in the external system returns the offsets to resume from. */
   onAssigned?(partitions: readonly TopicPartition[]): OffsetsOrNothing;
-  /** Takes records, in the order of each partition. The worker waits for the promise, so a slow target slows it down. Errors: see `RetriableError`. */
+  /** Receives records, in order within each partition. The worker awaits the result, which provides backpressure. Errors: see `RetriableError`. */
   put(records: readonly SinkRecord[]): void | Promise<void>;
   /**
-   * Makes records durable before the worker commits. `offsets` follow the last records that were consumed. Return nothing if all records are durable, and
-   * otherwise the offsets up to which they are. `isLast` says that these partitions are about to be revoked. If it throws a `RetriableError`, the worker
-   * revokes all partitions, assigns them again, and repeats the records since the last commit. Default: records are durable when `put` has ended.
+   * Makes records durable before the worker commits. `offsets` are the positions after the last consumed records. Return nothing if all records are durable, and otherwise the offsets up to which they are. `isLast` means that these partitions are about to be revoked.
+   *
+   * If it throws a `RetriableError`, the worker revokes and reassigns all partitions, and redelivers the records since the last commit. Default: records are durable when `put` has finished.
    */
   flush?(offsets: readonly PartitionOffset[], isLast: boolean): OffsetsOrNothing;
-  /** Gives up partitions, and drops their records that are not durable. If the partitions were lost, no `flush` comes before it. */
+  /** Called when partitions are revoked. The task should drop their records that are not durable. If the partitions were lost, no `flush` precedes it. */
   onRevoked?(partitions: readonly TopicPartition[]): void | Promise<void>;
-  /** Releases everything. It is called once, and also after a failure. */
+  /** Releases the task's resources. It is called once, also after a failure. */
   close?(): void | Promise<void>;
 }
 
 /** The new offset of a partition, as a user requests it. */
 export interface SinkOffsetChange extends TopicPartition {
-  /** Null deletes the offset. */
+  /** The new offset, or null to delete it. */
   readonly offset: number | null;
 }
 
-/** A connector that writes records of Kafka to another system. Create it with `defineSink`. */
+/** A connector that writes Kafka records to an external system. Create it with `defineSink`. */
 export interface SinkConnector<Table extends PluginSettings = PluginSettings> extends Connector<Table> {
-  /** Tells this plugin from other kinds. */
+  /** Identifies the kind of plugin. */
   readonly kind: 'sink';
-  /** Checks a change of offsets while the connector is stopped, and throws to refuse it. Returns whether the connector knows that the change takes effect. */
+  /** Called before a user alters or resets the offsets of the stopped connector. Throw to reject the change. Return true if the connector guarantees that the change takes effect. */
   alterOffsets?(context: ConnectorContext<Table>, changes: readonly SinkOffsetChange[]): boolean | Promise<boolean>;
-  /** Starts a task. The task counts as running once this has returned. If it throws, it must have released everything. */
+  /** Starts a task, which counts as RUNNING once this returns. If it throws, it must first release its resources. */
   start(context: SinkTaskContext<Table>): SinkTask | Promise<SinkTask>;
 }
 
@@ -63,7 +60,7 @@ export interface SinkConnector<Table extends PluginSettings = PluginSettings> ex
  * @example
  * const printer = defineSink({
  *   className: 'com.example.PrintSinkConnector',
- *   settings: { prefix: setting.string('The text before each value.', { default: '' }) },
+ *   settings: { prefix: setting.string('The string before each value.', { default: '' }) },
  *   start: ({ settings }) => ({
  *     put(records) {
  *       for (const { value } of records) console.log(settings.prefix, value);

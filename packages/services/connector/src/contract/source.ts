@@ -1,28 +1,25 @@
-/** The contract of a connector that reads another system into Kafka. */
+/** The interfaces of a source connector, which reads an external system into Kafka. */
 import type { PartitionOffset, SourceKey, SourcePosition, SourceRecord } from '../data/record.ts';
 import type { PluginSettings, SettingsOf } from '../settings/setting.ts';
 import type { Connector, ConnectorContext } from './plugin.ts';
 
-/** Ends a transaction of Kafka after the items before it. The worker ignores it unless `transaction.boundary=connector` applies. */
+/** Ends the Kafka transaction after the preceding items. The worker ignores it unless `transaction.boundary=connector`. */
 export interface TransactionEnd {
-  /** An abort discards the records and positions since the last end. */
+  /** Whether to commit or abort. An abort discards the records and offsets since the previous boundary. */
   readonly transaction: 'commit' | 'abort';
 }
 
-/**
- * A whole record batch in Kafka's format v2, which the worker writes without decoding it. A task may yield one only if its context `acceptsBatches`. The worker
- * treats it as one record: `onWritten` is called once, with the place of its first record.
- */
+/** A whole record batch in Kafka's v2 format, which the worker produces without decoding it. A task may yield one only if its context has `acceptsBatches`. The worker treats it as one record: `onWritten` is called once, with the offset of its first record. */
 export interface SourceBatch extends SourceRecord {
   /** The partition that the batch goes to. */
   readonly partition: number;
-  /** The batch, with consecutive offsets and the producer's timestamps. The worker changes its header. */
+  /** The batch's bytes, with consecutive offsets and CreateTime timestamps. The worker modifies its header. */
   readonly value: Uint8Array;
-  /** The number of its records. It tells a batch from a record. */
+  /** The number of records in the batch. This property distinguishes a batch from a record. */
   readonly recordCount: number;
 }
 
-/** What a source task yields. A position without a record moves the stored offset on, once all earlier records are in Kafka. */
+/** What a source task yields. A position without a record advances the stored offset, once all earlier records are in Kafka. */
 export type SourceItem = SourceRecord | SourceBatch | SourcePosition | TransactionEnd;
 
 /** What a source task receives. */
@@ -35,44 +32,41 @@ export interface SourceTaskContext<Table extends PluginSettings> extends Connect
   readonly acceptsBatches: boolean;
   /** Returns the stored offset of each source partition, or undefined for one that has none. */
   storedOffsets(partitions: readonly SourceKey[]): Promise<(SourceKey | undefined)[]>;
-  /** Has the worker store the offsets soon, instead of after `offset.flush.interval.ms`. */
+  /** Asks the worker to store the offsets soon, instead of after `offset.flush.interval.ms`. */
   requestCommit(): void;
 }
 
 /** A running source task. */
 export interface SourceTask {
-  /**
-   * Yields what the task reads, in order, until the signal is aborted. The worker asks for the next batch only when it has room, and not at all while the
-   * connector is paused. Keep a batch small enough to be computed in a few milliseconds. A task whose batches have ended stays running.
-   */
+  /** Yields what the task reads, in order, until the signal aborts. The worker asks for the next batch only when it has room, and never while the connector is paused. Keep a batch small enough to compute in a few milliseconds. If the iteration ends, the task stays RUNNING. */
   batches(): AsyncIterable<readonly SourceItem[]>;
-  /** Called when Kafka has stored a record, with its place. The place is undefined if a transform or `errors.tolerance` has dropped the record. */
+  /** Called when Kafka has acknowledged a record, with its topic, partition and offset. That argument is undefined if a transform or `errors.tolerance` dropped the record. */
   onWritten?(record: SourceRecord, place: PartitionOffset | undefined): void;
-  /** Called when offsets have been stored, with the latest of each partition that has moved. Only now may the task confirm them to its source. */
+  /** Called after source offsets are stored, with the latest offset of each source partition that advanced. Only now may the task acknowledge them to the external system. */
   onCommitted?(positions: readonly SourcePosition[]): void | Promise<void>;
-  /** Releases everything. It is called once, after the last `onCommitted`, and also after a failure. */
+  /** Releases the task's resources. It is called once, after the last `onCommitted`, and also after a failure. */
   close?(): void | Promise<void>;
 }
 
 /** The new offset of a source partition, as a user requests it. */
 export interface SourceOffsetChange {
-  /** The part of the source system. */
+  /** The source partition whose offset changes. */
   readonly sourcePartition: SourceKey;
-  /** Null deletes the offset. */
+  /** The new offset, or null to delete it. */
   readonly sourceOffset: SourceKey | null;
 }
 
-/** A connector that reads another system into Kafka. Create it with `defineSource`. */
+/** A connector that reads an external system into Kafka. Create it with `defineSource`. */
 export interface SourceConnector<Table extends PluginSettings = PluginSettings> extends Connector<Table> {
-  /** Tells this plugin from other kinds. */
+  /** Identifies the kind of plugin. */
   readonly kind: 'source';
-  /** Returns whether a task that resumes from a stored offset yields exactly the records after it. If it is missing, that is unknown. */
+  /** Whether the connector supports exactly-once: a task that resumes from a stored offset yields exactly the records after it. Without this method, support is unknown. */
   isExactlyOnce?(settings: SettingsOf<Table>): boolean;
   /** Returns whether its tasks yield `TransactionEnd`s. Default: false. */
   definesTransactions?(settings: SettingsOf<Table>): boolean;
-  /** Checks a change of offsets while the connector is stopped, and throws to refuse it. Returns whether the connector knows that the change takes effect. */
+  /** Called before a user alters or resets the offsets of the stopped connector. Throw to reject the change. Return true if the connector guarantees that the change takes effect. */
   alterOffsets?(context: ConnectorContext<Table>, changes: readonly SourceOffsetChange[]): boolean | Promise<boolean>;
-  /** Starts a task. The task counts as running once this has returned. If it throws, it must have released everything. */
+  /** Starts a task, which counts as RUNNING once this returns. If it throws, it must first release its resources. */
   start(context: SourceTaskContext<Table>): SourceTask | Promise<SourceTask>;
 }
 

@@ -8,9 +8,9 @@ import type { SourceConnector } from './source.ts';
 /** Returns the record, a changed copy such as `{ ...record, topic }`, or null to drop it. Errors: `DataError`. */
 export type Transform = (record: ConnectRecord) => ConnectRecord | null;
 
-/** A single message transform. Create it with `defineTransform`. */
+/** A single message transform (SMT). Create it with `defineTransform`. */
 export interface TransformPlugin<Table extends PluginSettings = PluginSettings> extends PluginIdentity<Table> {
-  /** Tells this plugin from other kinds. */
+  /** Identifies the kind of plugin. */
   readonly kind: 'transformation';
   /** Creates the transform for one task. Validation calls it too, so it must not open anything. Errors: `ConfigError`. */
   create(context: PluginContext<Table>): Transform;
@@ -18,7 +18,7 @@ export interface TransformPlugin<Table extends PluginSettings = PluginSettings> 
 
 /** Decides whether a transform applies to a record. Create it with `definePredicate`. */
 export interface PredicatePlugin<Table extends PluginSettings = PluginSettings> extends PluginIdentity<Table> {
-  /** Tells this plugin from other kinds. */
+  /** Identifies the kind of plugin. */
   readonly kind: 'predicate';
   /** Creates the predicate for one task. Errors: `ConfigError`. */
   create(context: PluginContext<Table>): (record: ConnectRecord) => boolean;
@@ -31,13 +31,13 @@ export type Encoded = string | Uint8Array | null;
 export interface Converter {
   /** Converts a value to bytes. */
   encode(topic: string, data: Data): Encoded | Promise<Encoded>;
-  /** Converts bytes to a value. It returns the same schema object for equal schemas. `header` returns the last value of one of the record's headers. */
+  /** Converts bytes to a value. It should return the same schema object for equal schemas. `header` looks up the last value of one of the record's headers. */
   decode(
     topic: string,
     bytes: Uint8Array | null,
     header: (name: string) => Uint8Array | null | undefined,
   ): Data | Promise<Data>;
-  /** Releases everything. */
+  /** Releases the converter's resources. */
   close?(): void | Promise<void>;
 }
 
@@ -51,7 +51,7 @@ export interface HeaderConverter {
 
 /** A converter for keys and values, for headers, or for both. Create it with `defineConverter`. */
 export interface ConverterPlugin<Table extends PluginSettings = PluginSettings> extends PluginIdentity<Table> {
-  /** Tells this plugin from other kinds. */
+  /** Identifies the kind of plugin. */
   readonly kind: 'converter';
   /** Creates the converter for `key.converter` or `value.converter`. It must not connect yet. Errors: `ConfigError`. */
   create?(context: PluginContext<Table>, isKey: boolean): Converter;

@@ -5,9 +5,9 @@ import { bigDecimalToText } from '@skarab/base/java';
 import { DataError } from '../contract/errors.ts';
 
 const DECIMAL = /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d{1,9}))?$/;
-/** A larger exponent would let a few bytes of a record fill the memory with zeros. PostgreSQL's numbers have at most 131,072 + 16,383 digits. */
+/** The limit on zero padding, so that a huge exponent in a small record cannot exhaust memory. PostgreSQL's numbers have at most 131,072 + 16,383 digits. */
 const MAX_ZEROS = 200_000;
-/** Marks the decimals of every copy of this file, because a plugin brings its own copy. */
+/** A global symbol that makes `instanceof` work across copies of this package, because a plugin may bring its own. */
 const BRAND = Symbol.for('skarab.Decimal');
 
 /**
@@ -22,7 +22,7 @@ export class Decimal {
   /** How many digits follow the point. It is negative for multiples of ten that are stored without their zeros. */
   readonly scale: number;
 
-  /** Takes both parts as they are. */
+  /** Creates a decimal from its unscaled value and scale, without normalizing. */
   constructor(unscaled: bigint, scale: number) {
     this.unscaled = unscaled;
     this.scale = scale;
@@ -35,7 +35,7 @@ export class Decimal {
     });
   }
 
-  /** Reads a text such as `-12.50` or `1E+3`, and keeps its scale. Errors: `DataError`. */
+  /** Parses a string such as `-12.50` or `1E+3`, and keeps its scale. Errors: `DataError`. */
   static parse(text: string): Decimal {
     const match = DECIMAL.exec(text);
     if (match === null) throw new DataError(`${text.slice(0, 100)} is not a decimal number`);

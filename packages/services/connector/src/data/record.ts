@@ -1,17 +1,15 @@
 /**
  * Records as connectors, transforms and converters see them.
  *
- * With a schema, its type says what a value is. Without one, a value is null, a boolean, a string, a number, a bigint for an integer beyond 2^53, a
- * Uint8Array, an array, or a plain object. A struct's property that is missing counts as null. Nobody changes a record or a value; a transform copies it.
+ * If a value has a schema, the schema's type defines its JavaScript representation. A schemaless value is null, a boolean, a string, a number, a bigint (for an integer beyond 2^53), a Uint8Array, an array, or a plain object. A missing struct property counts as null. Records and values are immutable; a transform returns a copy.
  *
- * Without a schema, a number that is a safe integer counts as an integer, and so a `1.0` is a `WholeFloat`. Only TimestampConverter puts a `Date` into a value
- * without a schema. As on the JVM, JsonConverter refuses it.
+ * A schemaless number that is a safe integer counts as an integer, so `1.0` is represented as a `WholeFloat`. Only TimestampConverter puts a `Date` into a schemaless value, and as on the JVM, JsonConverter rejects it.
  */
 import type { Schema } from './schema.ts';
 
 /** A value with its schema. */
 export interface Data {
-  /** Undefined if the value has no schema. */
+  /** The schema, or undefined for a schemaless value. */
   readonly schema?: Schema | undefined;
   /** The value, or null. */
   readonly value: unknown;
@@ -29,11 +27,11 @@ export interface ConnectRecord {
   readonly topic: string;
   /** The partition. If a source leaves it out, the key selects it. */
   readonly partition?: number | undefined;
-  /** Undefined if the key has no schema. */
+  /** The key's schema, or undefined for a schemaless key. */
   readonly keySchema?: Schema | undefined;
   /** The key. Default: null. */
   readonly key?: unknown;
-  /** Undefined if the value has no schema. */
+  /** The value's schema, or undefined for a schemaless value. */
   readonly valueSchema?: Schema | undefined;
   /** The value, or null for a tombstone. */
   readonly value: unknown;
@@ -43,14 +41,14 @@ export interface ConnectRecord {
   readonly headers?: readonly Header[] | undefined;
 }
 
-/** A flat object that names a part of a source system, or a position in it. An integer beyond 2^53 is a bigint. */
+/** A source partition or source offset: a flat object of primitive values. An integer beyond 2^53 is a bigint. */
 export type SourceKey = Readonly<Record<string, string | number | bigint | boolean | null>>;
 
 /** How far a source has read. */
 export interface SourcePosition {
-  /** The part of the source system, such as `{ filename }`. Partitions are compared as JSON text, so keep the order of the properties. */
+  /** The source partition, such as `{ filename }`. Partitions are compared as JSON strings, so always use the same property order. */
   readonly sourcePartition: SourceKey;
-  /** Where reading must continue once everything up to here is in Kafka, such as `{ position: 120 }`. */
+  /** The source offset from which to resume once everything up to here is in Kafka, such as `{ position: 120 }`. */
   readonly sourceOffset: SourceKey;
 }
 
@@ -65,7 +63,7 @@ export interface TopicPartition {
   readonly partition: number;
 }
 
-/** A place in a partition. */
+/** An offset in a topic partition. */
 export interface PartitionOffset extends TopicPartition {
   /** The offset of a record. In a commit, it is that of the next record to read. */
   readonly offset: number;
@@ -73,7 +71,7 @@ export interface PartitionOffset extends TopicPartition {
 
 /** A record that a sink task receives. */
 export interface SinkRecord extends ConnectRecord {
-  /** Where the record is in Kafka, whatever transforms have changed. Offsets are committed for this partition. */
+  /** The record's original topic, partition and offset, from before any transform. Offsets are committed for this partition. */
   readonly origin: PartitionOffset;
   /** Whether the producer or the broker has set the timestamp. */
   readonly timestampType: 'CreateTime' | 'LogAppendTime';

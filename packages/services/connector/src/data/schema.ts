@@ -1,6 +1,6 @@
 /** The schemas of Connect's data model. Source: org.apache.kafka.connect.data. */
 
-/** The types whose values have no parts. */
+/** The schema types other than array, map and struct. */
 export type PrimitiveType =
   | 'int8'
   | 'int16'
@@ -12,7 +12,7 @@ export type PrimitiveType =
   | 'string'
   | 'bytes';
 
-/** What a schema of any type can say. */
+/** The properties that schemas of all types have. */
 export interface SchemaDetails {
   /** Whether the value may be null. Default: false. */
   readonly optional?: boolean | undefined;
@@ -20,11 +20,11 @@ export interface SchemaDetails {
   readonly name?: string | undefined;
   /** The version of the schema with this name. */
   readonly version?: number | undefined;
-  /** A description for people. */
+  /** A human-readable description. */
   readonly doc?: string | undefined;
-  /** Further facts, such as the scale of a decimal. Converters write them in this order. */
+  /** Additional properties, such as the scale of a decimal. Converters write them in this order. */
   readonly parameters?: Readonly<Record<string, string>> | undefined;
-  /** The value that stands for a missing one. It is never null. */
+  /** The default for a missing value. It is never null. */
   readonly defaultValue?: unknown;
 }
 
@@ -36,7 +36,7 @@ export interface PrimitiveSchema extends SchemaDetails {
 
 /** The schema of an array. */
 export interface ArraySchema extends SchemaDetails {
-  /** Tells this schema from others. */
+  /** Identifies the schema type. */
   readonly type: 'array';
   /** The schema of each element. */
   readonly items: Schema;
@@ -44,7 +44,7 @@ export interface ArraySchema extends SchemaDetails {
 
 /** The schema of a `Map`. */
 export interface MapSchema extends SchemaDetails {
-  /** Tells this schema from others. */
+  /** Identifies the schema type. */
   readonly type: 'map';
   /** The schema of each key. */
   readonly keys: Schema;
@@ -54,7 +54,7 @@ export interface MapSchema extends SchemaDetails {
 
 /** The schema of a plain object that has a property for each field. */
 export interface StructSchema extends SchemaDetails {
-  /** Tells this schema from others. */
+  /** Identifies the schema type. */
   readonly type: 'struct';
   /** The fields, in the order in which converters write them. */
   readonly fields: readonly Field[];
@@ -68,10 +68,7 @@ export interface Field {
   readonly schema: Schema;
 }
 
-/**
- * The schema of a key, a value or a header. A schema never changes. Create it once and use the same object for all records, because converters and
- * transforms remember their work for each object.
- */
+/** The schema of a key, a value or a header. Schemas are immutable. Create one once and reuse the object for all records, because converters and transforms cache by object identity. */
 export type Schema = PrimitiveSchema | ArraySchema | MapSchema | StructSchema;
 
 /** The names of Connect's logical types. */
@@ -102,13 +99,13 @@ export const schemaOf = {
   int8: primitive('int8'),
   /** A number from -32,768 to 32,767. */
   int16: primitive('int16'),
-  /** A number that is a signed integer of 32 bits. */
+  /** A signed 32-bit integer, as a number. */
   int32: primitive('int32'),
-  /** A bigint that is a signed integer of 64 bits. */
+  /** A signed 64-bit integer, as a bigint. */
   int64: primitive('int64'),
-  /** A number with single precision. */
+  /** A single-precision floating-point number. */
   float32: primitive('float32'),
-  /** Any number. */
+  /** A double-precision floating-point number. */
   float64: primitive('float64'),
   /** True or false. */
   boolean: primitive('boolean'),
@@ -139,7 +136,7 @@ export const schemaOf = {
     values,
     ...details,
   }),
-  /** A plain object. Pass a list of fields if their names come from outside, because an object sorts names that are numbers. */
+  /** A plain object. Pass a list of fields if their names are dynamic, because JavaScript objects reorder numeric keys. */
   struct: (fields: Readonly<Record<string, Schema>> | readonly Field[], details?: SchemaDetails): StructSchema => ({
     type: 'struct',
     fields: Array.isArray(fields) ? fields : Object.entries(fields).map(([name, schema]) => ({ name, schema })),
@@ -147,7 +144,7 @@ export const schemaOf = {
   }),
 };
 
-/** Returns a function that calls `compute` once for each schema object. A result lives as long as its schema. */
+/** Memoizes `compute` by schema object. A result is kept as long as its schema is alive. */
 export function perSchema<Kind extends Schema, Result>(compute: (schema: Kind) => Result): (schema: Kind) => Result {
   const results = new WeakMap<Kind, Result>();
   return (schema) => {

@@ -1,6 +1,6 @@
 /** Floating-point numbers without a schema. */
 
-/** Marks the boxes of every copy of this file, because a plugin brings its own copy. */
+/** A global symbol that makes `instanceof` work across copies of this package, because a plugin may bring its own. */
 const BRAND = Symbol.for('skarab.WholeFloat');
 
 /**
@@ -26,7 +26,7 @@ export class WholeFloat {
     });
   }
 
-  /** Returns a floating-point number as a value without a schema: in a box if it would otherwise count as an integer. */
+  /** Returns the schemaless representation of a floating-point number: a `WholeFloat` if it has no fraction, and otherwise the number itself. */
   static orNumber(value: number): WholeFloat | number {
     return Number.isSafeInteger(value) ? new WholeFloat(value) : value;
   }

@@ -4,10 +4,10 @@ import { ConfigError, reasonInvalidTopicName } from '@skarab/base';
 import { JavaPattern } from '@skarab/base/java-regex';
 import { type ConfigType, parseConfigValue, type Validator } from '@skarab/config/config-def';
 
-/** A configuration: texts by the names of settings. */
+/** A configuration: string values, keyed by setting name. */
 export type Properties = Readonly<Record<string, string>>;
 
-/** What may be said about a setting of any type. */
+/** The options that settings of all types have. */
 export interface SettingOptions<Value> {
   /** The default as a configuration would write it, or null for a setting that may be missing. Without a default, the setting is required. */
   readonly default?: string | number | boolean | null;
@@ -33,7 +33,7 @@ export interface PluginSetting<Value = unknown> {
   readonly type: ConfigType;
   /** Says what the setting does, in whole sentences. */
   readonly documentation: string;
-  /** The default as text. It is null if the setting may be missing, and undefined if it is required. */
+  /** The default as a string. It is null if the setting is optional without a default, and undefined if it is required. */
   readonly defaultText: string | null | undefined;
   /** How prominently a form shows the setting. */
   readonly importance: 'HIGH' | 'MEDIUM' | 'LOW';
@@ -41,11 +41,11 @@ export interface PluginSetting<Value = unknown> {
   readonly group: string | undefined;
   /** All valid values, if there are only a few. */
   readonly choices: readonly string[] | undefined;
-  /** Parses and checks the text of the setting called `name`, or its default if the text is undefined. Errors: `ConfigError`. */
+  /** Parses and validates the value of the setting `name`, or its default if `text` is undefined. Errors: `ConfigError`. */
   read(name: string, text: string | undefined): Value;
 }
 
-/** Settings by their names in configurations. */
+/** Setting declarations, keyed by setting name. */
 export type PluginSettings = Readonly<Record<string, PluginSetting>>;
 
 /** The parsed values of a table of settings. */
@@ -53,7 +53,7 @@ export type SettingsOf<Table extends PluginSettings> = {
   readonly [Name in keyof Table]: Table[Name] extends PluginSetting<infer Value> ? Value : never;
 };
 
-/** A setting is null only if its default is. */
+/** The type of a declared setting. Its value can be null only if its default is null. */
 type Declared<Value, Default> = PluginSetting<Default extends null ? Value | null : Value>;
 type DefaultText = string | number | boolean | null | undefined;
 type Options<Value, Default> = SettingOptions<Value> & { readonly default?: Default };
@@ -134,21 +134,21 @@ const converted =
  * };
  */
 export const setting = {
-  /** A text, without the spaces around it. */
+  /** A string, with surrounding whitespace trimmed. */
   string: plain<string>('STRING'),
-  /** A text that no error and no validation shows. */
+  /** A secret string, which errors and validation results never show. */
   password: plain<string>('PASSWORD'),
   /** `true` or `false`, in any case. */
   boolean: plain<boolean>('BOOLEAN'),
-  /** Texts that are separated by commas. */
+  /** A comma-separated list of strings. */
   list: plain<readonly string[]>('LIST'),
-  /** An integer of 16 bits. */
+  /** A 16-bit integer. */
   short: numeric('SHORT'),
-  /** An integer of 32 bits. */
+  /** A 32-bit integer. */
   int: numeric('INT'),
-  /** An integer of 64 bits, such as a duration or a size. It is a number, and so it is exact up to 2^53. */
+  /** A 64-bit integer, such as a duration or a size. It is parsed to a number, so it is exact up to 2^53. */
   long: numeric('LONG'),
-  /** Any number. */
+  /** A floating-point number. */
   double: numeric('DOUBLE'),
   /** One of `choices`. A configuration may write it in any case. */
   choice<const Choice extends string, const Default extends Choice | null | undefined = undefined>(
@@ -163,11 +163,11 @@ export const setting = {
     };
     return { ...declare<Choice, Default>('STRING', documentation, options, null, choose), choices };
   },
-  /** A regular expression in Java's syntax, which must match a whole text. */
+  /** A regular expression in Java's syntax, which must match a whole string. */
   pattern: converted(patternOf),
-  /** The name of a topic. An empty text passes too, because it often means none. */
+  /** A topic name. The empty string is also accepted, because it often means "no topic". */
   topic: converted(topicOf),
-  /** The name of a time zone in the database of IANA, such as `Europe/Berlin`. */
+  /** An IANA time zone name, such as `Europe/Berlin`. */
   timeZone: converted(timeZoneOf),
 };
 

@@ -20,7 +20,7 @@ import type {
 } from '../contract/plugin.ts';
 import { type PluginSettings, type Properties, readSettings } from '../settings/setting.ts';
 
-/** The surroundings of a plugin in a test. */
+/** The clock, logger and other dependencies that a plugin gets in a test. */
 export interface KitOptions {
   /** The time and timers. Default: the system's. */
   readonly clock?: Clock;
@@ -28,7 +28,7 @@ export interface KitOptions {
   readonly random?: Random;
   /** Receives the plugin's log messages. Default: no logs. */
   readonly logger?: Logger;
-  /** Creates the clusters that a connector asks for, such as `(properties) => Kafka.fromProperties(properties)`. Default: it gets an error. */
+  /** Creates the Kafka clients that a connector asks for, such as `(properties) => Kafka.fromProperties(properties)`. Default: asking for one throws. */
   readonly kafka?: (properties: Properties) => Kafka;
 }
 

@@ -34,7 +34,7 @@ export class SinkRun implements AsyncDisposable {
 
   private constructor() {}
 
-  /** Starts a task with the configuration of a task. Errors: `ConfigError`, and those of the connector's `start`. */
+  /** Starts a task from a task configuration. Errors: `ConfigError`, and those of the connector's `start`. */
   static async start<Table extends PluginSettings>(
     connector: SinkConnector<Table>,
     properties: Properties,
@@ -55,7 +55,7 @@ export class SinkRun implements AsyncDisposable {
     return run;
   }
 
-  /** Assigns partitions, and returns where the task wants to continue. `put` assigns the partitions that it needs. */
+  /** Assigns partitions, and returns the offsets from which the task wants to resume. `put` assigns partitions automatically. */
   async assign(partitions: readonly TopicPartition[]): Promise<readonly PartitionOffset[]> {
     const wanted = (await this.#task.onAssigned?.(partitions)) ?? [];
     for (const { topic, partition } of partitions)
@@ -64,7 +64,7 @@ export class SinkRun implements AsyncDisposable {
     return wanted;
   }
 
-  /** Passes records to the task. Errors: those of the task. The next call then has the same offsets, like a retry. */
+  /** Passes records to the task. Errors: those of the task. After an error, the next call reuses the same offsets, like a retry. */
   async put(records: readonly TestRecord[]): Promise<void> {
     const after = new Map<string, PartitionOffset>();
     const batch: SinkRecord[] = [];
@@ -87,7 +87,7 @@ export class SinkRun implements AsyncDisposable {
     return (await this.#task.flush?.(offsets, isLast)) ?? offsets;
   }
 
-  /** Takes all partitions away, without a flush. */
+  /** Revokes all partitions, without a flush. */
   async revoke(): Promise<void> {
     const partitions = [...this.#positions.values()].map(({ topic, partition }) => ({ topic, partition }));
     this.#positions.clear();

@@ -6,7 +6,7 @@ import type { SourcePosition, SourceRecord } from '../data/record.ts';
 import type { PluginSettings, Properties } from '../settings/setting.ts';
 import { connectorContext, type KitOptions, type MetricReaders } from './contexts.ts';
 
-/** The surroundings of a source task in a test. */
+/** The options of `SourceRun.start`. */
 export interface SourceRunOptions extends KitOptions {
   /** The stored offsets, such as the `offsets` of an earlier run. Default: none. */
   readonly offsets?: readonly SourcePosition[];
@@ -36,7 +36,7 @@ export class SourceRun implements AsyncDisposable {
   readonly #stored: Map<string, SourcePosition>;
   #task!: SourceTask;
   #batches!: AsyncIterator<readonly SourceItem[]>;
-  /** The rest of the current batch, in reverse order. */
+  /** The remaining items of the current batch, in reverse order. */
   #rest: SourceItem[] = [];
   #taken = new Map<string, SourcePosition>();
   #closing: Promise<void> | undefined;
@@ -45,7 +45,7 @@ export class SourceRun implements AsyncDisposable {
     this.#stored = byPartition(offsets);
   }
 
-  /** Starts a task with the configuration of a task. Errors: `ConfigError`, and those of the connector's `start`. */
+  /** Starts a task from a task configuration. Errors: `ConfigError`, and those of the connector's `start`. */
   static async start<Table extends PluginSettings>(
     connector: SourceConnector<Table>,
     properties: Properties,

@@ -1,4 +1,4 @@
-/** Converts between the primitive types as Java's casts do, which also drop the digits that do not fit. */
+/** Converts between primitive types like Java's casts, including their silent overflow and truncation. */
 
 import { shortestFloat } from '@skarab/base/java';
 import { type Data, DataError, Decimal, WholeFloat } from '@skarab/connector';
@@ -12,7 +12,7 @@ export type CastType = (typeof CAST_TYPES)[number];
 const INTEGER = /^[+-]?\d{1,100}$/;
 const FLOAT = /^[+-]?(?:NaN$|Infinity$|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?(?=[fFdD]?$))/;
 
-/** A float stops at the limits of an int or a long. */
+/** Converts a float to an integer as Java does: it truncates, clamps to the range of an int or long, and maps NaN to 0. */
 function saturated(value: number, bits: 32 | 64): bigint {
   if (Number.isNaN(value)) return 0n;
   const limit = 2 ** (bits - 1);
@@ -43,7 +43,7 @@ function toDouble({ schema, value }: Data): number {
   return Number(text);
 }
 
-/** Returns a value as `type`, in the form for values with a schema. Errors: `DataError`, which does not quote the value. */
+/** Casts a value to `type`, in the representation used for values with a schema. Errors: `DataError`, which does not quote the value. */
 export function cast(data: Data, type: CastType): unknown {
   const { schema, value } = data;
   if (value === null) return null;

@@ -1,11 +1,11 @@
-/** The texts of SimpleHeaderConverter, which resemble JSON. Source: org.apache.kafka.connect.data.Values. */
+/** Formats and parses the JSON-like strings of SimpleHeaderConverter. Source: org.apache.kafka.connect.data.Values. */
 
 import { shortestFloat } from '@skarab/base/java';
 import { type Data, Decimal, LogicalType, type Schema, schemaOf, WholeFloat } from '@skarab/connector';
 import { elementsOf, entriesOf, javaText } from './java-text.ts';
 import { DAY_MS, isFields, timeMsOf } from './values.ts';
 
-/** Returns the text of a header's value. */
+/** Formats a header value as a string. */
 export function headerText(data: Data): string {
   const { schema, value } = data;
   if (value === null || value === undefined) return 'null';
@@ -25,7 +25,7 @@ function embeddedText(data: Data): string {
   return isQuoted ? `"${javaText(data).replace(/["\\]/g, '\\$&')}"` : headerText(data);
 }
 
-/** The value selects the form, and not the schema. */
+/** Formats a time as ISO 8601. As on the JVM, the value and not the schema decides whether it prints a time of day, a date or a full timestamp. */
 export function temporalText(timeMs: number): string {
   const [day, time] = (new Date(timeMs).toJSON() ?? '').split('T');
   if (time === undefined) return String(timeMs);
@@ -35,17 +35,17 @@ export function temporalText(timeMs: number): string {
 
 const [STRING, BOOLEAN] = [schemaOf.string(), schemaOf.boolean()];
 const [DATE, TIME, TIMESTAMP] = [schemaOf.date(), schemaOf.time(), schemaOf.timestamp()];
-/** The types of numbers, from narrow to wide. */
+/** The numeric schemas, from narrowest to widest. */
 const NUMBERS = (['int8', 'int16', 'int32', 'int64', 'float32', 'float64'] as const).map((type): Schema => ({ type }));
 const NUMBER = /^(?=[\d+-])[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d{1,4})?$/;
 const TEMPORAL = /^(?:(\d{4}-\d\d-\d\d)(?:T(?=\d)|$))?(\d\d:\d\d:\d\d\.\d{3}Z)?$/;
-/** Longer numbers and deeper nesting stay strings, so that no header is expensive. */
+/** Longer numbers and deeper nesting are left as strings, so that no header is expensive to parse. */
 const [MAX_NUMBER_LENGTH, MAX_NESTING] = [1000, 100];
 const QUOTED = /\s*"([^"\\]*(?:\\.[^"\\]*)*)"\s*/sy;
 const BARE = /\s*(?:(?:\d{4}-\d\d-\d\dT)?\d\d:\d\d:\d\d\.\d{3}Z\s*|[^:,{}[\]"]+)/y;
 const DELIMITER = /\s*([:,{}[\]])\s*/y;
 
-/** Guesses the type of a header's text: a boolean, a number, a date, a time, an array or a map. Any other text is a string. */
+/** Parses a header string and infers its type: boolean, number, date, time, timestamp, array or map. Anything else stays a string. */
 export function parseHeaderText(text: string): Data {
   const parsed = /^\s*[[{]/.test(text) ? new CollectionParser(text).whole() : parseScalar(text.trim());
   return parsed ?? { schema: STRING, value: text };
@@ -82,7 +82,7 @@ function parseNumber(text: string): Data {
   return Number.isFinite(float) ? { schema: NUMBERS[4], value: float } : { schema: NUMBERS[5], value: double };
 }
 
-/** Reads nested arrays and maps. A method returns undefined if the text is malformed. */
+/** Parses nested arrays and maps in a header string. Its methods return undefined for malformed input. */
 class CollectionParser {
   readonly #text: string;
   #position = 0;
@@ -130,7 +130,7 @@ class CollectionParser {
   }
 }
 
-/** Returns the schema that fits all parts, or undefined if they differ. Numbers take the widest of their types. */
+/** Returns the schema that all elements share, or undefined if they differ. Mixed numeric types widen to the widest one. */
 function commonSchema(parts: readonly Data[]): Schema | undefined {
   const ranks = parts.map(({ schema }) => NUMBERS.indexOf(schema!));
   if (!ranks.includes(-1)) return NUMBERS[ranks.reduce((widest, rank) => Math.max(widest, rank), -1)];

@@ -1,9 +1,9 @@
-/** Values as Java's `toString` prints them. */
+/** Formats values as Java's `toString` does. */
 import { dateToText, doubleToText, shortestFloat } from '@skarab/base/java';
 import { type Data, type Schema, WholeFloat } from '@skarab/connector';
 import { asBuffer, type Fields, fieldOf, isFields, timeMsOf } from './values.ts';
 
-/** Prints a number of the given type. Without a type, a safe integer has no point. */
+/** Formats a number as Java does for the given schema type. Without a type, a safe integer is printed without a decimal point. */
 export function numberText(value: number, type?: Schema['type']): string {
   if (type === 'float32') return doubleToText(shortestFloat(value));
   return type !== 'float64' && Number.isSafeInteger(value) ? String(value) : doubleToText(value);

@@ -1,4 +1,4 @@
-/** A map that keeps only its most recently used entries. */
+/** A least-recently-used (LRU) cache with a fixed capacity. */
 export class RecentlyUsed<Key, Value> {
   readonly #entries = new Map<Key, Value>();
   readonly #capacity: number;

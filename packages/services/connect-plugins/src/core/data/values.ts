@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import { DataError, Decimal, LogicalType, type Schema, WholeFloat } from '@skarab/connector';
 
 export const DAY_MS = 86_400_000;
-/** How deep arrays and objects may be nested. It is Jackson's limit, and keeps recursion within the stack. */
+/** The maximum nesting of arrays and objects. It equals Jackson's limit, and prevents stack overflows. */
 export const MAX_DEPTH = 1000;
 
 /** A struct, or an object without a schema. */
@@ -18,12 +18,12 @@ export function isFields(value: unknown): value is Fields {
   );
 }
 
-/** Returns the value of a field or null, also if the field has the name of an inherited property such as `constructor`. */
+/** Returns a field's value, or null if it is missing. Inherited properties such as `constructor` count as missing. */
 export function fieldOf(fields: Fields, name: string): unknown {
   return Object.hasOwn(fields, name) ? (fields[name] ?? null) : null;
 }
 
-/** Sets a field, also one that is called `__proto__`. */
+/** Sets a field as an own property, even if its name is `__proto__`. */
 export function setField(fields: Fields, name: string, value: unknown): void {
   if (name !== '__proto__') fields[name] = value;
   else Object.defineProperty(fields, name, { value, enumerable: true, writable: true, configurable: true });
@@ -49,7 +49,7 @@ export function scaleOf(schema: Schema): number {
   return Number(text);
 }
 
-/** Returns the bytes of a decimal, from which its schema lets a reader restore it. Errors: `DataError` if it has another scale. */
+/** Returns the unscaled value of a decimal as bytes. Errors: `DataError` if its scale differs from the schema's `scale`. */
 export function decimalBytes(value: Decimal, scale: number): Buffer {
   if (value.scale === scale) return value.toBytes();
   throw new DataError(
@@ -57,7 +57,7 @@ export function decimalBytes(value: Decimal, scale: number): Buffer {
   );
 }
 
-/** Names the kind of a value for an error message, which must not quote the value. */
+/** Returns the name of a value's type, for error messages that must not quote the value itself. */
 export function kindOf(value: unknown): string {
   if (value === null || value === undefined) return 'null';
   if (typeof value !== 'object') return typeof value;
@@ -84,18 +84,18 @@ const FITS: Readonly<Record<Schema['type'], (value: unknown) => boolean>> = {
   struct: isFields,
 };
 
-/** Returns a function that checks the type and range of a value that is not null. It does not look at the value's parts. */
+/** Returns a predicate that checks the type and range of a non-null value. It does not check nested elements or fields. */
 export function typeCheckOf(schema: Schema): (value: unknown) => boolean {
   return schema.name === LogicalType.decimal ? (value) => value instanceof Decimal : FITS[schema.type];
 }
 
-/** Returns the error for a value that `typeCheckOf` has refused. `field` names where the value is. */
+/** Returns the error for a value that failed its type check. `field` is the name of the field that holds it. */
 export function invalidType(schema: Schema, value: unknown, field?: string): DataError {
   const type = schema.name === LogicalType.decimal ? 'Decimal' : schema.type.toUpperCase();
   return new DataError(`Invalid type for ${type}: ${kindOf(value)}${inField(field)}`);
 }
 
-/** Returns the end of an error message that names a field, if there is one. */
+/** Returns a suffix such as ` (field "id")` for an error message, or '' if there is no field. */
 export function inField(field: string | undefined): string {
   return field === undefined ? '' : ` (field "${field}")`;
 }

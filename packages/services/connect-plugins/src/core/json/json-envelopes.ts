@@ -1,4 +1,4 @@
-/** The envelopes `{"schema":…,"payload":…}` of JsonConverter. A schema is often ten times as long as its payload, so it is written and read only once. */
+/** Writes and reads JsonConverter's `{"schema":…,"payload":…}` envelopes. The schema is often ten times as long as the payload, so it is formatted and parsed only once, and then cached. */
 import { Buffer, isUtf8 } from 'node:buffer';
 import { type Data, DataError, perSchema, type Schema } from '@skarab/connector';
 import { RecentlyUsed } from '../data/recently-used.ts';
@@ -13,13 +13,13 @@ const NO_ENVELOPE =
 
 interface KnownSchema {
   readonly schema: Schema | undefined;
-  /** The bytes before the payload in an envelope without spaces. */
+  /** The bytes `{"schema":…,"payload":` that start a compact envelope with this schema. */
   readonly prefix: Buffer;
 }
 
 const prefixOf = (schema: string): string => ['{"schema":', schema, ',"payload":'].join('');
 
-/** Returns a cursor for UTF-8 bytes, from `start` on. Errors: `DataError`. */
+/** Decodes UTF-8 bytes from `start` on, and returns a JSON cursor over them. Errors: `DataError`. */
 export function cursorOf(bytes: Buffer, start = 0): JsonCursor {
   const text = bytes.toString('utf8', start);
   if (text.includes('\ufffd') && !isUtf8(bytes)) throw notJson('the bytes are not UTF-8');
@@ -42,7 +42,7 @@ export function envelopeWriter(writer: JsonWriter): (data: Data) => Buffer {
   };
 }
 
-/** Reads envelopes, and returns the same object for schemas with the same text. Errors: `DataError`. */
+/** Reads envelopes. Schemas with identical JSON yield the same schema object. Errors: `DataError`. */
 export class EnvelopeReader {
   readonly #reader: JsonReader;
   readonly #byText: RecentlyUsed<string, KnownSchema>;
@@ -76,7 +76,7 @@ export class EnvelopeReader {
   }
 
   #learn(slice: string): KnownSchema {
-    // A slice would keep the text of the whole record alive.
+    // Copy the string, because a V8 slice would keep the whole record's JSON in memory.
     const text = Buffer.from(slice).toString();
     const known = { schema: parseSchema(text, this.#reader), prefix: Buffer.from(prefixOf(text)) };
     this.#byText.set(text, known);

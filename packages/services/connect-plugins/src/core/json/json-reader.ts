@@ -1,4 +1,4 @@
-/** Reads values as JsonConverter does, except that a value of the wrong type is an error, where the JVM makes it 0, false or null. */
+/** Reads JSON values as JsonConverter does, with one difference: a value of the wrong type is an error, whereas the JVM silently turns it into 0, false or null. */
 import { Buffer } from 'node:buffer';
 import { addDecodedSize, decodedSizeOf, withDecodingBudget } from '@skarab/base';
 import type { JsonKind } from '@skarab/base/json';
@@ -18,15 +18,15 @@ import { JsonCursor } from './json-cursor.ts';
 import { type OnDefault, quoted } from './json-writer.ts';
 
 type Read = (cursor: JsonCursor) => unknown;
-/** Reads a value that is not null. It returns undefined if the value does not fit. */
+/** Reads a non-null JSON value. It returns undefined if the value has the wrong type. */
 type ReadPresent = (cursor: JsonCursor, kind: JsonKind) => unknown;
 
-/** Lets another converter read some schemas in its own way. It returns undefined for the others. `compile` returns the reader of a part. */
+/** A hook with which another converter overrides how some schemas are read. It returns undefined for schemas that it does not handle. `compile` builds the reader for a nested schema. */
 export type ReaderDialect = (schema: Schema, compile: (part: Schema) => Read) => ReadPresent | undefined;
 
 interface ReaderOptions {
   readonly replacesNullWithDefault: boolean;
-  /** Whether an object may lack a required field, which is then null. Default: false. */
+  /** Whether a required field may be missing from a JSON object. It then gets its default, or null. Default: false. */
   readonly allowsAbsent?: boolean;
 }
 
@@ -35,7 +35,7 @@ const ZERO = /^-?[0.]+(?:[eE]|$)/;
 const NOT_FINITE = new Set(['NaN', 'Infinity', '-Infinity']);
 const BASE64 = /^[\w+/\s-]*={0,2}$/;
 
-/** Reads values, and compiles a function for each schema object. Errors: `DataError`. */
+/** Reads JSON into Connect values, with one compiled and cached function per schema object. Errors: `DataError`. */
 export class JsonReader {
   readonly #replacesNull: boolean;
   readonly #onDefault: OnDefault | undefined;
@@ -135,7 +135,7 @@ export class JsonReader {
       if (kind !== 'OBJECT') return undefined;
       addDecodedSize(size);
       const struct: Fields = {};
-      // Fields nearly always come in the order of the schema, and then their names need not be read.
+      // Fast path: fields nearly always appear in schema order, so match the expected name instead of parsing it.
       let next = 0;
       for (let more = cursor.enter('}'); more; more = cursor.hasMore('}')) {
         const field =
@@ -159,7 +159,7 @@ function elements<Item>(cursor: JsonCursor, read: (cursor: JsonCursor) => Item):
   return items;
 }
 
-/** Reads the properties of an object, in the order of the text. */
+/** Reads the members of a JSON object, in document order. */
 export function members(cursor: JsonCursor, read: Read): Entry[] {
   const entries: Entry[] = [];
   cursor.peek();
@@ -170,7 +170,7 @@ export function members(cursor: JsonCursor, read: Read): Entry[] {
 function long(text: string): bigint | undefined {
   if (!NOT_INTEGER.test(text)) return BigInt(text);
   if (ZERO.test(text)) return 0n;
-  // The size is checked first, because a large exponent would take long to apply.
+  // Check the magnitude first, because expanding a huge exponent would take a long time.
   const size = Math.abs(Number(text));
   return size >= 1 && size < 2 ** 64 ? Decimal.parse(text).withScale(0).unscaled : undefined;
 }
@@ -181,7 +181,7 @@ function double(cursor: JsonCursor, kind: JsonKind): number | undefined {
   return NOT_FINITE.has(text) ? Number(text) : undefined;
 }
 
-/** Rounds a number to single precision. If its double lies halfway between two floats, only the text can say which is nearer. */
+/** Parses a float32 without double rounding. If the parsed double lies exactly between two floats, the original digits decide which is nearer. */
 function float(text: string): number {
   const value = Number(text);
   const even = Math.fround(value);
@@ -225,7 +225,7 @@ function schemaless(cursor: JsonCursor): unknown {
   }
 }
 
-/** Reads a JSON text as JsonConverter does without a schema. Errors: `DataError`. */
+/** Parses JSON as JsonConverter does with `schemas.enable=false`. Errors: `DataError`. */
 export function parseSchemaless(text: string): unknown {
   return schemaless(new JsonCursor(text));
 }

@@ -5,13 +5,13 @@ import { type JsonReader, members } from './json-reader.ts';
 import { type JsonWriter, quoted } from './json-writer.ts';
 
 const PRIMITIVES = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64', 'boolean', 'string', 'bytes'] as const;
-/** Each level reads the text of the levels below it again, and compiles functions that call each other. */
+/** The limit on schema nesting. Each level re-parses the JSON of the levels below it, and the compiled readers recurse. */
 const MAX_SCHEMA_DEPTH = 100;
 
 const typeName = (type: Schema['type']): string =>
   type === 'float32' ? 'float' : type === 'float64' ? 'double' : type;
 
-/** Returns the JSON text of a schema. `writer` writes its defaults. Errors: `DataError`. */
+/** Serializes a schema as JSON. `writer` serializes its default values. Errors: `DataError`. */
 export function schemaText(schema: Schema, writer: JsonWriter, field?: string): string {
   const parts = [`"type":"${typeName(schema.type)}"`];
   if (schema.type === 'array') parts.push(`"items":${schemaText(schema.items, writer)}`);
@@ -28,7 +28,7 @@ export function schemaText(schema: Schema, writer: JsonWriter, field?: string): 
   return `{${parts.join(',')}}`;
 }
 
-/** The JSON texts of an object's properties. */
+/** The members of a JSON object, each as its unparsed JSON source. */
 type Parts = ReadonlyMap<string, string>;
 
 function partsOf(text: string | undefined): Parts {
@@ -39,7 +39,7 @@ function partsOf(text: string | undefined): Parts {
 const stringOf = (text: string | undefined): string | undefined =>
   text?.startsWith('"') ? JSON.parse(text) : undefined;
 
-/** Reads a schema from valid JSON, where `null` stands for none. `reader` reads its defaults. Errors: `DataError`. */
+/** Parses a schema from JSON, and returns undefined for `null`. `reader` parses its default values. Errors: `DataError`. */
 export function parseSchema(text: string, reader: JsonReader): Schema | undefined {
   return text === 'null' ? undefined : schemaFrom(partsOf(text), reader, 0);
 }

@@ -33,12 +33,12 @@ export interface JsonOptions {
   readonly replacesNullWithDefault?: boolean;
 }
 
-/** Is called when a null that its schema allows is replaced with the default. */
+/** Called when a null in an optional field is replaced with the field's default. */
 export type OnDefault = (field: string | undefined) => void;
 
 type Write = (value: unknown) => string;
 
-/** Lets another converter write some schemas in its own way. It returns undefined for the others. `compile` returns the writer of a part. */
+/** A hook with which another converter overrides how some schemas are written. It returns undefined for schemas that it does not handle. `compile` builds the writer for a nested schema. */
 export type WriterDialect = (
   schema: Schema,
   compile: (part: Schema) => Write,
@@ -46,7 +46,7 @@ export type WriterDialect = (
 
 /** Jackson escapes control characters, quotes, backslashes, and both halves of a surrogate pair. */
 const ESCAPED = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
-/** Without these, JavaScript escapes a text in the same way. */
+/** Matches the characters that `JSON.stringify` may escape differently from Jackson. Other strings can take the native fast path. */
 const UNUSUAL = /[^\t\n\r -\ud7ff\ue000-\uffff]/;
 const ALL_ESCAPED = new RegExp(ESCAPED, 'g');
 
@@ -55,7 +55,7 @@ function escapeOf(character: string): string {
   return short.length === 2 ? short : `\\u${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`;
 }
 
-/** Returns a string as JSON. */
+/** Quotes and escapes a string exactly as Jackson does. */
 export function quoted(text: string): string {
   if (!ESCAPED.test(text)) return `"${text}"`;
   return UNUSUAL.test(text) ? `"${text.replace(ALL_ESCAPED, escapeOf)}"` : JSON.stringify(text);
@@ -67,14 +67,14 @@ const float = (value: number, type?: Schema['type']): string =>
     ? numberText(value, type)
     : `"${numberText(value, type)}"`;
 
-/** Faster than `map` and `join`. */
+/** Formats the items and joins them with commas. This loop is faster than `map` and `join`. */
 function joined<Item>(items: Iterable<Item>, write: (item: Item) => string): string {
   let text = '';
   for (const item of items) text += text === '' ? write(item) : `,${write(item)}`;
   return text;
 }
 
-/** Writes values, and compiles a function for each schema object. Errors: `DataError` if a value does not fit its schema. */
+/** Writes Connect values as JSON, with one compiled and cached function per schema object. Errors: `DataError` if a value does not fit its schema. */
 export class JsonWriter {
   readonly #isNumeric: boolean;
   readonly #replacesNull: boolean;
@@ -89,7 +89,7 @@ export class JsonWriter {
     this.#onDefault = onDefault;
   }
 
-  /** Returns the JSON text of a value. */
+  /** Serializes a value as JSON. */
   write({ schema, value }: Data): string {
     return schema === undefined ? schemaless(value, 0) : this.#writerOf(schema)(value);
   }
@@ -162,7 +162,7 @@ export class JsonWriter {
   }
 }
 
-/** Remembers the text of the last primitive value, because most fields of an envelope are the same as in the record before. */
+/** Wraps a field's writer with a cache of its last primitive value, because most fields of a change event repeat from record to record. */
 function fieldWriter(prefix: string, write: Write): Write {
   let [last, text]: [unknown, string] = [{}, ''];
   return (value) => {

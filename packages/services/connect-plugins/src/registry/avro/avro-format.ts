@@ -1,4 +1,4 @@
-/** Avro for the converter with a registry. */
+/** The Avro format of the schema registry converter (AvroConverter). */
 import { Buffer } from 'node:buffer';
 import type { Logger } from '@skarab/connector';
 import type { AvroSchema } from '@skarab/schemas';
@@ -13,7 +13,7 @@ import { avroSchemaText } from './to-avro-schema.ts';
 
 const NO_PREFIX = new Uint8Array(0);
 
-/** Confluent's serializers write a value whose whole schema is `bytes` without its length. */
+/** Strips Avro's length prefix. If the whole schema is `bytes`, Confluent's serializer writes the value without it. */
 function withoutLength(encoded: Buffer): Buffer {
   return encoded.subarray(encoded.findIndex((byte) => byte < 0x80) + 1);
 }

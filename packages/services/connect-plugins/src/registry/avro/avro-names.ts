@@ -1,14 +1,14 @@
-/** The names by which Confluent's converter marks Connect's types in Avro, and Avro's types in Connect. Source: io.confluent.connect.avro.AvroData. */
+/** The schema names and parameters with which Confluent's converter represents Connect types in Avro, and Avro types in Connect. Source: io.confluent.connect.avro.AvroData. */
 import { LogicalType } from '@skarab/connector';
 
 export const NAMESPACE = 'io.confluent.connect.avro';
-/** The name of a struct that stands for a union. It has a field for each branch. */
+/** The name of a Connect struct that represents an Avro union. It has one field per branch. */
 export const UNION = `${NAMESPACE}.Union`;
-/** The parameter that has the name of an enum. With a dot and a symbol, it names a symbol. */
+/** The schema parameter that holds an enum's name. Each symbol has its own parameter, named `${ENUM}.SYMBOL`. */
 export const ENUM = `${NAMESPACE}.Enum`;
 export const MAP_ENTRY = `${NAMESPACE}.MapEntry`;
 export const UNNAMED = `${NAMESPACE}.ConnectDefault`;
-/** The record that holds a value without a schema. */
+/** The name of the Avro record that wraps a schemaless value. */
 export const ANYTHING = `${NAMESPACE}.Anything`;
 export const RECORD_DOC = `${NAMESPACE}.record.doc`;
 export const FIELD_DOC = `${NAMESPACE}.field.doc.`;
@@ -31,7 +31,7 @@ export const AVRO_TYPES = {
   bytes: 'bytes',
 } as const;
 
-/** Avro's logical types by the names of Connect's. */
+/** Maps the names of Connect's logical types to Avro's. */
 export const LOGICAL_TYPES: ReadonlyMap<string | undefined, string> = new Map([
   [LogicalType.decimal, 'decimal'],
   [LogicalType.date, 'date'],
@@ -41,15 +41,15 @@ export const LOGICAL_TYPES: ReadonlyMap<string | undefined, string> = new Map([
 
 /** How schemas and values are mapped. Each option is a setting of Confluent's converter. */
 export interface AvroMapping {
-  /** `connect.meta.data`. Default: true. */
+  /** The setting `connect.meta.data`. Default: true. */
   readonly hasMetadata?: boolean;
-  /** `enhanced.avro.schema.support`. Default: false. */
+  /** The setting `enhanced.avro.schema.support`. Default: false. */
   readonly isEnhanced?: boolean;
-  /** `scrub.invalid.names`. Default: false. */
+  /** The setting `scrub.invalid.names`. Default: false. */
   readonly scrubsNames?: boolean;
-  /** `allow.optional.map.keys`. Default: false. */
+  /** The setting `allow.optional.map.keys`. Default: false. */
   readonly allowsOptionalKeys?: boolean;
-  /** `flatten.singleton.unions`. Default: true. */
+  /** The setting `flatten.singleton.unions`. Default: true. */
   readonly flattensSingletons?: boolean;
   /** The opposite of `ignore.default.for.nullables`. Default: true. */
   readonly replacesNullWithDefault?: boolean;

@@ -96,7 +96,7 @@ function mapOf(keys: Mapped, values: Mapped): Mapped {
   };
 }
 
-/** `size` is what the schema adds to each value, in bytes. */
+/** Wraps a reader so that each value counts `size` extra bytes against the limit on decoded size. */
 function sized(size: number, read: Read): Read {
   return (input) => {
     addDecodedSize(size);
@@ -112,7 +112,7 @@ function choice(reads: readonly Read[]): Read {
   };
 }
 
-/** Returns undefined for a default that does not fit its type, which older writers allow. */
+/** Decodes an Avro default value. Returns undefined if there is none, or if it does not match its type, which older Avro libraries allowed. */
 function defaultOf(type: AvroType, node: JsonNode | undefined, read: Read): unknown {
   if (node === undefined || node === null) return undefined;
   try {
@@ -124,7 +124,7 @@ function defaultOf(type: AvroType, node: JsonNode | undefined, read: Read): unkn
   }
 }
 
-/** Maps the types of one schema. Errors: `DataError`. */
+/** Maps the types of one Avro schema to Connect schemas and readers. Errors: `DataError`. */
 export class AvroTypeMapper {
   readonly #mapping: AvroMapping;
   readonly #unfolding = new Unfolding();
@@ -222,7 +222,7 @@ export class AvroTypeMapper {
     };
   }
 
-  /** As in Confluent's converter, the default of a field counts only if its type is no union. */
+  /** Maps a record field. As in Confluent's converter, its default is ignored if its type is a union. */
   #field(field: AvroField): Mapped {
     const { schema, read } = this.map(field.type);
     const defaultValue = field.type.type === 'union' ? undefined : defaultOf(field.type, field.default, read);
@@ -293,10 +293,10 @@ function scalarOf(type: Annotated, plain: PrimitiveType): Schema {
   );
 }
 
-/** Returns whether a type is the record that holds values without a schema. */
+/** Whether a type is the `Anything` record, which wraps schemaless values. */
 export const isAnything = (type: AvroType): boolean => avroTypeName(type) === ANYTHING;
 
-/** Reads a value without a schema. */
+/** Reads a schemaless value from an `Anything` record. */
 export function readAnything(input: AvroInput, depth = 0): unknown {
   if (depth >= MAX_DEPTH) throw new DataError(`The value is nested more than ${MAX_DEPTH} levels deep`);
   const part: Read = () => readAnything(input, depth + 1);

@@ -1,4 +1,4 @@
-/** Writes Connect's values in Avro's binary encoding. The Avro type may be one that the registry already had, and so fields are paired by name. */
+/** Writes Connect values in Avro's binary encoding. The target schema may come from the registry and order its fields differently, so fields are matched by name. */
 import { Buffer } from 'node:buffer';
 import {
   DataError,
@@ -28,7 +28,7 @@ import { ANYTHING, type AvroMapping, ENUM, LOGICAL_TYPES, UNION } from './avro-n
 
 export type Write<Value = unknown> = (output: AvroOutput, value: Value) => void;
 
-/** The Avro types that can hold the values of each Connect type, the best first. */
+/** The Avro types that can hold each Connect type, in order of preference. */
 const TARGETS: Readonly<Record<Schema['type'], readonly AvroType['type'][]>> = {
   int8: ['int', 'long'],
   int16: ['int', 'long'],
@@ -54,7 +54,7 @@ const writeBytes: Write<Uint8Array> = (output, bytes) => {
 const PRIMITIVES: Readonly<Record<string, Write<never>>> = {
   boolean: (output, value: boolean) => output.byte(Number(value)),
   int: (output, value: number) => output.long(value),
-  // Arithmetic on numbers is much faster than on bigints.
+  // Convert to a number where that is exact, because bigint arithmetic is much slower.
   long: (output, value: number | bigint) =>
     output.long(value <= MAX_SAFE && value >= -MAX_SAFE ? Number(value) : value),
   float: (output, value: number) => output.float(value),
@@ -63,7 +63,7 @@ const PRIMITIVES: Readonly<Record<string, Write<never>>> = {
   bytes: writeBytes,
 };
 
-/** Returns the index of the branch for a schema: the one with its name, or else the first that can hold its values. */
+/** Returns the index of the union branch for a Connect schema: the branch with the same name, or else the first compatible one, or -1. */
 function branchFor(branches: readonly AvroType[], schema: Schema): number {
   const name = schema.parameters?.[ENUM] ?? schema.name;
   const named = branches.findIndex((branch) => isNamed(branch) && branch.fullName === name);
@@ -83,7 +83,7 @@ function writeBlock<Item>(output: AvroOutput, size: number, items: Iterable<Item
   output.byte(0);
 }
 
-/** Compiles functions that write values. Errors, also of these functions: `DataError`. */
+/** Compiles Avro writer functions. Errors: `DataError`, both when compiling and when writing. */
 export class AvroWriterCompiler {
   readonly #mapping: AvroMapping;
   readonly #onDefault: OnDefault | undefined;
@@ -144,7 +144,7 @@ export class AvroWriterCompiler {
     if (type.type === 'union' || !TARGETS[schema.type].includes(type.type)) throw mismatch(schema, type, field);
     const [logical, wanted] = [LOGICAL_TYPES.get(schema.name), type.properties.get('logicalType')];
     if (logical !== undefined && wanted !== undefined && wanted !== logical) throw mismatch(schema, type, field);
-    // A scale counts even if Avro calls it invalid, such as a negative one.
+    // Use the target's scale even if Avro considers it invalid, such as a negative one.
     if (schema.name === LogicalType.decimal)
       return decimalWriter(
         wanted === undefined ? scaleOf(schema) : Number(jsonValueOf(type.properties.get('scale') ?? null)),
@@ -229,7 +229,7 @@ function decimalWriter(scale: number, type: AvroType, field: string | undefined)
   };
 }
 
-/** The fields of the record for values without a schema. Only the one for the value's type is not null. */
+/** The fields of the `Anything` record. Only the field for the value's type is non-null. */
 const ANYTHING_FIELDS = ['boolean', 'bytes', 'double', 'float', 'int', 'long', 'string', 'array', 'map'];
 
 function anythingField(value: unknown): string | undefined {

@@ -51,16 +51,16 @@ const ANYTHING_TYPE = {
   ],
 };
 
-/** Returns the text of the Avro schema. Errors: `DataError`. */
+/** Returns the Avro schema as JSON. Errors: `DataError`. */
 export function avroSchemaText(schema: Schema | undefined, mapping: AvroMapping = {}): string {
   return jsonText({ value: schema === undefined ? ANYTHING_TYPE : new SchemaMapper(mapping).typeOf(schema) });
 }
 
 class SchemaMapper {
   readonly #mapping: AvroMapping;
-  /** The named types that have been defined. Avro allows one definition, to which later uses refer. */
+  /** The named types defined so far. Avro allows only one definition, and later uses refer to it by name. */
   readonly #defined = new Set<string>();
-  /** The names that were made up, by prefix and schema. */
+  /** For each generated name prefix, the unnamed schemas seen so far, as JSON. A schema's index determines its name. */
   readonly #madeUp = new Map<string, string[]>();
 
   constructor(mapping: AvroMapping) {
@@ -72,7 +72,7 @@ class SchemaMapper {
       return [...(schema.optional ? ['null'] : []), ...schema.fields.map((field) => this.#required(field.schema))];
     const type = this.#required(schema);
     if (!schema.optional) return type;
-    // The default of a union belongs to its first branch.
+    // Avro requires a union's default to match its first branch, so the order depends on the default.
     return schema.defaultValue === undefined || schema.type === 'struct' ? ['null', type] : [type, 'null'];
   }
 
@@ -85,7 +85,7 @@ class SchemaMapper {
     return Object.keys(type).length === 1 ? type['type'] : type;
   }
 
-  /** Returns the definition of a type, or its name if it has been defined. */
+  /** Returns a type's definition, or only its name if it has already been defined. */
   #base(schema: Schema): Fields | string {
     const { name, parameters = {} } = schema;
     if (schema.type === 'array') return { type: 'array', items: this.typeOf(schema.items) };
@@ -138,7 +138,7 @@ class SchemaMapper {
   #field({ name, schema }: Field, doc?: string): Fields {
     const hasDefault = schema.defaultValue !== undefined && !(schema.type === 'struct' && schema.optional);
     const fallback = hasDefault ? this.#json(schema, schema.defaultValue) : schema.optional ? null : undefined;
-    // A type that is used again has the parameters of its first use, so the field carries its own.
+    // A reference to a named type cannot have its own parameters, so put them on the field instead.
     const isReused = schema.name !== undefined && this.#defined.has(this.#parts(schema.name).join('.'));
     const parameters = isReused ? this.#metadata(schema)['connect.parameters'] : undefined;
     return defined({
@@ -157,7 +157,7 @@ class SchemaMapper {
     return defined({ type, name: parts.at(-1), namespace: parts.slice(0, -1).join('.'), ...define() });
   }
 
-  /** Returns the same name for equal contents, and numbers the others. */
+  /** Generates a name for an unnamed type: `prefix`, `prefix2`, and so on. Equal types get the same name. */
   #makeUp(prefix: string, content: unknown): string {
     const [known, text] = [this.#madeUp.get(prefix) ?? [], stringifyJson(content)];
     if (!known.includes(text)) this.#madeUp.set(prefix, [...known, text]);
@@ -187,7 +187,7 @@ class SchemaMapper {
     };
   }
 
-  /** Returns a value in the form that Avro's defaults have. */
+  /** Converts a Connect value to the JSON form that Avro uses for defaults. */
   #json(schema: Schema, value: unknown): unknown {
     if (value === null || value === undefined) return null;
     if (value instanceof Decimal) return value.toBytes().toString('latin1');

@@ -16,7 +16,7 @@ import type { JsonSchemaSettings } from '../registry-settings.ts';
 import { ENUM, ONE_OF } from './json-dialect.ts';
 
 const NUMBER_TYPES: readonly PrimitiveType[] = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64', 'bytes'];
-/** The keywords that describe a schema, and do not restrict its values. */
+/** The annotation keywords, which describe a schema without constraining its values. */
 const ANNOTATIONS = ['title', 'description', 'default', 'connect.version', 'connect.parameters'];
 
 const textOf = (node: JsonNode | undefined): string | undefined => (typeof node === 'string' ? node : undefined);
@@ -34,14 +34,14 @@ function nodeText(node: JsonNode): string {
     : JSON.stringify(node);
 }
 
-/** Maps the parts of one schema. Errors: `DataError` for a schema that Connect's data model cannot express. */
+/** Maps the nodes of one JSON Schema to Connect schemas. Errors: `DataError` for a schema that Connect's data model cannot express. */
 export class JsonSchemaMapper {
   readonly #references = new JsonReferences();
   readonly #unfolding = new Unfolding();
   readonly #settings: JsonSchemaSettings;
   readonly #reader: JsonReader;
 
-  /** `reader` reads the defaults. */
+  /** `reader` parses the schema's default values. */
   constructor(schema: JsonSchema, settings: JsonSchemaSettings, reader: JsonReader) {
     this.#references.add(schema);
     this.#settings = settings;

@@ -1,4 +1,4 @@
-/** Where the values of the converter for JSON Schema differ from JsonConverter's: in unions, and in maps whose keys are not required strings. */
+/** The two cases in which JsonSchemaConverter encodes values differently from JsonConverter: unions, and maps whose keys are not required strings. */
 import { addDecodedSize, decodedSizeOf } from '@skarab/base';
 import { DataError, type MapSchema, type Schema, type StructSchema, schemaOf } from '@skarab/connector';
 import { type Entry, inHashOrder } from '../../core/data/hash-order.ts';
@@ -8,14 +8,14 @@ import { members, type ReaderDialect } from '../../core/json/json-reader.ts';
 import type { WriterDialect } from '../../core/json/json-writer.ts';
 
 export const NAMESPACE = 'io.confluent.connect.json';
-/** The name of a struct that stands for a union. It has a field for each branch. */
+/** The name of a Connect struct that represents a `oneOf` union. It has one field per branch. */
 export const ONE_OF = `${NAMESPACE}.OneOf`;
 export const ENUM = `${NAMESPACE}.Enum`;
 
 export const isUnion = (schema: Schema): schema is StructSchema & { name: typeof ONE_OF } =>
   schema.type === 'struct' && schema.name === ONE_OF;
 
-/** Returns the schema of the array of entries that stands for a map, or undefined if the map is a JSON object. */
+/** Returns the schema of the `{ key, value }` array that encodes a map, or undefined if the map is encoded as a JSON object. */
 export function entriesSchema({ keys, values }: MapSchema): Schema | undefined {
   return keys.type === 'string' && !keys.optional
     ? undefined
@@ -35,7 +35,7 @@ export const writerDialect: WriterDialect = (schema, compile) => {
   return write && ((map: Map<unknown, unknown>) => write(Array.from(map, ([key, value]) => ({ key, value }))));
 };
 
-/** Counts the properties of an object that a branch would keep. */
+/** Counts how many of a JSON object's properties a union branch has fields for. The branch with the most is tried first. */
 function keptBy(schema: Schema, names: ReadonlySet<string>): number {
   return schema.type === 'struct' ? schema.fields.filter(({ name }) => names.has(name)).length : names.size;
 }

@@ -1,4 +1,4 @@
-/** JSON Schema for the converter with a registry. */
+/** The JSON Schema format of the schema registry converter (JsonSchemaConverter). */
 
 import { Buffer } from 'node:buffer';
 import { boundedJson } from '@skarab/base';

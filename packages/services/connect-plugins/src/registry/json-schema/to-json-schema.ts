@@ -10,7 +10,7 @@ import { ENUM, entriesSchema, isUnion, NAMESPACE } from './json-dialect.ts';
 
 const NULL = { type: 'null' };
 
-/** Returns a function that gives the text of the JSON Schema. `writer` writes the defaults. */
+/** Returns a function that converts a Connect schema to a JSON Schema string. `writer` serializes default values. */
 export function jsonSchemaMapper(settings: JsonSchemaSettings, writer: JsonWriter): (schema: Schema) => string {
   function nodeOf(schema: Schema, index?: number): Fields {
     const nulls = schema.optional ? [NULL] : [];

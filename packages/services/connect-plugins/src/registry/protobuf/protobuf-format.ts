@@ -1,4 +1,4 @@
-/** Protobuf for the converter with a registry. */
+/** The Protobuf format of the schema registry converter (ProtobufConverter). */
 import { Buffer } from 'node:buffer';
 import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
 import { DataError, type Logger, type Schema } from '@skarab/connector';
@@ -11,7 +11,7 @@ import { MessageMapper } from './protobuf-reader.ts';
 import { ProtobufWriterCompiler } from './protobuf-writer.ts';
 import { protoFileText } from './to-proto-file.ts';
 
-/** Returns the message with the name of the schema, or else the first one of the file. */
+/** Chooses the message type to write: the one named like the Connect schema, or else the first in the .proto file. */
 function messageNameFor(schema: Schema, file: ProtobufSchema): string {
   if (schema.type !== 'struct') return wrapperNameOf(schema);
   const names = file.file.messageType.map((_, index) => file.messageName([index]));
@@ -41,7 +41,7 @@ export function protobufFormat(settings: ProtobufSettings, logger: Logger): Conn
     },
     reader(written, indexes) {
       const file = written as ProtobufSchema;
-      // Confluent's converter uses its option without importing it, and linking drops the options that it does not know.
+      // Add the missing import. Confluent's converter uses `confluent.field_meta` without importing it, and linking would drop the unknown option.
       if (!file.file.dependency.includes(META_FILE)) file.file.dependency.push(META_FILE);
       const { schema, read } = new MessageMapper(settings).root(file.message(file.messageName(indexes)));
       return (bytes, at) => ({ schema, value: read(new BinaryReader(bytes.subarray(at)), bytes.length - at) });

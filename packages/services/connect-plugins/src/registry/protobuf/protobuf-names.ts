@@ -1,22 +1,22 @@
-/** The names by which Confluent's converter marks Protobuf's types in Connect. Source: io.confluent.connect.protobuf.ProtobufData. */
+/** The schema names and parameters with which Confluent's converter represents Protobuf types in Connect. Source: io.confluent.connect.protobuf.ProtobufData. */
 import { LogicalType, type Schema, type StructSchema } from '@skarab/connector';
 
 const NAMESPACE = 'io.confluent.connect.protobuf';
-/** The parameter that has the name of an enum. With a dot and a symbol, it has the symbol's number. */
+/** The schema parameter that holds an enum's name. The parameter `${ENUM}.SYMBOL` holds each symbol's number. */
 export const ENUM = `${NAMESPACE}.Enum`;
-/** The beginning of the name of a struct that stands for a oneof. */
+/** The name prefix of a Connect struct that represents a `oneof`. */
 export const UNION = `${NAMESPACE}.Union.`;
 export const TAG = `${NAMESPACE}.Tag`;
-/** The parameter for a type of integers that Connect lacks, such as `sint32`. */
+/** The schema parameter that records a Protobuf integer type that Connect lacks, such as `sint32`. */
 export const TYPE = `${NAMESPACE}.Type`;
 
-/** The file of the option `confluent.field_meta`, which has the scale of a decimal and the width of a small integer. */
+/** The .proto file that defines the option `confluent.field_meta`, which records a decimal's scale or a small integer's width. */
 export const META_FILE = 'confluent/meta.proto';
 
 export const isUnion = (schema: Schema): schema is StructSchema & { name: `${typeof UNION}${string}` } =>
   schema.type === 'struct' && schema.name?.startsWith(UNION) === true;
 
-/** The messages for Connect's logical types, and their files. */
+/** The Protobuf message and .proto file for each of Connect's logical types. */
 export const LOGICAL_MESSAGES: ReadonlyMap<string | undefined, readonly [message: string, file: string]> = new Map([
   [LogicalType.decimal, ['confluent.type.Decimal', 'confluent/type/decimal.proto']],
   [LogicalType.date, ['google.type.Date', 'google/type/date.proto']],
@@ -24,7 +24,7 @@ export const LOGICAL_MESSAGES: ReadonlyMap<string | undefined, readonly [message
   [LogicalType.timestamp, ['google.protobuf.Timestamp', 'google/protobuf/timestamp.proto']],
 ]);
 
-/** The messages of `google/protobuf/wrappers.proto` by the type of their value, in the order of the file. */
+/** The wrapper messages of `google/protobuf/wrappers.proto`, keyed by scalar type. The order must match that file, because it determines message indexes. */
 export const WRAPPERS: Readonly<Record<string, string>> = {
   double: 'DoubleValue',
   float: 'FloatValue',

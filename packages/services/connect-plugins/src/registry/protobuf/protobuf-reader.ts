@@ -21,19 +21,19 @@ import {
   wireTypeOf,
 } from './wire.ts';
 
-/** A message, whose function reads fields up to the position `end`. */
+/** A Protobuf message mapped to a Connect schema. `read` reads its fields up to the byte position `end`. */
 interface MappedMessage {
   readonly schema: Schema;
   read(reader: BinaryReader, end: number): unknown;
 }
 
-/** A value, whose function reads what follows a tag. */
+/** A single value mapped to a Connect schema. `read` reads the bytes that follow the field's tag. */
 interface MappedValue {
   readonly schema: Schema;
   read(reader: BinaryReader): unknown;
 }
 
-/** A field. `read` receives what it has returned for earlier occurrences in the message, and `finish` receives its last result or undefined. */
+/** The reader of one message field. A field can occur several times, so `read` receives its own previous result. `finish` turns the last result, or undefined if the field was absent, into the value. */
 interface Slot {
   readonly number: number;
   readonly schema: Schema;
@@ -44,7 +44,7 @@ interface Slot {
 const FIELD_META = new ProtobufSchema(`syntax = "proto3"; import "${META_FILE}";`).types.getExtension(
   'confluent.field_meta',
 )!;
-/** Every scalar type reads these bytes as its zero. */
+/** Zero bytes, from which the reader of any scalar type produces that type's default value. */
 const ZEROS = new Uint8Array(8);
 const TYPES: Readonly<Record<string, PrimitiveType>> = {
   double: 'float64',
@@ -80,7 +80,7 @@ function endOf(reader: BinaryReader): number {
   return end;
 }
 
-/** Returns a function that reads a message as the values of its slots. */
+/** Returns a function that reads a message, and returns one value for each of `fieldReaders`. */
 function slotsReader(slots: readonly Slot[]): (reader: BinaryReader, end: number) => unknown[] {
   const indexes = new Map(slots.map(({ number }, index) => [number, index]));
   return (reader, end) => {
@@ -100,7 +100,7 @@ function expect(found: WireType, expected: WireType, number: number): void {
   if (found !== expected) throw new DataError(`The field ${number} has another type in the record than in its schema`);
 }
 
-/** Maps the types of one message. Errors: `DataError`. */
+/** Maps one Protobuf message, and the types that it uses, to Connect schemas and readers. Errors: `DataError`. */
 export class MessageMapper {
   readonly #settings: ProtobufSettings;
   readonly #unfolding = new Unfolding();
@@ -109,7 +109,7 @@ export class MessageMapper {
     this.#settings = settings;
   }
 
-  /** Maps the message of a whole record. */
+  /** Maps the top-level message of a record. */
   root(message: DescMessage): MappedMessage {
     return isWrapper(message) && this.#settings['wrapper.for.raw.primitives']
       ? this.#unwrapped(message, {})
@@ -180,7 +180,7 @@ export class MessageMapper {
     const slot = isRepeated
       ? this.#repeated(field)
       : single(part, this.#value(part, field ? paramsOf(field) : {}), hasPresence);
-    // Without one of the two settings, no field is known to be required.
+    // Unless one of these two settings says how nullable fields are marked, every field must be treated as optional.
     const knowsRequired = this.#settings['optional.for.nullables'] || this.#settings['wrapper.for.nullables'];
     const optional = !knowsRequired || isRepeated || hasPresence || part.enum !== undefined || undefined;
     return { ...slot, schema: withDetails(slot.schema, { optional, parameters: { [TAG]: String(part.number) } }) };
@@ -236,7 +236,7 @@ export class MessageMapper {
   }
 }
 
-/** A field of a struct, which picks its value from those of the slots. */
+/** A field of the Connect struct. `pick` selects its value from the message's decoded field values. */
 interface Column extends Field {
   pick(values: unknown[]): unknown;
 }

@@ -1,4 +1,4 @@
-/** Writes Connect's values as Protobuf messages. The message may be one that the registry already had, and so fields are paired by name. */
+/** Writes Connect values as Protobuf messages. The target message may come from the registry and order its fields differently, so fields are matched by name. */
 import { type DescEnum, type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf';
 import { type BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt';
@@ -47,7 +47,7 @@ const mismatch = (schema: Schema, field: string): DataError =>
     `A value of the type ${schema.name ?? schema.type} does not fit the type in the Protobuf schema${inField(field)}`,
   );
 
-/** Compiles functions that write values. Errors, also of these functions: `DataError`. */
+/** Compiles Protobuf writer functions. Errors: `DataError`, both when compiling and when writing. */
 export class ProtobufWriterCompiler {
   readonly #settings: ProtobufSettings;
   readonly #onDefault: OnDefault;
@@ -84,7 +84,7 @@ export class ProtobufWriterCompiler {
     };
   }
 
-  /** Adds what happens to null, which is not written. `keepsNull` says whether a reader can tell it from zero. */
+  /** Wraps a field writer with type checks and null handling; a null is simply omitted. `keepsNull` says whether a reader can distinguish an omitted field from zero. */
   #checked(schema: Schema, field: string, write: Write<never>, keepsNull: boolean): Write {
     const fits = typeCheckOf(schema);
     const fallback =

@@ -1,4 +1,4 @@
-/** Maps a Connect schema to the text of a .proto file. Source: io.confluent.connect.protobuf.ProtobufData. */
+/** Converts a Connect schema to the source of a .proto file. Source: io.confluent.connect.protobuf.ProtobufData. */
 import { DataError, type Field, LogicalType, type Schema } from '@skarab/connector';
 import { PRECISION, scrubbed, symbolsOf } from '../connect-format.ts';
 import type { ProtobufSettings } from '../registry-settings.ts';
@@ -18,14 +18,14 @@ const WRAPPERS_FILE = `syntax = "proto3";\npackage google.protobuf;\n${Object.en
   .map(([type, name]) => `message ${name} { ${type} value = 1; }`)
   .join('\n')}\n`;
 
-/** Returns the name that a field or a type has in the file. Errors: `DataError` if it is invalid. */
+/** Returns the Protobuf identifier for a field or type name, scrubbed if configured. Errors: `DataError` if it is invalid. */
 export function protoName(name: string, settings: ProtobufSettings): string {
   const result = settings['scrub.invalid.names'] ? scrubbed(name, /^[\d_]/) : name;
   if (/^[A-Za-z_]\w*$/.test(result)) return result;
   throw new DataError(`Protobuf does not allow the name ${name}. Set scrub.invalid.names=true.`);
 }
 
-/** Returns the text of the file. A primitive has the file of the wrappers. Errors: `DataError`. */
+/** Returns the .proto source for a schema. For a primitive schema, that is Google's wrappers.proto. Errors: `DataError`. */
 export function protoFileText(schema: Schema, settings: ProtobufSettings): string {
   if (schema.type === 'array' || schema.type === 'map' || LOGICAL_MESSAGES.has(schema.name))
     throw new DataError(
@@ -34,7 +34,7 @@ export function protoFileText(schema: Schema, settings: ProtobufSettings): strin
   return schema.type === 'struct' ? new FileBuilder(settings).file(schema.name, schema.fields) : WRAPPERS_FILE;
 }
 
-/** The definitions within a message, by their names. */
+/** The source of the message and enum definitions nested in a message, by name. */
 type Nested = Map<string, string>;
 
 class FileBuilder {

@@ -1,4 +1,4 @@
-/** The fields of messages as the wire has them, where a map is a list of entries, and the messages for Connect's logical types. */
+/** Wire-level Protobuf helpers: map entries, wire types, and the messages for Connect's logical types. */
 import { type DescEnum, type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf';
 import { type BinaryReader, type BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { DataError, Decimal, LogicalType, type Schema } from '@skarab/connector';
@@ -6,17 +6,17 @@ import { DAY_MS, scaleOf } from '../../core/data/values.ts';
 import { PRECISION } from '../connect-format.ts';
 import { WRAPPERS } from './protobuf-names.ts';
 
-/** What a field, or the key or value of a map, holds. */
+/** The type of a field, or of a map's key or value. Exactly one property is set. */
 export interface ValueType {
   readonly scalar?: ScalarType | undefined;
   readonly enum?: DescEnum | undefined;
   readonly message?: DescMessage | undefined;
 }
 
-/** The key or the value of a map's entries. Those of a message that only resembles an entry are whole fields. */
+/** The key or value of a map entry. It is a real field if the entry is an ordinary message that only looks like a map entry. */
 export type EntryPart = DescField | (ValueType & { readonly number: number });
 
-/** Returns the key and the value of a field that is a map. Confluent's converter writes maps as repeated messages whose names end with `Entry`. */
+/** Returns the key and value types if a field is a map. That includes repeated messages named `…Entry`, which is how Confluent's converter writes maps. */
 export function entryPartsOf(field: DescField): readonly [EntryPart, EntryPart] | undefined {
   if (field.fieldKind === 'map')
     return [
@@ -31,7 +31,7 @@ export function entryPartsOf(field: DescField): readonly [EntryPart, EntryPart] 
 export const isWrapper = (message: DescMessage): boolean =>
   message.typeName.startsWith('google.protobuf.') && Object.values(WRAPPERS).includes(message.name);
 
-/** The name of a scalar type, which is also that of its method in a `BinaryReader` and a `BinaryWriter`. */
+/** Returns the name of a scalar type, which is also the name of its method on `BinaryReader` and `BinaryWriter`. */
 export const scalarName = (type: ScalarType) => ScalarType[type].toLowerCase() as 'int64';
 
 export function wireTypeOf({ scalar, message }: ValueType): WireType {
@@ -41,13 +41,13 @@ export function wireTypeOf({ scalar, message }: ValueType): WireType {
   return name === 'float' || name.endsWith('fixed32') ? WireType.Bit32 : WireType.Varint;
 }
 
-/** Writes the fields 1, 2 and so on, which are integers. */
+/** Writes the values as consecutive varint fields, starting at field number `first`. Zeros are omitted. */
 function writeIntegers(writer: BinaryWriter, values: readonly (number | bigint)[], first = 1): void {
   for (const [index, value] of values.entries())
     if (Number(value) !== 0) writer.tag(first + index, WireType.Varint).int64(value);
 }
 
-/** Writes the fields of the message for a logical type. */
+/** Returns the writer for the message that represents a logical type: decimal, date, time or timestamp. */
 export function logicalWriter(schema: Schema): (writer: BinaryWriter, value: never) => void {
   switch (schema.name) {
     case LogicalType.decimal:
@@ -78,7 +78,7 @@ export function logicalWriter(schema: Schema): (writer: BinaryWriter, value: nev
   }
 }
 
-/** Reads the fields of the message for a logical type, up to the position `end`. */
+/** Returns the reader for the message that represents a logical type. It reads up to the byte position `end`. */
 export function logicalReader(schema: Schema, hasScale: boolean): (reader: BinaryReader, end: number) => unknown {
   return (reader, end) => {
     const integers = [0n, 0n, 0n, 0n, 0n];
