@@ -29,7 +29,7 @@ const WRITABLE = [
   'var/lib/kafka',
 ];
 
-export interface ImageParts {
+export interface ImageInputs {
   readonly target: Target;
   /** The path of the executable for that target. */
   readonly executable: string;
@@ -39,7 +39,7 @@ export interface ImageParts {
 
 export const architectureOf = ({ name }: Target): Architecture => (name.endsWith('arm64') ? 'arm64' : 'amd64');
 
-export async function skarabImages(parts: ImageParts): Promise<Record<Variant, Image>> {
+export async function skarabImages(parts: ImageInputs): Promise<Record<Variant, Image>> {
   const { target, executable, packages, addLayer } = parts;
   const [runtime, shell, program, withShell, withoutShell] = await Promise.all([
     addLayer(runtimeLayer(packages)),
@@ -64,7 +64,7 @@ export async function skarabImages(parts: ImageParts): Promise<Record<Variant, I
 }
 
 /** This layer is the last, because a later one would reset the owners of directories. */
-async function layoutOf({ target, executable }: ImageParts, hasShell: boolean): Promise<Entry[]> {
+async function layoutOf({ target, executable }: ImageInputs, hasShell: boolean): Promise<Entry[]> {
   const owner = { uid: USER_ID, gid: 0 };
   const files = under(HOME, await kafkaLayout(target, executable, { hasShell }))
     .filter(({ path }) => path !== EXECUTABLE)

@@ -14,7 +14,7 @@ export interface Target {
   readonly port: number;
 }
 
-interface ProxyParts {
+interface ProxyDependencies {
   readonly faults: ProxyScript;
   readonly network: ProxyOutages;
   readonly errors: ErrorResponses;
@@ -30,7 +30,7 @@ const MEMORY = { acquire: (length: number) => Buffer.alloc(length), release: () 
 export class ProxyConnection {
   readonly #socket: Socket;
   readonly #brokerId: number;
-  readonly #parts: ProxyParts;
+  readonly #parts: ProxyDependencies;
   readonly #broker: Promise<RawClient>;
   /** Undefined until the first request. */
   #clientId: string | null | undefined;
@@ -38,7 +38,7 @@ export class ProxyConnection {
   #handled: Promise<unknown> = Promise.resolve();
   #isDropped = false;
 
-  constructor(socket: Socket, { brokerId, port }: Target, parts: ProxyParts) {
+  constructor(socket: Socket, { brokerId, port }: Target, parts: ProxyDependencies) {
     this.#socket = socket;
     this.#brokerId = brokerId;
     this.#parts = parts;

@@ -18,7 +18,7 @@ import { STARTED } from '../harness.ts';
 export const JVM_IMAGE = 'localhost/kafka-jvm:bench';
 const MODULES = 'java.se,jdk.crypto.ec,jdk.management,jdk.net,jdk.security.auth,jdk.security.jgss,jdk.unsupported';
 
-interface JvmParts {
+interface JvmImageInputs {
   readonly jvm: KafkaJvm;
   readonly architecture: Architecture;
   readonly packages: readonly DebianPackage[];
@@ -35,7 +35,7 @@ function filesBelow(directory: string, home: string): Entry[] {
     .map((name) => ({ path: `${home}/${name}`, mode: 0o755, file: join(directory, name) }));
 }
 
-function jre({ jvm, scratch }: JvmParts): Entry[] {
+function jre({ jvm, scratch }: JvmImageInputs): Entry[] {
   const directory = join(scratch, 'jre');
   const options = ['--add-modules', MODULES, '--no-header-files', '--no-man-pages', '--output', directory];
   execFileSync(jvm.java.replace(/java$/, 'jlink'), options);
@@ -45,7 +45,7 @@ function jre({ jvm, scratch }: JvmParts): Entry[] {
   return [...filesBelow(directory, 'opt/java'), ...zlib];
 }
 
-function kafka({ jvm }: JvmParts): Entry[] {
+function kafka({ jvm }: JvmImageInputs): Entry[] {
   const jars = jvm.classpath
     .split(':')
     .map((file) => ({ path: `opt/kafka/libs/${basename(file)}`, mode: 0o644, file }));
@@ -65,7 +65,7 @@ exec "$\{java[@]}" -Xms1G -Xmx1G $archive/kafka.jsa kafka.Kafka /tmp/server.prop
   ];
 }
 
-export async function jvmImage(parts: JvmParts): Promise<Image> {
+export async function jvmImage(parts: JvmImageInputs): Promise<Image> {
   const { architecture, packages, layout, addLayer, scratch } = parts;
   const layers = await Promise.all(
     [runtimeLayer(packages), shellLayer(packages), jre(parts), kafka(parts)].map(addLayer),

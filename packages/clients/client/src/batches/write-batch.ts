@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { type BatchOptions, type DecodedRecord, MAGIC_V2, RecordBatch, resetHeader } from '@skarab/records';
 import { ClientError } from '../client-error.ts';
-import { type BatchParts, type Delivery, ProducerBatch, SINGLE } from '../core/producer/producer-batch.ts';
+import { type BatchHalves, type Delivery, ProducerBatch, SINGLE } from '../core/producer/producer-batch.ts';
 import type { Producer } from '../producer/producer.ts';
 import type { RecordDelivery } from '../producer/record-entry.ts';
 
@@ -78,7 +78,7 @@ class CopiedBatch extends ProducerBatch {
   }
 
   /** Each record gets a delivery of its own first, so that the caller is notified only when all parts have been written. */
-  override split(): BatchParts | undefined {
+  override split(): BatchHalves | undefined {
     const whole = this.deliveries.pop()!;
     let missing = this.recordCount;
     let firstOffset = -1;

@@ -10,7 +10,7 @@ import type { ConsumerSettings } from '../settings/consumer-settings.ts';
 import type { ConsumerTelemetry } from '../telemetry/consumer-telemetry.ts';
 import type { GroupOffsets } from './group-offsets.ts';
 
-export interface CommitParts {
+export interface CommitDependencies {
   readonly context: ClientContext;
   readonly assignment: Assignment;
   readonly telemetry: ConsumerTelemetry;
@@ -20,28 +20,28 @@ export interface CommitParts {
 
 export class Commits {
   readonly #settings: ConsumerSettings;
-  readonly #parts: CommitParts;
+  readonly #deps: CommitDependencies;
   #dueAtMs = Number.POSITIVE_INFINITY;
 
-  constructor(settings: ConsumerSettings, parts: CommitParts) {
+  constructor(settings: ConsumerSettings, deps: CommitDependencies) {
     this.#settings = settings;
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
   get isAutomatic(): boolean {
-    return this.#settings.autoCommit && this.#parts.offsets !== undefined;
+    return this.#settings.autoCommit && this.#deps.offsets !== undefined;
   }
 
   /** Errors: StateError without a `groupId`. */
   get groupOffsets(): GroupOffsets {
-    if (this.#parts.offsets === undefined) throw new StateError('committed offsets require a groupId');
-    return this.#parts.offsets;
+    if (this.#deps.offsets === undefined) throw new StateError('committed offsets require a groupId');
+    return this.#deps.offsets;
   }
 
   /** Starts the automatic commits, unless they run already. */
   start(): void {
     if (this.#dueAtMs === Number.POSITIVE_INFINITY && this.isAutomatic)
-      this.#dueAtMs = this.#parts.context.clock.monotonicMs() + this.#settings.autoCommitIntervalMs;
+      this.#dueAtMs = this.#deps.context.clock.monotonicMs() + this.#settings.autoCommitIntervalMs;
   }
 
   /** Makes the next step commit, if commits are automatic. */
@@ -53,7 +53,7 @@ export class Commits {
   step(nowMs: number): number {
     if (nowMs >= this.#dueAtMs) {
       this.#dueAtMs = nowMs + this.#settings.autoCommitIntervalMs;
-      void this.commitAutomatically(this.#parts.assignment);
+      void this.commitAutomatically(this.#deps.assignment);
     }
     return this.#dueAtMs;
   }
@@ -64,7 +64,7 @@ export class Commits {
     try {
       await this.commitDone(partitions, { timeoutMs: this.#settings.defaultApiTimeoutMs }, true);
     } catch (error) {
-      this.#parts.context.logger.warn({ error: String(error) }, 'cannot commit offsets');
+      this.#deps.context.logger.warn({ error: String(error) }, 'cannot commit offsets');
     }
   }
 
@@ -89,7 +89,7 @@ export class Commits {
     reader?: Lifetime,
   ): Promise<void> {
     const { groupOffsets } = this;
-    const { assignment, telemetry } = this.#parts;
+    const { assignment, telemetry } = this.#deps;
     if (offsets.length === 0) return;
     const owned = offsets.map((one) => {
       const partition = assignment.get(one);

@@ -5,7 +5,7 @@ import { ManualClock } from '@skarab/base/testing';
 import { AssignedPartition } from '../core/consumer/assigned-partition.ts';
 import { Assignment } from '../core/consumer/assignment.ts';
 import type { GroupMember, Rebalance } from '../core/consumer/group-member.ts';
-import { Membership, type MembershipParts } from './membership.ts';
+import { Membership, type MembershipDependencies } from './membership.ts';
 import { PartitionListeners } from './partition-listeners.ts';
 
 /** Closes a consumer, which the group removes while `slow` waits. Returns the events and what is left of the assignment. */
@@ -14,7 +14,7 @@ async function loseWhileClosing(slow: 'commit' | 'onRevoked'): Promise<[events: 
   assignment.add(new AssignedPartition({ topic: 'orders', partition: 0 } as AssignedPartition['source']));
   const ended = Promise.withResolvers<void>();
   const events: string[] = [];
-  const parts = {
+  const deps = {
     context: { clock: new ManualClock(0) },
     loop: { schedule: () => {} },
     assignment,
@@ -32,7 +32,7 @@ async function loseWhileClosing(slow: 'commit' | 'onRevoked'): Promise<[events: 
     telemetry: { onPartitionsChanged: () => {}, onRebalanced: () => {} },
     commit: async () => (slow === 'commit' ? ended.promise : undefined),
     newPartition: () => assert.fail('nothing is assigned'),
-  } as unknown as MembershipParts;
+  } as unknown as MembershipDependencies;
   let rebalance: Rebalance | undefined;
   const member = {
     identity: { memberId: 'm', epoch: 1, instanceId: null },
@@ -45,7 +45,7 @@ async function loseWhileClosing(slow: 'commit' | 'onRevoked'): Promise<[events: 
     },
     leave: () => undefined,
   } as unknown as GroupMember;
-  const membership = new Membership(member, parts);
+  const membership = new Membership(member, deps);
   const left = membership.leave(false);
   await nextTurn();
   rebalance = { partitions: [], isLost: true };

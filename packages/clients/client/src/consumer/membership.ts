@@ -15,7 +15,7 @@ import type { ConsumerTelemetry } from '../telemetry/consumer-telemetry.ts';
 import type { ConsumeLoop } from './consume-loop.ts';
 import type { PartitionListeners } from './partition-listeners.ts';
 
-export interface MembershipParts {
+export interface MembershipDependencies {
   readonly context: ClientContext;
   readonly loop: ConsumeLoop;
   readonly assignment: Assignment;
@@ -31,7 +31,7 @@ const LEAVE_TIMEOUT_MS = 5000;
 
 export class Membership {
   readonly member: GroupMember;
-  readonly #parts: MembershipParts;
+  readonly #deps: MembershipDependencies;
   readonly #startedMs: number;
   #current: Rebalance | undefined;
   /** Partitions whose `onRevoked` is running. */
@@ -45,10 +45,10 @@ export class Membership {
   #release: (() => void) | undefined;
   #isReleased: () => boolean = () => true;
 
-  constructor(member: GroupMember, parts: MembershipParts) {
+  constructor(member: GroupMember, deps: MembershipDependencies) {
     this.member = member;
-    this.#parts = parts;
-    this.#startedMs = parts.context.clock.monotonicMs();
+    this.#deps = deps;
+    this.#startedMs = deps.context.clock.monotonicMs();
   }
 
   /** When the coordinator last responded; before that, when the consumer started to join. */
@@ -74,10 +74,10 @@ export class Membership {
   /** Gives all partitions back and leaves the group. */
   async leave(isLost: boolean): Promise<void> {
     this.#isLeaving = true;
-    await this.#revoke([...this.#parts.assignment], isLost);
-    await this.#parts.listeners.finished();
+    await this.#revoke([...this.#deps.assignment], isLost);
+    await this.#deps.listeners.finished();
     this.#hasLeft = true;
-    const hasCoordinator = this.#parts.coordinator.nodeId !== undefined;
+    const hasCoordinator = this.#deps.coordinator.nodeId !== undefined;
     const { memberId, instanceId } = this.member.identity;
     if (hasCoordinator && memberId === '' && instanceId === null) await this.#identified();
     const call = this.member.leave(hasCoordinator);
@@ -87,13 +87,13 @@ export class Membership {
   /** Waits for the ID that the coordinator gives a new member. Leaving needs this ID, or the coordinator would keep the group waiting for the member. */
   async #identified(): Promise<void> {
     const timeout = Promise.withResolvers<void>();
-    const timer = this.#parts.context.clock.after(LEAVE_TIMEOUT_MS, timeout.resolve);
+    const timer = this.#deps.context.clock.after(LEAVE_TIMEOUT_MS, timeout.resolve);
     await Promise.race([this.#joined, timeout.promise]);
     timer.cancel();
   }
 
   #send(call: MemberCall): Promise<void> {
-    const { loop, coordinator, context } = this.#parts;
+    const { loop, coordinator, context } = this.#deps;
     return loop.send(call, (api, request, timeoutMs) =>
       call.to === 'any'
         ? context.cluster.sendToAny(api, request, timeoutMs)
@@ -108,7 +108,7 @@ export class Membership {
   /** Walk: client-consume 1 — adds the partitions that the group has assigned, and calls `onAssigned`. */
   async #carryOut(rebalance: Rebalance): Promise<void> {
     this.#current = rebalance;
-    const { assignment, newPartition, loop, telemetry, context } = this.#parts;
+    const { assignment, newPartition, loop, telemetry, context } = this.#deps;
     const startMs = context.clock.monotonicMs();
     const wanted = new Set(rebalance.partitions.map(nameOf));
     const leaving = [...assignment].filter((partition) => !wanted.has(nameOf(partition)));
@@ -149,7 +149,7 @@ export class Membership {
 
   async #revoke(partitions: readonly AssignedPartition[], isLost: boolean): Promise<void> {
     if (partitions.length === 0) return;
-    const { assignment, commit } = this.#parts;
+    const { assignment, commit } = this.#deps;
     for (const partition of partitions) partition.isSuspended = true;
     if (isLost) {
       // A closing consumer may be removed from the group while `onRevoked` is running. Don't report those partitions a second time as lost.
@@ -172,7 +172,7 @@ export class Membership {
 
   #notify(change: PartitionChange, changed: readonly TopicPartition[]): Promise<void> {
     const partitions = changed.map(({ topic, partition }) => ({ topic, partition }));
-    this.#parts.telemetry.onPartitionsChanged(change, partitions);
-    return this.#parts.listeners.notify(change, partitions);
+    this.#deps.telemetry.onPartitionsChanged(change, partitions);
+    return this.#deps.listeners.notify(change, partitions);
   }
 }

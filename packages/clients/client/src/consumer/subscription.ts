@@ -12,9 +12,9 @@ import type { ClassicGeneration, GroupMember, MemberIdentity } from '../core/con
 import { areNames } from '../core/consumer/topic-selection.ts';
 import type { GroupMetadata } from '../producer/transaction.ts';
 import type { ConsumerConfig, Topics } from './consumer-config.ts';
-import { Membership, type MembershipParts } from './membership.ts';
+import { Membership, type MembershipDependencies } from './membership.ts';
 
-export interface SubscriptionParts extends Omit<MembershipParts, 'coordinator'> {
+export interface SubscriptionDependencies extends Omit<MembershipDependencies, 'coordinator'> {
   /** Undefined without a `groupId`. */
   readonly coordinator: CoordinatorChannel | undefined;
   /** Called with an error that the application must see. */
@@ -29,7 +29,7 @@ const NO_CONSUMER_PROTOCOL = new Set(['UNSUPPORTED_VERSION', 'GROUP_ID_NOT_FOUND
 
 export class Subscription {
   readonly #config: ConsumerConfig;
-  readonly #parts: SubscriptionParts;
+  readonly #deps: SubscriptionDependencies;
   #membership: Membership | undefined;
   #topics: Topics = [];
   #protocol: 'consumer' | 'classic';
@@ -37,9 +37,9 @@ export class Subscription {
   /** Resolves when the last `leaveForNow` has finished notifying the group. */
   #left: Promise<void> | undefined;
 
-  constructor(config: ConsumerConfig, parts: SubscriptionParts) {
+  constructor(config: ConsumerConfig, deps: SubscriptionDependencies) {
     this.#config = config;
-    this.#parts = parts;
+    this.#deps = deps;
     this.#protocol = config.firstProtocol;
     this.setTopics(config.topics);
   }
@@ -58,7 +58,7 @@ export class Subscription {
   }
 
   get groupMetadata(): GroupMetadata | undefined {
-    const { coordinator } = this.#parts;
+    const { coordinator } = this.#deps;
     if (coordinator === undefined) return undefined;
     const { memberId, epoch: generationId, instanceId: groupInstanceId } = this.identity;
     return { groupId: coordinator.key, memberId, generationId, groupInstanceId };
@@ -77,16 +77,16 @@ export class Subscription {
     this.#topics = topics;
     // Metadata requests for the matches of a regular expression must not create topics again that were deleted.
     const mayCreate = this.#config.settings.allowAutoTopicCreation && areNames(topics);
-    this.#parts.context.cluster.createsTopics = mayCreate;
+    this.#deps.context.cluster.createsTopics = mayCreate;
     this.#membership?.member.subscribe(topics);
   }
 
   /** Joins the group, unless the consumer is a member or has no topics. */
   join(): void {
     if (this.#membership !== undefined || !this.hasTopics) return;
-    const { context, loop } = this.#parts;
+    const { context, loop } = this.#deps;
     const { random, cluster } = context;
-    const coordinator = this.#parts.coordinator!;
+    const coordinator = this.#deps.coordinator!;
     const backoff = new ExponentialBackoff(cluster.settings.retry, random);
     const settings = { ...this.#config.settings, groupId: coordinator.key };
     const ports = { random, backoff, forgetCoordinator: () => coordinator.forget() };
@@ -101,7 +101,7 @@ export class Subscription {
             ...ports,
             wake: () => loop.schedule(),
           });
-    this.#membership = new Membership(member, { ...this.#parts, coordinator });
+    this.#membership = new Membership(member, { ...this.#deps, coordinator });
     if (areNames(this.#topics)) void this.#checkTopics(this.#topics);
   }
 
@@ -116,8 +116,8 @@ export class Subscription {
       if (groupProtocol === 'auto' && this.#protocol === 'consumer' && NO_CONSUMER_PROTOCOL.has(error.code)) {
         this.#protocol = 'classic';
         this.join();
-        this.#parts.loop.schedule();
-      } else this.#parts.onError(error);
+        this.#deps.loop.schedule();
+      } else this.#deps.onError(error);
     }
     return wakeAtMs;
   }
@@ -137,14 +137,14 @@ export class Subscription {
 
   /** Requests the topics' metadata, which creates them if brokers may do so, and reports topics that cannot be read. */
   async #checkTopics(topics: readonly string[]): Promise<void> {
-    const { cluster, logger } = this.#parts.context;
+    const { cluster, logger } = this.#deps.context;
     for (const topic of topics) cluster.useTopic(topic);
     await cluster.refreshMetadata();
     for (const topic of topics) {
       const errorCode = cluster.metadata.errorOf(topic);
       if (errorCode === ErrorCode.NONE) continue;
       logger.warn({ topic, error: errorName(errorCode) }, 'cannot read a topic of the subscription');
-      if (!isRetriable(errorCode)) this.#parts.onError(clientError(`cannot read ${topic}`, new ApiError(errorCode)));
+      if (!isRetriable(errorCode)) this.#deps.onError(clientError(`cannot read ${topic}`, new ApiError(errorCode)));
     }
   }
 }

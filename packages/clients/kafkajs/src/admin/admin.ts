@@ -109,12 +109,12 @@ export interface Admin extends Calls {
   logger(): Logger;
 }
 
-export interface AdminParts extends AdminConfig {
+export interface AdminDependencies extends AdminConfig {
   readonly cluster: Cluster;
   readonly logger: Logger;
 }
 
-export function createAdmin({ cluster, retry, logger: rootLogger }: AdminParts): Admin {
+export function createAdmin({ cluster, retry, logger: rootLogger }: AdminDependencies): Admin {
   const logger = rootLogger.namespace('Admin');
   const instrumentation = new Instrumentation('admin', EVENTS, logger);
   cluster.observe = instrumentation.observe;

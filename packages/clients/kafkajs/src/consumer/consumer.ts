@@ -58,26 +58,26 @@ export interface Consumer {
   logger(): Logger;
 }
 
-export interface ConsumerParts extends ConsumerConfig {
+export interface ConsumerDependencies extends ConsumerConfig {
   readonly cluster: Cluster;
   readonly logger: Logger;
   readonly members: LocalMembers;
 }
 
-export function createConsumer(parts: ConsumerParts): Consumer {
-  const { cluster, logger: rootLogger, groupId, retry, members } = parts;
-  checkConfig(parts);
+export function createConsumer(deps: ConsumerDependencies): Consumer {
+  const { cluster, logger: rootLogger, groupId, retry, members } = deps;
+  checkConfig(deps);
   const logger = rootLogger.namespace('Consumer');
   const instrumentation = new Instrumentation('consumer', consumerEvents, logger);
   cluster.observe = instrumentation.observe;
-  const assigners = (parts.partitionAssigners ?? [roundRobin]).map((assigner) =>
+  const assigners = (deps.partitionAssigners ?? [roundRobin]).map((assigner) =>
     typeof assigner === 'string' ? assigner : assigner({ groupId, logger, cluster }),
   );
   const subscriptions = new Subscriptions();
   const firstOffsets = new FirstOffsets(subscriptions);
   const emit: EmitConsumerEvent = (event, payload) => instrumentation.emit(event, payload);
   const runs = new RunSupervisor(
-    { consumer: parts, cluster, assigners, subscriptions, firstOffsets, logger, emit },
+    { consumer: deps, cluster, assigners, subscriptions, firstOffsets, logger, emit },
     members,
   );
   /** The last call of `disconnect`. */

@@ -23,7 +23,7 @@ export interface TopicPartitionOffset {
   offset: string;
 }
 
-export interface GroupRunParts {
+export interface GroupRunDependencies {
   readonly consumer: ConsumerConfig;
   readonly config: ConsumerRunConfig;
   readonly cluster: Cluster;
@@ -50,7 +50,7 @@ const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${par
 export class GroupRun implements LocalMember {
   readonly client: Consumer;
   readonly commits: OffsetCommits;
-  readonly #parts: GroupRunParts;
+  readonly #deps: GroupRunDependencies;
   readonly #runner: Runner;
   readonly #paused = new PausedPartitions();
   /** The pauses that handlers have requested. Each is removed when its partition is resumed. */
@@ -66,9 +66,9 @@ export class GroupRun implements LocalMember {
   readonly #positioning = new Set<string>();
 
   /** Errors: those of the options. */
-  constructor(parts: GroupRunParts) {
-    const { cluster, consumer, config, emit, logger, onCrash } = parts;
-    this.#parts = parts;
+  constructor(deps: GroupRunDependencies) {
+    const { cluster, consumer, config, emit, logger, onCrash } = deps;
+    this.#deps = deps;
     this.client = cluster.kafka.consumer(this.#options());
     this.commits = new OffsetCommits(this.client, config, cluster.clock, ({ topics }) =>
       emit('COMMIT_OFFSETS', { ...this.#member(), topics }),
@@ -127,7 +127,7 @@ export class GroupRun implements LocalMember {
     for (const pause of this.#pauses) if (!this.#paused.has(pause.topic, pause.partition)) this.#pauses.delete(pause);
     for (const partition of this.client.assignment) {
       const isSelected = selection.some(({ topic }) => topic === partition.topic);
-      if (!isSelected || this.#parts.subscriptions.startOf(partition.topic) === undefined) continue;
+      if (!isSelected || this.#deps.subscriptions.startOf(partition.topic) === undefined) continue;
       if (this.#paused.has(partition.topic, partition.partition)) this.client.pause([partition]);
       else this.client.resume([partition]);
     }
@@ -143,7 +143,7 @@ export class GroupRun implements LocalMember {
     this.#runner.onSeek(position);
     await this.#moveTo(position);
     this.commits.onResolved(position, 0);
-    if (this.#parts.config.autoCommit !== false) await this.commits.commit();
+    if (this.#deps.config.autoCommit !== false) await this.commits.commit();
   }
 
   /** Returns a function that ends this pause, and no later one. */
@@ -169,7 +169,7 @@ export class GroupRun implements LocalMember {
   }
 
   async #emitHeartbeats(): Promise<void> {
-    const { cluster, consumer } = this.#parts;
+    const { cluster, consumer } = this.#deps;
     const { signal } = this.#stopping;
     for (;;) {
       // Timers may fire a millisecond early.
@@ -180,7 +180,7 @@ export class GroupRun implements LocalMember {
   }
 
   #onHeartbeat(): void {
-    const { emit, cluster } = this.#parts;
+    const { emit, cluster } = this.#deps;
     const hasStalled = this.client.stalls().some(({ what }) => what === 'heartbeat');
     if (this.membership?.memberId === '' || hasStalled) return;
     emit('HEARTBEAT', this.#member());
@@ -194,7 +194,7 @@ export class GroupRun implements LocalMember {
 
   /** Moves new partitions to their first offsets, and then applies any seek that the application has requested for them. */
   async #position(partitions: readonly TopicPartition[]): Promise<void> {
-    const { firstOffsets, config, logger } = this.#parts;
+    const { firstOffsets, config, logger } = this.#deps;
     const warn = ({ message }: Error): void => logger.warn(`Cannot commit the first offsets: ${message}`);
     for (const partition of partitions) this.#positioning.add(nameOf(partition));
     try {
@@ -226,7 +226,7 @@ export class GroupRun implements LocalMember {
   }
 
   #options(): ConsumerOptions {
-    const { consumer, cluster, assigners, subscriptions } = this.#parts;
+    const { consumer, cluster, assigners, subscriptions } = this.#deps;
     return {
       groupId: consumer.groupId,
       topics: subscriptions.topics,
@@ -258,7 +258,7 @@ export class GroupRun implements LocalMember {
   }
 
   async #onAssigned(partitions: readonly TopicPartition[]): Promise<void> {
-    const { subscriptions, logger, emit } = this.#parts;
+    const { subscriptions, logger, emit } = this.#deps;
     for (const partition of partitions) {
       const isUnwanted = subscriptions.startOf(partition.topic) === undefined;
       if (isUnwanted || this.#paused.has(partition.topic, partition.partition)) this.client.pause([partition]);
@@ -285,7 +285,7 @@ export class GroupRun implements LocalMember {
 
   /** A leader with other subscriptions may assign topics that this member does not read. They stay paused. */
   #onUnwanted(assigned: readonly TopicPartitions[]): void {
-    const { subscriptions, logger, emit } = this.#parts;
+    const { subscriptions, logger, emit } = this.#deps;
     const { groupId, memberId, generationId } = this.membership!;
     const assignedTopics = assigned.map(({ topic }) => topic);
     const payload = {
@@ -304,6 +304,6 @@ export class GroupRun implements LocalMember {
     this.commits.forget(partitions);
     if (this.#stopping.signal.aborted) return;
     const { groupId, memberId } = this.membership!;
-    this.#parts.emit('REBALANCING', { groupId, memberId });
+    this.#deps.emit('REBALANCING', { groupId, memberId });
   }
 }

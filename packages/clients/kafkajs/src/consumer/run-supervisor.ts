@@ -6,7 +6,7 @@ import type { LocalMembers } from '../local-members.ts';
 import { resolvedRetry } from '../retry.ts';
 import { translatedError } from '../translated-error.ts';
 import type { ConsumerRunConfig } from './consumer-config.ts';
-import { GroupRun, type GroupRunParts } from './group-run.ts';
+import { GroupRun, type GroupRunDependencies } from './group-run.ts';
 
 /** One call of `run`, with its restarts. */
 interface Order {
@@ -14,7 +14,7 @@ interface Order {
 }
 
 export class RunSupervisor {
-  readonly #parts: Omit<GroupRunParts, 'config' | 'onCrash'>;
+  readonly #deps: Omit<GroupRunDependencies, 'config' | 'onCrash'>;
   readonly #members: LocalMembers;
   /** Set from `run` until `stop`, or until a crash without a restart. */
   #order: Order | undefined;
@@ -25,8 +25,8 @@ export class RunSupervisor {
   #isQueued = false;
   #restart: Timer | undefined;
 
-  constructor(parts: Omit<GroupRunParts, 'config' | 'onCrash'>, members: LocalMembers) {
-    this.#parts = parts;
+  constructor(deps: Omit<GroupRunDependencies, 'config' | 'onCrash'>, members: LocalMembers) {
+    this.#deps = deps;
     this.#members = members;
   }
 
@@ -66,13 +66,13 @@ export class RunSupervisor {
   }
 
   async #start(order: Order): Promise<void> {
-    const { logger, emit, consumer } = this.#parts;
+    const { logger, emit, consumer } = this.#deps;
     if (this.#order !== order) return;
     this.#isQueued = false;
     logger.info('Starting', { groupId: consumer.groupId });
     try {
       const run: GroupRun = new GroupRun({
-        ...this.#parts,
+        ...this.#deps,
         config: order.config,
         onCrash: (error) => void this.#crash(error, order),
       });
@@ -89,7 +89,7 @@ export class RunSupervisor {
   #end(): Promise<void> | undefined {
     const run = this.#run;
     if (run === undefined) return undefined;
-    const { logger, emit, consumer } = this.#parts;
+    const { logger, emit, consumer } = this.#deps;
     this.#ending ??= run
       .end()
       .catch(({ message }: Error) => logger.error(`Caught error when stopping the consumer: ${message}`))
@@ -104,7 +104,7 @@ export class RunSupervisor {
   }
 
   async #crash(error: Error, order: Order): Promise<void> {
-    const { logger, emit, consumer, cluster } = this.#parts;
+    const { logger, emit, consumer, cluster } = this.#deps;
     const { groupId, retry } = consumer;
     const { retryCount, retryTime = resolvedRetry(retry).initialRetryTime } = error as {
       readonly retryCount?: number;
@@ -127,7 +127,7 @@ export class RunSupervisor {
   }
 
   async #wantsRestart(error: Error): Promise<boolean> {
-    const { logger, consumer } = this.#parts;
+    const { logger, consumer } = this.#deps;
     try {
       return consumer.retry?.restartOnFailure === undefined || Boolean(await consumer.retry.restartOnFailure(error));
     } catch (cause) {

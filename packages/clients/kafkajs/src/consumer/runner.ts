@@ -16,7 +16,7 @@ import { type Batch, FetchedBatch, type OffsetRange } from './batch.ts';
 import type { ConsumerRunConfig, EachMessagePayload } from './consumer-config.ts';
 import type { OffsetCommits } from './offset-commits.ts';
 
-export interface RunnerParts {
+export interface RunnerDependencies {
   readonly client: Consumer;
   readonly config: ConsumerRunConfig;
   readonly clock: Clock;
@@ -55,7 +55,7 @@ type HandlerCall = object;
 const handled = new AsyncLocalStorage<HandlerCall>();
 
 export class Runner {
-  readonly #parts: RunnerParts;
+  readonly #deps: RunnerDependencies;
   readonly #workers: Promise<void>[];
   /** The last batch of each partition. */
   readonly #current = new Map<string, BatchState>();
@@ -63,14 +63,14 @@ export class Runner {
   readonly #retries = new Map<string, Retries>();
   #hasCrashed = false;
 
-  constructor(parts: RunnerParts) {
-    this.#parts = parts;
-    const { partitionsConsumedConcurrently = 1 } = parts.config;
+  constructor(deps: RunnerDependencies) {
+    this.#deps = deps;
+    const { partitionsConsumedConcurrently = 1 } = deps.config;
     this.#workers = Array.from({ length: partitionsConsumedConcurrently }, () => this.#work());
   }
 
   get isRunning(): boolean {
-    return !this.#parts.signal.aborted && !this.#hasCrashed;
+    return !this.#deps.signal.aborted && !this.#hasCrashed;
   }
 
   /** Whether the current code was called, directly or indirectly, by a handler that is still running. */
@@ -92,7 +92,7 @@ export class Runner {
 
   /** Emits the events of a batch without messages, by which applications see that they have reached the end. */
   onSkipped(range: OffsetRange): void {
-    const { commits, onBatch } = this.#parts;
+    const { commits, onBatch } = this.#deps;
     const payload = progressOf(new FetchedBatch(range, [], this.#endOf(range)));
     commits.onResolved(range, 0);
     // The client is in the middle of a step, which a listener must not disturb.
@@ -103,7 +103,7 @@ export class Runner {
   }
 
   async #work(): Promise<void> {
-    const { client, clock, retry, signal, logger, onCrash } = this.#parts;
+    const { client, clock, retry, signal, logger, onCrash } = this.#deps;
     while (this.isRunning) {
       const batches = client.batches();
       let name = '';
@@ -136,7 +136,7 @@ export class Runner {
   }
 
   async #process(received: ConsumerBatch, name: string): Promise<void> {
-    const { config, commits, onBatch } = this.#parts;
+    const { config, commits, onBatch } = this.#deps;
     const { topic, partition, firstOffset, nextOffset, records } = received;
     const range = { topic, partition, firstOffset, lastOffset: nextOffset - 1 };
     const batch = new FetchedBatch(range, records, this.#endOf(range));
@@ -150,7 +150,7 @@ export class Runner {
       else if (config.eachBatch !== undefined)
         await this.#call(state, () => this.#processBatch(received, batch, state));
       // Without a handler, the same batch would come again and again.
-      else this.#parts.pause(received);
+      else this.#deps.pause(received);
     } catch (error) {
       this.#logFailure(error, batch);
       // Ignore an error of the commit, because the handler's error is more informative.
@@ -170,7 +170,7 @@ export class Runner {
   }
 
   async #processMessages(received: ConsumerBatch, batch: Batch, state: BatchState): Promise<void> {
-    const { config, commits } = this.#parts;
+    const { config, commits } = this.#deps;
     const { topic, partition } = batch;
     const controls = this.#controlsOf(received, state);
     for (const [i, message] of batch.messages.entries()) {
@@ -185,7 +185,7 @@ export class Runner {
   }
 
   async #processBatch(received: ConsumerBatch, batch: Batch, state: BatchState): Promise<void> {
-    const { config, commits } = this.#parts;
+    const { config, commits } = this.#deps;
     let resolved = received.firstOffset - 1;
     const resolveOffset = (digits: string): void => {
       const offset = offsetOf(digits);
@@ -215,7 +215,7 @@ export class Runner {
 
   /** Resolves an offset after `eachBatch` has returned, as handlers do that pause the partition and finish later. Returns false if it is too late. */
   #resolveLate(received: ConsumerBatch, state: BatchState, offset: number): boolean {
-    const { client, config, commits, logger } = this.#parts;
+    const { client, config, commits, logger } = this.#deps;
     const { topic, partition, nextOffset } = received;
     if (!this.isRunning || received.isRevoked || this.#current.get(`${topic}-${partition}`) !== state) {
       logger.warn('resolveOffset was called after eachBatch has ended: the message comes again');
@@ -236,19 +236,19 @@ export class Runner {
         if (!received.isRevoked || received.isDone || state.isStale || !this.isRunning) return;
         throw new KafkaJSProtocolError(protocolFailure(ErrorCode.REBALANCE_IN_PROGRESS));
       },
-      pause: () => this.#parts.pause(received),
+      pause: () => this.#deps.pause(received),
     };
   }
 
   /** Returns the end of a partition, as far as this consumer may read it. */
   #endOf({ topic, partition, lastOffset }: OffsetRange): number {
-    const position = this.#parts.client.positions().find((one) => one.topic === topic && one.partition === partition);
+    const position = this.#deps.client.positions().find((one) => one.topic === topic && one.partition === partition);
     return position?.lag === undefined ? lastOffset + 1 : position.offset + position.lag;
   }
 
   /** Logs an error of a handler, which may be any value. */
   #logFailure(error: unknown, { topic, partition }: Batch): void {
-    const { config, logger } = this.#parts;
+    const { config, logger } = this.#deps;
     if (error instanceof KafkaJSError) return;
     const handler = config.eachMessage === undefined ? 'eachBatch' : 'eachMessage';
     const stack = error instanceof Error ? error.stack : undefined;

@@ -74,7 +74,7 @@ export interface Producer extends Sender {
   logger(): Logger;
 }
 
-export interface ProducerParts extends ProducerConfig {
+export interface ProducerDependencies extends ProducerConfig {
   readonly cluster: Cluster;
   readonly logger: Logger;
   readonly members: LocalMembers;
@@ -92,9 +92,9 @@ interface Connection {
 const LINGER_MS = 5;
 const MAX_INT = 0x7fffffff;
 
-export function createProducer(parts: ProducerParts): Producer {
-  const { cluster, logger: rootLogger, retry, idempotent = false, transactionalId, members } = parts;
-  const { createPartitioner = Partitioners.DefaultPartitioner } = parts;
+export function createProducer(deps: ProducerDependencies): Producer {
+  const { cluster, logger: rootLogger, retry, idempotent = false, transactionalId, members } = deps;
+  const { createPartitioner = Partitioners.DefaultPartitioner } = deps;
   ensure(
     !idempotent || resolvedRetry(retry).retries >= 1,
     'Idempotent producer must allow retries to protect against transient errors',
@@ -126,9 +126,9 @@ export function createProducer(parts: ProducerParts): Producer {
       // Only the broker limits the size of messages, after compression.
       maxRequestSize: MAX_INT,
       metadataMaxAgeMs: cluster.metadataMaxAgeMs,
-      maxInFlightRequests: Math.min(parts.maxInFlightRequests ?? 5, 5),
+      maxInFlightRequests: Math.min(deps.maxInFlightRequests ?? 5, 5),
       transactionalId: transactional,
-      transactionTimeoutMs: parts.transactionTimeout,
+      transactionTimeoutMs: deps.transactionTimeout,
     });
     producers.set(name, producer);
     return producer;

@@ -39,7 +39,7 @@ export interface Transaction extends Sender {
   isActive(): boolean;
 }
 
-export interface TransactionParts {
+export interface TransactionDependencies {
   readonly open: OpenTransaction<string | Uint8Array, string | Uint8Array>;
   /** Writes messages to the transaction `open`. */
   readonly sendBatch: Sender['sendBatch'];
@@ -49,7 +49,7 @@ export interface TransactionParts {
   readonly onEnded: () => void;
 }
 
-export function createTransaction({ open, sendBatch, members, isConnected, onEnded }: TransactionParts): Transaction {
+export function createTransaction({ open, sendBatch, members, isConnected, onEnded }: TransactionDependencies): Transaction {
   const calls = new PendingCalls();
   const sentOffsets: [groupId: string, offsets: OffsetToCommit[]][] = [];
   let state: 'open' | 'ending' | 'ended' = 'open';

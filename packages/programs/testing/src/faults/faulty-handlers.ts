@@ -7,7 +7,7 @@ import type { ErrorCode } from '@skarab/protocol';
 import { mergeResponses, respondsPerTopic } from './partial-response.ts';
 
 /** A request without some of its topics and partitions, and a request with only these. */
-export interface RequestParts {
+export interface RequestSelection {
   readonly failing: object;
   readonly others: object;
 }
@@ -33,7 +33,7 @@ export function closingHandler(handler: AnyApiHandler): AnyApiHandler {
 export function failingHandler(
   handler: AnyApiHandler,
   errorCode: ErrorCode,
-  partsOf: (request: object) => RequestParts | undefined,
+  partsOf: (request: object) => RequestSelection | undefined,
 ): AnyApiHandler {
   const fail = (context: RequestContext, request: object): object | null =>
     handler.failure?.(request, errorCode, context, null) ?? closeConnection(context);

@@ -3,7 +3,7 @@
  */
 import type { RequestContext } from '@skarab/broker';
 import type { ApiRequests } from '@skarab/protocol';
-import type { RequestParts } from './faulty-handlers.ts';
+import type { RequestSelection } from './faulty-handlers.ts';
 import { selectTopics, type TopicPredicate } from './message-topics.ts';
 import { namesGroup } from './names-group.ts';
 
@@ -43,7 +43,7 @@ export function matches(
 }
 
 /** Returns the selected topics and partitions apart from all others; undefined if the filter selects whole requests. */
-export function partsOf(filter: RequestFilter, request: object, nameOf: TopicNames): RequestParts | undefined {
+export function partsOf(filter: RequestFilter, request: object, nameOf: TopicNames): RequestSelection | undefined {
   const isSelected = topicPredicate(filter);
   // A request of an incremental fetch session does not name all partitions of its response.
   if (isSelected === undefined || ('sessionEpoch' in request && Number(request.sessionEpoch) > 0)) return undefined;

@@ -36,7 +36,7 @@ export interface AlterationOutcome {
   readonly errorMessage: string | null;
 }
 
-export interface AlterationCheckParts {
+export interface AlterationCheckDependencies {
   readonly nodeId: number;
   /** True on a controller's listener, which accepts resources of all brokers: each broker has already validated its own. */
   readonly isController?: boolean;
@@ -48,7 +48,7 @@ export interface AlterationCheckParts {
 }
 
 /** The parts for one request. */
-export interface AlterationCheck extends AlterationCheckParts {
+export interface AlterationCheck extends AlterationCheckDependencies {
   /** Whether the client may alter the configuration of the cluster. */
   readonly mayAlterCluster: () => boolean;
 }
@@ -67,7 +67,7 @@ export function setAlterations(resource: {
 
 /** Returns outcomes by position in `resources`. Alterations without an outcome go to the controller. */
 export function checkAlterations(
-  parts: AlterationCheck,
+  deps: AlterationCheck,
   resources: readonly ResourceAlteration[],
 ): Map<number, AlterationOutcome> {
   const outcomes = new Map<number, AlterationOutcome>();
@@ -81,7 +81,7 @@ export function checkAlterations(
   });
   resources.forEach((resource, i) => {
     if (outcomes.has(i)) return;
-    const outcome = checkResource(parts, resource);
+    const outcome = checkResource(deps, resource);
     if (outcome !== undefined) outcomes.set(i, outcome);
   });
   return outcomes;
@@ -91,7 +91,7 @@ function invalid(errorMessage: string): AlterationOutcome {
   return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage };
 }
 
-function checkResource(parts: AlterationCheck, resource: ResourceAlteration): AlterationOutcome | undefined {
+function checkResource(deps: AlterationCheck, resource: ResourceAlteration): AlterationOutcome | undefined {
   const { configs, resourceType } = resource;
   if (new Set(configs.map(({ name }) => name)).size < configs.length)
     return invalid('Error due to duplicate config keys');
@@ -101,9 +101,9 @@ function checkResource(parts: AlterationCheck, resource: ResourceAlteration): Al
   if (nulls.length > 0) return invalid(`Null value not supported for : ${nulls.map(({ name }) => name).join(', ')}`);
   switch (resourceType) {
     case ConfigResourceType.BROKER:
-      return parts.isController === true ? checkOnController(parts, resource) : checkBroker(parts, resource);
+      return deps.isController === true ? checkOnController(deps, resource) : checkBroker(deps, resource);
     case ConfigResourceType.BROKER_LOGGER:
-      return parts.alterLoggers?.(resource) ?? invalid(`Unknown resource type ${resourceType}`);
+      return deps.alterLoggers?.(resource) ?? invalid(`Unknown resource type ${resourceType}`);
     case ConfigResourceType.TOPIC:
     case ConfigResourceType.CLIENT_METRICS:
     case ConfigResourceType.GROUP:
@@ -135,8 +135,8 @@ function checkBroker(
 }
 
 /** With `--bootstrap-controller`, no broker has seen the alteration. The controller refuses a client without rights. */
-function checkOnController(parts: AlterationCheck, resource: ResourceAlteration): AlterationOutcome | undefined {
-  return parts.mayAlterCluster() ? outcomeOf(validateRestrictionNames(namesSetBy(resource))) : undefined;
+function checkOnController(deps: AlterationCheck, resource: ResourceAlteration): AlterationOutcome | undefined {
+  return deps.mayAlterCluster() ? outcomeOf(validateRestrictionNames(namesSetBy(resource))) : undefined;
 }
 
 function namesSetBy({ configs }: ResourceAlteration): string[] {

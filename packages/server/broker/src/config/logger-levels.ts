@@ -30,7 +30,7 @@ export function describeLoggers(levels: LogLevels, names: readonly string[] | nu
     }));
 }
 
-interface LoggerAlterationParts {
+interface LoggerAlterationDependencies {
   readonly nodeId: number;
   readonly levels: LogLevels;
   readonly mayAlter: () => boolean;
@@ -38,8 +38,8 @@ interface LoggerAlterationParts {
 }
 
 /** Alters all levels of a resource, or none if one alteration is invalid. */
-export function alterLoggerLevels(parts: LoggerAlterationParts, resource: ResourceAlteration): AlterationOutcome {
-  const { nodeId, levels, mayAlter, validateOnly } = parts;
+export function alterLoggerLevels(deps: LoggerAlterationDependencies, resource: ResourceAlteration): AlterationOutcome {
+  const { nodeId, levels, mayAlter, validateOnly } = deps;
   if (!mayAlter()) return refuse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'Cluster authorization failed.');
   const { resourceName } = resource;
   if (!/^[+-]?\d+$/.test(resourceName)) return invalid(`Node id must be an integer, but it is: ${resourceName}`);

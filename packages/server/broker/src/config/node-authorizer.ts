@@ -13,7 +13,7 @@ import {
 import type { MetricsRegistry } from '@skarab/telemetry';
 import { opaMetrics } from '../metrics/opa-metrics.ts';
 
-interface NodeAuthorizerParts {
+interface NodeAuthorizerDependencies {
   readonly config: BrokerConfig;
   /** Returns the current ACLs, or undefined until they are loaded. */
   readonly acls: () => AclsImage | undefined;
@@ -22,20 +22,20 @@ interface NodeAuthorizerParts {
   readonly logger: LevelledLogger;
 }
 
-export function nodeAuthorizer(parts: NodeAuthorizerParts): Authorizer {
-  const { config, acls, logger } = parts;
+export function nodeAuthorizer(deps: NodeAuthorizerDependencies): Authorizer {
+  const { config, acls, logger } = deps;
   if (config.get('authorizer.class.name') === '') return allowAllAuthorizer;
   const { superUsers, allowsWithoutAcl } = config.standardAuthorizer;
   const opa = config.opaAuthorizer;
   const authorizer =
     opa === undefined
       ? new StandardAuthorizer({ acls, superUsers, allowsWithoutAcl })
-      : opaAuthorizer(parts, opa, superUsers);
+      : opaAuthorizer(deps, opa, superUsers);
   return new AuditedAuthorizer(authorizer, logger);
 }
 
 function opaAuthorizer(
-  { metrics, clock, logger }: NodeAuthorizerParts,
+  { metrics, clock, logger }: NodeAuthorizerDependencies,
   settings: OpaAuthorizerSettings,
   superUsers: ReadonlySet<string>,
 ): Authorizer {

@@ -17,7 +17,7 @@ import {
   controllerOf,
 } from '@skarab/metadata';
 
-export interface VisibleChangesParts {
+export interface VisibleChangesDependencies {
   /** Returns the active controller's high watermark. */
   readonly committedOffset: () => Promise<number>;
   /** Resolves once clients of this broker see the metadata up to an offset. */
@@ -33,26 +33,26 @@ const MAX_WAIT_MS = 10_000;
  * Returns the same controller, except that clients' changes resolve once this broker has published them.
  * Walk: create-topics 2 — delays the response until this broker has applied the change, so that the client finds its topics.
  */
-export function withVisibleChanges(controller: ControllerApi, parts: VisibleChangesParts): ControllerApi {
+export function withVisibleChanges(controller: ControllerApi, deps: VisibleChangesDependencies): ControllerApi {
   return controllerOf((name) => {
     const call = controller[name] as AnyControllerCall;
     const { changesMetadata }: ControllerMethod = controllerMethods[name];
     if (changesMetadata !== true) return call;
     return async (...args) => {
       const response = await call(...args);
-      await whenVisible(parts);
+      await whenVisible(deps);
       return response;
     };
   });
 }
 
 /** Resolves once this broker has published everything that is committed now, or has lagged behind for too long. */
-export async function whenVisible(parts: VisibleChangesParts): Promise<void> {
-  const reached = parts.committedOffset().then((offset) => parts.whenPublished(offset - 1));
+export async function whenVisible(deps: VisibleChangesDependencies): Promise<void> {
+  const reached = deps.committedOffset().then((offset) => deps.whenPublished(offset - 1));
   try {
-    await withDeadline(parts.clock, MAX_WAIT_MS, reached, () => {});
+    await withDeadline(deps.clock, MAX_WAIT_MS, reached, () => {});
   } catch (error) {
     // The change is committed, so its response must not be lost.
-    parts.logger.debug({ error: String(error) }, 'cannot determine the committed metadata offset');
+    deps.logger.debug({ error: String(error) }, 'cannot determine the committed metadata offset');
   }
 }

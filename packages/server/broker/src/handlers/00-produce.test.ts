@@ -12,7 +12,7 @@ import { buildBatch } from '@skarab/records';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { OffsetWaiters } from '../replica/offset-waiters.ts';
 import { Purgatory } from '../replica/purgatory.ts';
-import { type ProduceParts, produceHandler } from './00-produce.ts';
+import { type ProduceDependencies, produceHandler } from './00-produce.ts';
 
 const inspector = { hasThreads: false };
 
@@ -30,7 +30,7 @@ test('responds REQUEST_TIMED_OUT and removes the waiter from the partition', asy
     replicas: { get: () => partition },
     purgatory: new Purgatory(clock),
     quotas: { isEnabled: false },
-  } as unknown as ProduceParts);
+  } as unknown as ProduceDependencies);
   const context = { apiVersion: 9, clientId: 'test', isAuthorized: () => true } as unknown as RequestContext;
   const records = buildBatch({ records: [{ key: null, value: Buffer.from('v'), timestamp: 1, headers: [] }] });
   const request = newProduceRequest({
@@ -55,7 +55,7 @@ test('merges 20,000 topics that are each named twice, in linear time', () => {
     metadata,
     quotas: { isEnabled: false },
     clock,
-  } as unknown as ProduceParts);
+  } as unknown as ProduceDependencies);
   const context = { apiVersion: 9, clientId: 'test', isAuthorized: () => true } as unknown as RequestContext;
   const partitionData = [newPartitionProduceData({ index: 0 })];
   const names = Array.from({ length: count }, (_, i) => `topic-${i}`);
@@ -89,7 +89,7 @@ test('yields to the event loop between partitions, while later requests of the c
     purgatory: new Purgatory(clock),
     quotas: { isEnabled: false },
     clock,
-  } as unknown as ProduceParts);
+  } as unknown as ProduceDependencies);
   const context = {
     apiVersion: 9,
     clientId: 'test',
@@ -140,7 +140,7 @@ test('returns UNKNOWN_TOPIC_ID for a delayed batch if its topic was deleted and 
     purgatory: new Purgatory(clock),
     quotas: { isEnabled: false },
     clock,
-  } as unknown as ProduceParts);
+  } as unknown as ProduceDependencies);
   const context = {
     apiVersion: 13,
     clientId: 'test',

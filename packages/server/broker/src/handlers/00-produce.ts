@@ -33,12 +33,12 @@ import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { leaderHint } from '../metadata/leader-hints.ts';
 import { ConnectionLocks } from '../produce/connection-locks.ts';
-import { type AppendParts, ProduceAppends, TOPIC_IDS_VERSION, topicErrorOf } from '../produce/produce-appends.ts';
+import { type AppendDependencies, ProduceAppends, TOPIC_IDS_VERSION, topicErrorOf } from '../produce/produce-appends.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
 import type { Purgatory } from '../replica/purgatory.ts';
 import { hasTransactionalBatch } from '../replica/transactional-batch.ts';
 
-export interface ProduceParts extends AppendParts {
+export interface ProduceDependencies extends AppendDependencies {
   readonly purgatory: Purgatory;
   readonly verification: TransactionVerification;
   readonly quotas: ClientQuotas;
@@ -47,20 +47,20 @@ export interface ProduceParts extends AppendParts {
 const LEADER_HINT_VERSION = 10;
 
 /** Walk: produce 4 — checks acks, topics and authorization; appends to each partition and waits for all of them. */
-export function produceHandler(parts: ProduceParts): HandlerOf<typeof produceApi> {
+export function produceHandler(deps: ProduceDependencies): HandlerOf<typeof produceApi> {
   const locks = new ConnectionLocks();
   return {
     api: produceApi,
     overlaps: true,
     recyclesFrame: true,
-    handle: (context, request) => new ProduceCall(parts, locks, context, request).run(),
+    handle: (context, request) => new ProduceCall(deps, locks, context, request).run(),
     failure: (request, errorCode) => (request.acks === 0 ? null : failedResponse(request, errorCode)),
   };
 }
 
 /** One produce request, from its arrival to its response. */
 class ProduceCall {
-  readonly #parts: ProduceParts;
+  readonly #deps: ProduceDependencies;
   readonly #locks: ConnectionLocks;
   readonly #context: RequestContext;
   readonly #request: ProduceRequest;
@@ -68,17 +68,17 @@ class ProduceCall {
   /** Resolves when threads have validated their batches; undefined if they have none. */
   #inspected: Promise<unknown> | undefined;
 
-  constructor(parts: ProduceParts, locks: ConnectionLocks, context: RequestContext, request: ProduceRequest) {
-    this.#parts = parts;
+  constructor(deps: ProduceDependencies, locks: ConnectionLocks, context: RequestContext, request: ProduceRequest) {
+    this.#deps = deps;
     this.#locks = locks;
     this.#context = context;
     this.#request = request;
-    this.#appends = new ProduceAppends(parts, context, request);
+    this.#appends = new ProduceAppends(deps, context, request);
   }
 
   /** Most requests are appended at once. The others wait for something, and hold the lock of their connection meanwhile. */
   run(): ProduceResponse | null | Promise<ProduceResponse | null> {
-    if (this.#parts.inspector.hasThreads) this.#inspected = this.#appends.inspectAhead();
+    if (this.#deps.inspector.hasThreads) this.#inspected = this.#appends.inspectAhead();
     if (hasTransactionalBatch(this.#request.topicData)) return this.#runLocked(() => this.#beginVerified());
     const decided = this.#whenTopicsDecided();
     if (decided !== undefined || this.#inspected !== undefined || this.#locks.isHeld(this.#context.connection))
@@ -108,7 +108,7 @@ class ProduceCall {
     const usesIds = this.#context.apiVersion >= TOPIC_IDS_VERSION;
     const names = (): string[] =>
       this.#request.topicData.flatMap(({ name, topicId }) =>
-        usesIds ? (this.#parts.metadata.topicById(topicId)?.name ?? []) : name,
+        usesIds ? (this.#deps.metadata.topicById(topicId)?.name ?? []) : name,
       );
     return this.#context.whenDecided('WRITE', 'TOPIC', names);
   }
@@ -132,7 +132,7 @@ class ProduceCall {
     if (producer === null)
       return batches.length > 0 ? ErrorCode.INVALID_PRODUCER_ID_MAPPING : this.#beginAfter(undefined);
     const transaction = { transactionalId, producerId: producer.producerId, producerEpoch: producer.producerEpoch };
-    this.#appends.begin(await verifyProduce(this.#parts.verification, transaction, batches, context.apiVersion));
+    this.#appends.begin(await verifyProduce(this.#deps.verification, transaction, batches, context.apiVersion));
     return ErrorCode.NONE;
   }
 
@@ -141,7 +141,7 @@ class ProduceCall {
     const { apiVersion } = this.#context;
     const usesIds = apiVersion >= TOPIC_IDS_VERSION;
     return this.#request.topicData.flatMap((topic) => {
-      const known = usesIds ? this.#parts.metadata.topicById(topic.topicId) : this.#parts.metadata.topic(topic.name);
+      const known = usesIds ? this.#deps.metadata.topicById(topic.topicId) : this.#deps.metadata.topic(topic.name);
       if (known === undefined || topicErrorOf(this.#context, known.name) !== ErrorCode.NONE) return [];
       return topic.partitionData.flatMap(({ index, records }) => {
         const bytes = records && toBytes(records);
@@ -156,14 +156,14 @@ class ProduceCall {
     const { acknowledgements } = this.#appends;
     if (acknowledgements.isComplete) return this.#conclude();
     const { promise, resolve } = Promise.withResolvers<ProduceResponse | null>();
-    acknowledgements.whenComplete(this.#parts.purgatory, this.#request.timeoutMs, () => resolve(this.#conclude()));
+    acknowledgements.whenComplete(this.#deps.purgatory, this.#request.timeoutMs, () => resolve(this.#conclude()));
     return promise;
   }
 
   #conclude(): ProduceResponse | null {
     const { response } = this.#appends;
     const hasError = response.responses.some(hasFailedPartition);
-    const { quotas } = this.#parts;
+    const { quotas } = this.#deps;
     const throttleMs = quotas.isEnabled ? quotas.onProduced(this.#context) : 0;
     if (this.#request.acks === 0) {
       if (hasError) this.#context.connection.close('produce with acks=0 failed');
@@ -177,7 +177,7 @@ class ProduceCall {
 
   /** KIP-951: reports the current leaders of partitions that this broker does not lead. */
   #hintLeaders(): void {
-    const { metadata } = this.#parts;
+    const { metadata } = this.#deps;
     const { responses, nodeEndpoints } = this.#appends.response;
     for (const topic of responses) {
       for (const result of topic.partitionResponses) {

@@ -43,7 +43,7 @@ import { preferredReadReplica, type ReplicaSelector } from '../replica/replica-s
 import type { ReplicaSet } from '../replica/replica-set.ts';
 import type { ReplicationQuota } from '../replica/replication-quota.ts';
 
-interface FetchParts {
+interface FetchDependencies {
   readonly metadata: MetadataCache;
   readonly replicas: ReplicaSet;
   readonly purgatory: Purgatory;
@@ -83,7 +83,7 @@ const MAX_COPIED_BYTES = 128 * 1024;
 const MAX_REMOTE_BYTES = 16 << 20;
 
 /** Walk: fetch 4 — resolves the session and reads each partition under a shared byte budget; responds or parks the request. */
-export function fetchHandler(parts: FetchParts): HandlerOf<typeof fetchApi> {
+export function fetchHandler(deps: FetchDependencies): HandlerOf<typeof fetchApi> {
   return {
     api: fetchApi,
     isFromBroker: (request) => replicaIdOf(request) >= 0,
@@ -91,16 +91,16 @@ export function fetchHandler(parts: FetchParts): HandlerOf<typeof fetchApi> {
       const { isolationLevel } = request;
       if (isolationLevel !== READ_UNCOMMITTED && isolationLevel !== READ_COMMITTED)
         throw new ApiError(ErrorCode.UNKNOWN_SERVER_ERROR);
-      const nameOf = (id: string): string | null => parts.metadata.topicById(id)?.name ?? null;
+      const nameOf = (id: string): string | null => deps.metadata.topicById(id)?.name ?? null;
       const resolved = resolveFetchContext(
         request,
         context.apiVersion,
-        parts.sessions,
+        deps.sessions,
         nameOf,
-        parts.clock.monotonicMs(),
+        deps.clock.monotonicMs(),
       );
       if ('errorCode' in resolved) return newFetchResponse({ errorCode: resolved.errorCode });
-      return new FetchCall(parts, context, request, resolved.context).run();
+      return new FetchCall(deps, context, request, resolved.context).run();
     },
     failure: (request, errorCode, context) => failedFetch(request, errorCode, context.apiVersion),
   };
@@ -108,7 +108,7 @@ export function fetchHandler(parts: FetchParts): HandlerOf<typeof fetchApi> {
 
 /** One fetch request, from its first read to its response. */
 class FetchCall implements FetchWatcher {
-  readonly #parts: FetchParts;
+  readonly #deps: FetchDependencies;
   readonly #context: RequestContext;
   readonly #request: FetchRequest;
   readonly #fetch: FetchContext;
@@ -127,8 +127,8 @@ class FetchCall implements FetchWatcher {
   #mustComplete = false;
   #response: PromiseWithResolvers<FetchResponse> | undefined;
 
-  constructor(parts: FetchParts, context: RequestContext, request: FetchRequest, fetch: FetchContext) {
-    this.#parts = parts;
+  constructor(deps: FetchDependencies, context: RequestContext, request: FetchRequest, fetch: FetchContext) {
+    this.#deps = deps;
     this.#context = context;
     this.#request = request;
     this.#fetch = fetch;
@@ -140,9 +140,9 @@ class FetchCall implements FetchWatcher {
       : request.isolationLevel === READ_COMMITTED
         ? 'lastStable'
         : 'highWatermark';
-    this.#hasQuota = !this.#isFollower && !context.isLocal && parts.quotas.isEnabled;
-    const quotaBytes = this.#hasQuota ? parts.quotas.maxFetchBytes(context) : Number.POSITIVE_INFINITY;
-    this.#maxBytes = Math.min(request.maxBytes, parts.maxBytes(), quotaBytes);
+    this.#hasQuota = !this.#isFollower && !context.isLocal && deps.quotas.isEnabled;
+    const quotaBytes = this.#hasQuota ? deps.quotas.maxFetchBytes(context) : Number.POSITIVE_INFINITY;
+    this.#maxBytes = Math.min(request.maxBytes, deps.maxBytes(), quotaBytes);
     this.#minBytes = Math.min(request.minBytes, this.#maxBytes);
   }
 
@@ -169,7 +169,7 @@ class FetchCall implements FetchWatcher {
   async #runInSlices(): Promise<FetchResponse> {
     this.#watch();
     try {
-      const results = await finishInTurns(this.#readAll(true), this.#parts.clock);
+      const results = await finishInTurns(this.#readAll(true), this.#deps.clock);
       if (!this.#isEnough(results)) return this.#park(results);
       this.#unwatch();
       return this.#respond(results);
@@ -198,7 +198,7 @@ class FetchCall implements FetchWatcher {
 
   #watch(): void {
     for (const { topic, partition } of this.#fetch.partitions) {
-      const local = topic === null ? undefined : this.#parts.replicas.get(topic, partition);
+      const local = topic === null ? undefined : this.#deps.replicas.get(topic, partition);
       if (local === undefined || this.#isThrottled(local)) continue;
       this.#watched.push(local);
       local.watchers.add(this, this.#isFollower);
@@ -215,7 +215,7 @@ class FetchCall implements FetchWatcher {
   #unwatchRemote(results: readonly PartitionReadResult[]): void {
     let index = 0;
     for (const { topic, partition } of this.#fetch.partitions)
-      if (results[index++]?.remote !== undefined) this.#parts.replicas.get(topic!, partition)?.watchers.remove(this);
+      if (results[index++]?.remote !== undefined) this.#deps.replicas.get(topic!, partition)?.watchers.remove(this);
   }
 
   /** Releases the results; they are read again when the request completes. */
@@ -224,8 +224,8 @@ class FetchCall implements FetchWatcher {
     this.#response = Promise.withResolvers();
     this.#remoteWait = RemoteWait.of(results, () => this.#forceComplete());
     if (this.#remoteWait !== undefined) this.#unwatchRemote(results);
-    const waitMs = this.#remoteWait === undefined ? this.#request.maxWaitMs : this.#parts.remoteWaitMs();
-    this.#parked = this.#parts.purgatory.park(waitMs, () => this.#complete());
+    const waitMs = this.#remoteWait === undefined ? this.#request.maxWaitMs : this.#deps.remoteWaitMs();
+    this.#parked = this.#deps.purgatory.park(waitMs, () => this.#complete());
     if (this.#mustComplete) this.#forceComplete();
     return this.#response.promise;
   }
@@ -249,7 +249,7 @@ class FetchCall implements FetchWatcher {
     const { resolve, reject } = this.#response!;
     const reading = this.#readAll(false);
     if (this.#fetch.partitions.length <= PARTITIONS_PER_SLICE) resolve(this.#respond(finishNow(reading)));
-    else finishInTurns(reading, this.#parts.clock).then((results) => resolve(this.#respond(results)), reject);
+    else finishInTurns(reading, this.#deps.clock).then((results) => resolve(this.#respond(results)), reject);
   }
 
   /** Reads the partitions in order under a shared byte budget, one slice at a time. */
@@ -279,7 +279,7 @@ class FetchCall implements FetchWatcher {
     requested: FetchPartition,
     { budget, minOneMessage, mayReadRemote, isFirstRead }: ReadLimits,
   ): PartitionReadResult {
-    const { metadata, replicas } = this.#parts;
+    const { metadata, replicas } = this.#deps;
     if (requested.topic === null) return failedRead(ErrorCode.UNKNOWN_TOPIC_ID);
     const mayRead = this.#isFollower
       ? this.#context.isAuthorizedForCluster('CLUSTER_ACTION')
@@ -313,13 +313,13 @@ class FetchCall implements FetchWatcher {
   /** KIP-73: a throttled follower that is out of sync gets no records while the rate is exceeded. */
   #isThrottled(partition: Partition): boolean {
     if (!this.#isFollower || partition.leadership?.isr.includes(this.#replicaId) === true) return false;
-    const { quota, clock } = this.#parts;
+    const { quota, clock } = this.#deps;
     return quota.shouldThrottle(partition.topic, partition.index, clock.monotonicMs());
   }
 
   /** KIP-392: returns the follower from which the consumer should read instead, or undefined. */
   #preferredReadReplica(partition: Partition, requested: FetchPartition): number | undefined {
-    const { selectReplica, metadata, clock, nodeId } = this.#parts;
+    const { selectReplica, metadata, clock, nodeId } = this.#deps;
     if (selectReplica === undefined || this.#fromLeaderOnly) return undefined;
     if (partition.checkLeaderEpoch(requested.currentLeaderEpoch) !== ErrorCode.NONE) return undefined;
     const selection = {
@@ -360,7 +360,7 @@ class FetchCall implements FetchWatcher {
 
   #newBuilder(sessionId: number): FetchResponseBuilder {
     const { apiVersion, listenerName } = this.#context;
-    const { metadata } = this.#parts;
+    const { metadata } = this.#deps;
     return new FetchResponseBuilder({ apiVersion, listenerName, upperBound: this.#upperBound, metadata, sessionId });
   }
 
@@ -370,14 +370,14 @@ class FetchCall implements FetchWatcher {
     const builder = this.#newBuilder(0);
     for (const [i, result] of results.entries())
       if (sessionId === 0 || sizeOf(result) > 0) builder.add(partitions[i]!, result);
-    return this.#parts.quotas.onFetching(this.#context, builder.encodedSize);
+    return this.#deps.quotas.onFetching(this.#context, builder.encodedSize);
   }
 
   /** Counts the bytes sent to clients as traffic, and those sent to throttled followers against the replication quota. */
   #count({ topic, partition }: FetchPartition, result: PartitionReadResult): void {
     const size = sizeOf(result);
     if (size === 0 || topic === null) return;
-    const { quota, clock, replicas } = this.#parts;
+    const { quota, clock, replicas } = this.#deps;
     const local = replicas.get(topic, partition);
     if (!this.#isFollower && local !== undefined) local.traffic.bytesOut += size;
     else if (this.#isFollower && quota.isThrottled(topic, partition)) quota.record(size, clock.monotonicMs());

@@ -52,7 +52,7 @@ type Lookup =
   | undefined
   | ErrorCode;
 
-interface ListOffsetsParts {
+interface ListOffsetsDependencies {
   readonly metadata: MetadataCache;
   readonly replicas: ReplicaSet;
   readonly inspector: BatchInspector;
@@ -67,8 +67,8 @@ interface Searchers {
   readonly remote: RemoteSearches;
 }
 
-export function listOffsetsHandler(parts: ListOffsetsParts): HandlerOf<typeof listOffsetsApi> {
-  const { metadata, replicas, inspector, clock, remoteTimeoutMs } = parts;
+export function listOffsetsHandler(deps: ListOffsetsDependencies): HandlerOf<typeof listOffsetsApi> {
+  const { metadata, replicas, inspector, clock, remoteTimeoutMs } = deps;
   return {
     api: listOffsetsApi,
     handle: async (context, request) => {

@@ -25,7 +25,7 @@ import { isInternalTopic } from '../metadata/internal-topics.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import { describePartition } from '../metadata/partition-metadata.ts';
 
-interface MetadataHandlerParts {
+interface MetadataHandlerDependencies {
   readonly clusterId: string;
   readonly metadata: MetadataCache;
   readonly autoTopicCreation: AutoTopicCreation;
@@ -34,13 +34,13 @@ interface MetadataHandlerParts {
 const TOPIC_IDS_VERSION = 12;
 const LISTENER_NOT_FOUND_VERSION = 6;
 
-export function metadataHandler(parts: MetadataHandlerParts): HandlerOf<typeof metadataApi> {
-  const { metadata } = parts;
+export function metadataHandler(deps: MetadataHandlerDependencies): HandlerOf<typeof metadataApi> {
+  const { metadata } = deps;
   return {
     api: metadataApi,
     handle: (context, request) => {
       validate(request, context.apiVersion);
-      const topics = describeTopics(parts, context, request);
+      const topics = describeTopics(deps, context, request);
       const { apiVersion } = context;
       if (apiVersion >= 8 && request.includeTopicAuthorizedOperations) {
         for (const topic of topics) {
@@ -53,7 +53,7 @@ export function metadataHandler(parts: MetadataHandlerParts): HandlerOf<typeof m
         brokers: metadata
           .endpoints(context.listenerName)
           .map(({ nodeId, host, port, rack }) => ({ nodeId, host, port, rack })),
-        clusterId: parts.clusterId,
+        clusterId: deps.clusterId,
         controllerId: metadata.anyAliveBrokerId(),
         topics,
         clusterAuthorizedOperations: clusterOperations(context, request),
@@ -90,11 +90,11 @@ function clusterOperations(context: RequestContext, request: MetadataRequest): n
 }
 
 function describeTopics(
-  parts: MetadataHandlerParts,
+  deps: MetadataHandlerDependencies,
   context: RequestContext,
   request: MetadataRequest,
 ): MetadataResponseTopic[] {
-  const { metadata } = parts;
+  const { metadata } = deps;
   const isForAll = request.topics === null || (context.apiVersion === 0 && request.topics.length === 0);
   if (isForAll) {
     context.needDecisions('DESCRIBE', 'TOPIC', () => metadata.image.topics.byName.keys(), 'if allowed');
@@ -108,9 +108,9 @@ function describeTopics(
   if (ids.size > 0) return knownLast([...ids].map((id) => describeById(metadata, context, id)));
   const names = [...new Set(requested.map((topic) => topic.name ?? ''))];
   context.needDecisions('DESCRIBE', 'TOPIC', () => names);
-  const missing: string[] | null = request.allowAutoTopicCreation && parts.autoTopicCreation.isEnabled ? [] : null;
+  const missing: string[] | null = request.allowAutoTopicCreation && deps.autoTopicCreation.isEnabled ? [] : null;
   const topics = names.map((name) => describeByName(metadata, context, name, missing));
-  if (missing !== null) parts.autoTopicCreation.request(missing, originOf(context));
+  if (missing !== null) deps.autoTopicCreation.request(missing, originOf(context));
   return knownLast(topics.reverse()).reverse();
 }
 

@@ -32,7 +32,7 @@ const SEVERAL_KEYS_VERSION = 4;
 const SHARE_KEYS_VERSION = 6;
 const NO_NODE = { nodeId: -1, host: '', port: -1 };
 
-interface FindCoordinatorParts {
+interface FindCoordinatorDependencies {
   readonly metadata: MetadataCache;
   readonly autoTopicCreation: AutoTopicCreation;
   readonly partitionForGroup: (groupId: string) => number;
@@ -45,7 +45,7 @@ interface Found {
   readonly node: { readonly nodeId: number; readonly host: string; readonly port: number };
 }
 
-export function findCoordinatorHandler(parts: FindCoordinatorParts): HandlerOf<typeof findCoordinatorApi> {
+export function findCoordinatorHandler(deps: FindCoordinatorDependencies): HandlerOf<typeof findCoordinatorApi> {
   return {
     api: findCoordinatorApi,
     handle: async (context, request) => {
@@ -54,7 +54,7 @@ export function findCoordinatorHandler(parts: FindCoordinatorParts): HandlerOf<t
           context,
           request.coordinatorKeys,
           (key) => {
-            const { errorCode, node } = find(parts, context, request.keyType, key);
+            const { errorCode, node } = find(deps, context, request.keyType, key);
             const { nodeId, host, port } = node;
             return newFindCoordinatorResponseCoordinator({ key, errorCode, nodeId, host, port });
           },
@@ -62,7 +62,7 @@ export function findCoordinatorHandler(parts: FindCoordinatorParts): HandlerOf<t
         );
         return newFindCoordinatorResponse({ coordinators });
       }
-      const { errorCode, node } = find(parts, context, request.keyType, request.key);
+      const { errorCode, node } = find(deps, context, request.keyType, request.key);
       return newFindCoordinatorResponse({
         errorCode,
         errorMessage: errorCode === ErrorCode.NONE ? 'NONE' : defaultErrorMessage(errorCode),
@@ -89,7 +89,7 @@ function failedCoordinator(key: string, errorCode: ErrorCode): FindCoordinatorRe
 
 /** Returns the partition of an internal topic that stores a key, or an error code. */
 function placeOf(
-  parts: FindCoordinatorParts,
+  deps: FindCoordinatorDependencies,
   context: RequestContext,
   type: number,
   key: string,
@@ -97,27 +97,27 @@ function placeOf(
   switch (type) {
     case GROUP_KEY:
       if (!context.isAuthorized('DESCRIBE', 'GROUP', key)) return ErrorCode.GROUP_AUTHORIZATION_FAILED;
-      return { topic: CONSUMER_OFFSETS_TOPIC, partition: parts.partitionForGroup(key) };
+      return { topic: CONSUMER_OFFSETS_TOPIC, partition: deps.partitionForGroup(key) };
     case TRANSACTION_KEY:
       if (!context.isAuthorized('DESCRIBE', 'TRANSACTIONAL_ID', key))
         return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
-      return { topic: TRANSACTION_STATE_TOPIC, partition: parts.partitionForTransaction(key) };
+      return { topic: TRANSACTION_STATE_TOPIC, partition: deps.partitionForTransaction(key) };
     case SHARE_KEY: {
       if (context.apiVersion < SHARE_KEYS_VERSION) return ErrorCode.INVALID_REQUEST;
       if (!context.isAuthorizedForCluster('CLUSTER_ACTION')) throw new ApiError(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
       const share = parseSharePartitionKey(key);
       if (share === null) return ErrorCode.INVALID_REQUEST;
-      return { topic: SHARE_GROUP_STATE_TOPIC, partition: parts.partitionForShare(share) };
+      return { topic: SHARE_GROUP_STATE_TOPIC, partition: deps.partitionForShare(share) };
     }
     default:
       throw new ApiError(ErrorCode.INVALID_REQUEST);
   }
 }
 
-function find(parts: FindCoordinatorParts, context: RequestContext, type: number, key: string): Found {
-  const place = placeOf(parts, context, type, key);
+function find(deps: FindCoordinatorDependencies, context: RequestContext, type: number, key: string): Found {
+  const place = placeOf(deps, context, type, key);
   if (typeof place === 'number') return { errorCode: place, node: NO_NODE };
-  const { metadata, autoTopicCreation } = parts;
+  const { metadata, autoTopicCreation } = deps;
   const topic = metadata.topic(place.topic);
   if (topic === undefined) {
     autoTopicCreation.request([place.topic]);

@@ -23,7 +23,7 @@ import type { ReplicaSet } from '../replica/replica-set.ts';
 
 const HIGH_WATERMARK = -1;
 
-interface DeleteRecordsParts {
+interface DeleteRecordsDependencies {
   readonly logs: LogManager;
   readonly metadata: MetadataCache;
   readonly replicas: ReplicaSet;
@@ -35,7 +35,7 @@ export function deleteRecordsHandler({
   metadata,
   replicas,
   purgatory,
-}: DeleteRecordsParts): HandlerOf<typeof deleteRecordsApi> {
+}: DeleteRecordsDependencies): HandlerOf<typeof deleteRecordsApi> {
   return {
     api: deleteRecordsApi,
     handle: (context, request) => {

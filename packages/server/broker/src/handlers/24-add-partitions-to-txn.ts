@@ -22,12 +22,12 @@ import type { MetadataCache } from '../metadata/metadata-cache.ts';
 const PRODUCER_FENCED_VERSION = 2;
 const BROKER_VERSION = 4;
 
-interface AddPartitionsParts {
+interface AddPartitionsDependencies {
   readonly transactions: TransactionCoordinatorHost;
   readonly metadata: MetadataCache;
 }
 
-export function addPartitionsToTxnHandler(parts: AddPartitionsParts): HandlerOf<typeof addPartitionsToTxnApi> {
+export function addPartitionsToTxnHandler(deps: AddPartitionsDependencies): HandlerOf<typeof addPartitionsToTxnApi> {
   return {
     api: addPartitionsToTxnApi,
     handle: async (context, request) => {
@@ -37,7 +37,7 @@ export function addPartitionsToTxnHandler(parts: AddPartitionsParts): HandlerOf<
       const results = await handleEach(
         context,
         transactionsOf(request, context),
-        (transaction) => add(parts, context, transaction),
+        (transaction) => add(deps, context, transaction),
         (transaction, errorCode) => resultOf(transaction, () => errorCode),
       );
       return isFromBroker
@@ -67,7 +67,7 @@ function transactionsOf(request: AddPartitionsToTxnRequest, context: RequestCont
 }
 
 async function add(
-  { transactions, metadata }: AddPartitionsParts,
+  { transactions, metadata }: AddPartitionsDependencies,
   context: RequestContext,
   transaction: AddPartitionsToTxnTransaction,
 ): Promise<AddPartitionsToTxnResult> {

@@ -17,7 +17,7 @@ import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { CONSUMER_OFFSETS_TOPIC } from '../metadata/internal-topics.ts';
 
-interface TxnOffsetCommitParts {
+interface TxnOffsetCommitDependencies {
   readonly groups: GroupCoordinatorHost;
   readonly partitionFor: (groupId: string) => number;
   readonly topics: TopicsView;
@@ -26,8 +26,8 @@ interface TxnOffsetCommitParts {
 
 const NO_SEQUENCE = -1;
 
-export function txnOffsetCommitHandler(parts: TxnOffsetCommitParts): HandlerOf<typeof txnOffsetCommitApi> {
-  const { groups, topics } = parts;
+export function txnOffsetCommitHandler(deps: TxnOffsetCommitDependencies): HandlerOf<typeof txnOffsetCommitApi> {
+  const { groups, topics } = deps;
   const refuse = (
     context: RequestContext,
     commit: TxnOffsetCommitRequest,
@@ -44,14 +44,14 @@ export function txnOffsetCommitHandler(parts: TxnOffsetCommitParts): HandlerOf<t
       const plan = planTxnOffsetCommit(request, context.apiVersion, topics, (topic) =>
         context.isAuthorized('READ', 'TOPIC', topic),
       );
-      return plan.finish(plan.forward === null ? null : await commit(parts, context, plan.forward));
+      return plan.finish(plan.forward === null ? null : await commit(deps, context, plan.forward));
     },
     failure: (request, errorCode, context) => refuse(context, request, errorCode),
   };
 }
 
 async function commit(
-  { groups, partitionFor, verification }: TxnOffsetCommitParts,
+  { groups, partitionFor, verification }: TxnOffsetCommitDependencies,
   context: RequestContext,
   request: TxnOffsetCommitRequest,
 ): Promise<TxnOffsetCommitResponse> {

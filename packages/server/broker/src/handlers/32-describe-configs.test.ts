@@ -5,7 +5,7 @@ import { BrokerConfig, ConfigResourceType, DynamicBrokerConfig } from '@skarab/c
 import { brokerDocumentation, groupDocumentation, topicDocumentation } from '@skarab/config/documentation';
 import { ErrorCode, newDescribeConfigsRequest, newDescribeConfigsResource } from '@skarab/protocol';
 import type { RequestContext } from '../dispatch/request-context.ts';
-import { type DescribeConfigsParts, describeConfigsHandler } from './32-describe-configs.ts';
+import { type DescribeConfigsDependencies, describeConfigsHandler } from './32-describe-configs.ts';
 
 const { TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS, GROUP } = ConfigResourceType;
 
@@ -22,14 +22,14 @@ const properties = new Map([
 /** Returns the documentation of the configurations of a resource, by name. */
 async function documentation(resourceType: number, name: string, includeDocumentation: boolean) {
   const image = { configs: { get: () => new Map() }, topics: { byName: new Map([['t', {}]]) } };
-  const parts = {
+  const deps = {
     nodeId: 1,
     metadata: { image },
     broker: new DynamicBrokerConfig(BrokerConfig.fromProperties(properties)),
     logLevels: new LogLevels('INFO'),
     clock: systemClock,
   };
-  const handler = describeConfigsHandler(parts as unknown as DescribeConfigsParts);
+  const handler = describeConfigsHandler(deps as unknown as DescribeConfigsDependencies);
   const access = { needDecisions: () => {}, isAuthorized: () => true, isAuthorizedForCluster: () => true };
   const context = access as unknown as RequestContext;
   const resources = [newDescribeConfigsResource({ resourceType, resourceName: name, configurationKeys: null })];
@@ -72,7 +72,7 @@ test('returns empty documentation for loggers in either case', async () => {
 });
 
 test('repeats the error message for each resource, unless there are too many', () => {
-  const { failure } = describeConfigsHandler({} as unknown as DescribeConfigsParts);
+  const { failure } = describeConfigsHandler({} as unknown as DescribeConfigsDependencies);
   const textsFor = (count: number) => {
     const resources = Array.from({ length: count }, () => newDescribeConfigsResource({ resourceType: TOPIC }));
     const request = newDescribeConfigsRequest({ resources });

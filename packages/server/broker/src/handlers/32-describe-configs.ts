@@ -39,7 +39,7 @@ import type { RequestContext } from '../dispatch/request-context.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 
 /** Dependencies on a broker or on a controller (KIP-919). */
-export interface DescribeConfigsParts {
+export interface DescribeConfigsDependencies {
   readonly nodeId: number;
   readonly metadata: Pick<MetadataCache, 'image'>;
   readonly broker: DynamicBrokerConfig;
@@ -61,7 +61,7 @@ const DESCRIBED: ReadonlySet<number> = new Set(
   Object.values(ConfigResourceType).filter((type) => type !== ConfigResourceType.UNKNOWN),
 );
 
-export function describeConfigsHandler(parts: DescribeConfigsParts): HandlerOf<typeof describeConfigsApi> {
+export function describeConfigsHandler(deps: DescribeConfigsDependencies): HandlerOf<typeof describeConfigsApi> {
   return {
     api: describeConfigsApi,
     handle: async (context, request) => {
@@ -76,12 +76,12 @@ export function describeConfigsHandler(parts: DescribeConfigsParts): HandlerOf<t
         );
       const documentationOf = request.includeDocumentation ? await loadDocumentation() : undefined;
       const describe = (resource: DescribeConfigsResource): DescribeConfigsResult =>
-        describeResource(parts, context, resource, {
+        describeResource(deps, context, resource, {
           names: resource.configurationKeys,
           includeSynonyms: request.includeSynonyms,
           documentation: documentationOf?.(resource.resourceType),
         });
-      const results = await finishInTurns(describeAll(request.resources, describe, parts.clock), parts.clock);
+      const results = await finishInTurns(describeAll(request.resources, describe, deps.clock), deps.clock);
       return newDescribeConfigsResponse({ results });
     },
     failure: ({ resources }, errorCode) => {
@@ -118,7 +118,7 @@ function* describeAll(
 }
 
 function describeResource(
-  parts: DescribeConfigsParts,
+  deps: DescribeConfigsDependencies,
   context: RequestContext,
   { resourceType, resourceName }: DescribeConfigsResource,
   options: DescribeOptions,
@@ -127,7 +127,7 @@ function describeResource(
   const denial = authorizationError(context, resourceType, resourceName);
   if (denial !== ErrorCode.NONE) return { ...result, errorCode: denial };
   try {
-    const entries = describe(parts, resourceType, resourceName, options);
+    const entries = describe(deps, resourceType, resourceName, options);
     result.configs = entries.map((entry) => ({
       ...entry,
       synonyms: entry.synonyms.map((synonym) => ({ ...synonym })),
@@ -157,12 +157,12 @@ function authorizationError(context: RequestContext, type: number, name: string)
 }
 
 function describe(
-  parts: DescribeConfigsParts,
+  deps: DescribeConfigsDependencies,
   type: number,
   name: string,
   options: DescribeOptions,
 ): DescribedConfig[] {
-  const { metadata, broker, nodeId } = parts;
+  const { metadata, broker, nodeId } = deps;
   const overrides = metadata.image.configs.get(type as ConfigResourceType, name);
   switch (type) {
     case ConfigResourceType.TOPIC: {
@@ -192,7 +192,7 @@ function describe(
       return describeGroup(overrides, broker, options);
     default:
       checkLoggerName(name, nodeId);
-      return describeLoggers(parts.logLevels, options.names ?? null);
+      return describeLoggers(deps.logLevels, options.names ?? null);
   }
 }
 

@@ -11,12 +11,12 @@ import {
   newAlterConfigsResponseAlterConfigsResourceResponse,
 } from '@skarab/protocol';
 import { alterResources } from '../config/alter-resources.ts';
-import { type AlterationCheckParts, checkAlterations, setAlterations } from '../config/alteration-check.ts';
+import { type AlterationCheckDependencies, checkAlterations, setAlterations } from '../config/alteration-check.ts';
 import { alterConfigsAccess, controllerContext } from '../controller/access.ts';
 import type { HandlerOf } from '../dispatch/api-handler.ts';
 
 export function alterConfigsHandler(
-  parts: AlterationCheckParts,
+  deps: AlterationCheckDependencies,
   controller: ControllerApi,
 ): HandlerOf<typeof alterConfigsApi> {
   return {
@@ -25,7 +25,7 @@ export function alterConfigsHandler(
       const access = alterConfigsAccess(context, request.resources);
       const mayAlterCluster = () => context.isAuthorizedForCluster('ALTER_CONFIGS');
       const outcomes = checkAlterations(
-        { ...parts, mayAlterCluster, stored: () => new Map() },
+        { ...deps, mayAlterCluster, stored: () => new Map() },
         request.resources.map(setAlterations),
       );
       const alter = async (resources: AlterConfigsRequest['resources']) =>

@@ -18,7 +18,7 @@ import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import type { DirectoryMover } from '../replica/directory-mover.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
 
-interface AlterReplicaLogDirsParts {
+interface AlterReplicaLogDirsDependencies {
   readonly logs: LogManager;
   readonly metadata: MetadataCache;
   readonly replicas: ReplicaSet;
@@ -26,13 +26,13 @@ interface AlterReplicaLogDirsParts {
   readonly isCordoned: (directory: string) => boolean;
 }
 
-export function alterReplicaLogDirsHandler(parts: AlterReplicaLogDirsParts): HandlerOf<typeof alterReplicaLogDirsApi> {
+export function alterReplicaLogDirsHandler(deps: AlterReplicaLogDirsDependencies): HandlerOf<typeof alterReplicaLogDirsApi> {
   return {
     api: alterReplicaLogDirsApi,
     handle: (context, request) => {
       const mayAlter = context.isAuthorizedForCluster('ALTER');
       return respond(request, (path, topic, partition) =>
-        mayAlter ? move(parts, path, topic, partition) : ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+        mayAlter ? move(deps, path, topic, partition) : ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
       );
     },
     failure: (request, errorCode) => respond(request, () => errorCode),
@@ -58,7 +58,7 @@ function respond(
 }
 
 function move(
-  { logs, metadata, replicas, mover, isCordoned }: AlterReplicaLogDirsParts,
+  { logs, metadata, replicas, mover, isCordoned }: AlterReplicaLogDirsDependencies,
   path: string,
   topic: string,
   index: number,

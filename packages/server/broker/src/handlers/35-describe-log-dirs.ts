@@ -20,7 +20,7 @@ import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
 import { PartitionNames } from './partition-names.ts';
 
-interface DescribeLogDirsParts {
+interface DescribeLogDirsDependencies {
   readonly logs: LogManager;
   readonly replicas: ReplicaSet;
   /** True for directories that accept no new replicas. */
@@ -30,7 +30,7 @@ interface DescribeLogDirsParts {
 
 type PartitionFilter = (topic: string, partition: number) => boolean;
 
-export function describeLogDirsHandler(parts: DescribeLogDirsParts): HandlerOf<typeof describeLogDirsApi> {
+export function describeLogDirsHandler(deps: DescribeLogDirsDependencies): HandlerOf<typeof describeLogDirsApi> {
   return {
     api: describeLogDirsApi,
     handle: (context, request) => {
@@ -39,8 +39,8 @@ export function describeLogDirsHandler(parts: DescribeLogDirsParts): HandlerOf<t
       const isRequested = filterOf(request);
       const hasLoad = asksForLoad(request);
       return newDescribeLogDirsResponse({
-        results: parts.logs.directories.describe().map(({ path }) => describe(parts, path, isRequested, hasLoad)),
-        ...(hasLoad && { unknownTaggedFields: writeCounters(BROKER_COUNTERS, parts.counters()) }),
+        results: deps.logs.directories.describe().map(({ path }) => describe(deps, path, isRequested, hasLoad)),
+        ...(hasLoad && { unknownTaggedFields: writeCounters(BROKER_COUNTERS, deps.counters()) }),
       });
     },
     failure: (_request, errorCode) => newDescribeLogDirsResponse({ errorCode }),
@@ -55,7 +55,7 @@ function filterOf(request: DescribeLogDirsRequest): PartitionFilter {
 }
 
 function describe(
-  { logs, replicas, isCordoned }: DescribeLogDirsParts,
+  { logs, replicas, isCordoned }: DescribeLogDirsDependencies,
   directory: string,
   isRequested: PartitionFilter,
   hasLoad: boolean,

@@ -13,13 +13,13 @@ import {
   newIncrementalAlterConfigsResponseAlterConfigsResourceResponse,
 } from '@skarab/protocol';
 import { alterResources } from '../config/alter-resources.ts';
-import { type AlterationCheckParts, checkAlterations } from '../config/alteration-check.ts';
+import { type AlterationCheckDependencies, checkAlterations } from '../config/alteration-check.ts';
 import { alterLoggerLevels } from '../config/logger-levels.ts';
 import { alterConfigsAccess, controllerContext } from '../controller/access.ts';
 import type { HandlerOf } from '../dispatch/api-handler.ts';
 
 export function incrementalAlterConfigsHandler(
-  parts: AlterationCheckParts & { readonly logLevels: LogLevels },
+  deps: AlterationCheckDependencies & { readonly logLevels: LogLevels },
   controller: ControllerApi,
 ): HandlerOf<typeof incrementalAlterConfigsApi> {
   return {
@@ -28,13 +28,13 @@ export function incrementalAlterConfigsHandler(
       const access = alterConfigsAccess(context, request.resources);
       const mayAlterCluster = () => context.isAuthorizedForCluster('ALTER_CONFIGS');
       const loggers = {
-        nodeId: parts.nodeId,
-        levels: parts.logLevels,
+        nodeId: deps.nodeId,
+        levels: deps.logLevels,
         mayAlter: mayAlterCluster,
         validateOnly: request.validateOnly,
       };
       const outcomes = checkAlterations(
-        { ...parts, mayAlterCluster, alterLoggers: (resource) => alterLoggerLevels(loggers, resource) },
+        { ...deps, mayAlterCluster, alterLoggers: (resource) => alterLoggerLevels(loggers, resource) },
         request.resources,
       );
       const alter = async (resources: IncrementalAlterConfigsRequest['resources']) => {

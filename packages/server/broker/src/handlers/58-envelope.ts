@@ -25,7 +25,7 @@ import { RequestContext } from '../dispatch/request-context.ts';
 import { runHandler } from '../dispatch/run-handler.ts';
 import type { ServedApi, ServedApis } from '../dispatch/served-apis.ts';
 
-interface EnvelopeParts {
+interface EnvelopeDependencies {
   readonly apis: ServedApis;
   readonly authorizer: Authorizer;
   readonly clock: Clock;
@@ -35,31 +35,31 @@ interface EnvelopeParts {
 const LENGTH_BYTES = 4;
 
 /** Walk: create-topics 5 — unwraps the request on the active controller and calls its handler. */
-export function envelopeHandler(parts: EnvelopeParts): HandlerOf<typeof envelopeApi> {
+export function envelopeHandler(deps: EnvelopeDependencies): HandlerOf<typeof envelopeApi> {
   return {
     api: envelopeApi,
     handle: (context, envelope) => {
       if (!context.isAuthorizedForCluster('CLUSTER_ACTION')) throw new ApiError(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
       const principal = principalOf(envelope);
       const host = hostOf(envelope.clientHostAddress);
-      const { api, frame, request } = innerRequest(parts.apis, envelope.requestData);
+      const { api, frame, request } = innerRequest(deps.apis, envelope.requestData);
       const { apiKey, apiVersion, header } = frame;
       const { correlationId, clientId } = header;
       const inner = { apiKey, apiVersion, correlationId, clientId, frameBytes: envelope.requestData.length };
       const peer = { principal, host };
-      const { authorizer, clock, logger } = parts;
+      const { authorizer, clock, logger } = deps;
       const forwarded = new RequestContext(context.connection, inner, authorizer, clock, logger, peer);
-      return respond(parts, api, forwarded, request);
+      return respond(deps, api, forwarded, request);
     },
     failure: (_request, errorCode) => newEnvelopeResponse({ errorCode, responseData: null }),
   };
 }
 
-function respond(parts: EnvelopeParts, api: ServedApi, context: RequestContext, request: object) {
+function respond(deps: EnvelopeDependencies, api: ServedApi, context: RequestContext, request: object) {
   const { correlationId, apiKey, apiVersion } = context;
   const encode = (message: object) =>
     encodeResponseFrame(correlationId, apiKey, apiVersion, api.handler.api.encodeResponse, message);
-  const handled = { handler: api.handler, context, request, logger: parts.logger, encode };
+  const handled = { handler: api.handler, context, request, logger: deps.logger, encode };
   return new Promise<EnvelopeResponse>((resolve, reject) => {
     runHandler(handled, (chunks, error) => {
       // The broker looks up the active controller and sends the envelope again. Its client does not notice.

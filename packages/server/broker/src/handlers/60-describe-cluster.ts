@@ -17,29 +17,29 @@ import type { NodeEndpoint } from '../metadata/metadata-cache.ts';
 const ENDPOINT_BROKERS = 1;
 const ENDPOINT_CONTROLLERS = 2;
 
-interface DescribeClusterParts {
+interface DescribeClusterDependencies {
   readonly clusterId: string;
   readonly describes: 'brokers' | 'controllers';
   readonly endpoints: (listenerName: string, includeFenced: boolean) => readonly NodeEndpoint[];
   readonly controllerId: () => number;
 }
 
-export function describeClusterHandler(parts: DescribeClusterParts): HandlerOf<typeof describeClusterApi> {
-  const endpointType = parts.describes === 'brokers' ? ENDPOINT_BROKERS : ENDPOINT_CONTROLLERS;
+export function describeClusterHandler(deps: DescribeClusterDependencies): HandlerOf<typeof describeClusterApi> {
+  const endpointType = deps.describes === 'brokers' ? ENDPOINT_BROKERS : ENDPOINT_CONTROLLERS;
   return {
     api: describeClusterApi,
     handle: (context, request) => {
-      if (parts.describes === 'controllers' && !context.isAuthorizedForCluster('ALTER'))
+      if (deps.describes === 'controllers' && !context.isAuthorizedForCluster('ALTER'))
         throw new ApiError(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
       if (request.endpointType !== endpointType)
-        return mismatch(request.endpointType, parts.describes, context.apiVersion);
+        return mismatch(request.endpointType, deps.describes, context.apiVersion);
       const wantsOperations = request.includeClusterAuthorizedOperations;
       const mayDescribe = wantsOperations && context.isAuthorizedForCluster('DESCRIBE');
-      const nodes = parts.endpoints(context.listenerName, request.includeFencedBrokers);
-      const controllerId = parts.controllerId();
+      const nodes = deps.endpoints(context.listenerName, request.includeFencedBrokers);
+      const controllerId = deps.controllerId();
       return newDescribeClusterResponse({
         endpointType,
-        clusterId: parts.clusterId,
+        clusterId: deps.clusterId,
         controllerId: nodes.some((node) => node.nodeId === controllerId) ? controllerId : -1,
         brokers: nodes.map((node) => ({
           brokerId: node.nodeId,

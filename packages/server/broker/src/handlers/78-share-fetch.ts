@@ -111,7 +111,7 @@ function partitionsOf(consumers: ShareConsumers, { topics }: ShareFetchRequest):
   );
 }
 
-interface ShareFetchCallParts {
+interface ShareFetchCallDependencies {
   readonly consumers: ShareConsumers;
   readonly context: RequestContext;
   readonly request: ShareFetchRequest;
@@ -133,15 +133,15 @@ class ShareFetchCall {
   readonly #isRenew: boolean;
   readonly #maxBytes: number;
 
-  constructor(parts: ShareFetchCallParts) {
-    this.#consumers = parts.consumers;
-    this.#context = parts.context;
-    this.#request = parts.request;
-    this.#groupId = parts.groupId;
-    this.#memberId = parts.memberId;
-    this.#fetch = parts.fetch;
-    this.#isRenew = parts.isRenew;
-    this.#maxBytes = parts.maxResponseBytes;
+  constructor(deps: ShareFetchCallDependencies) {
+    this.#consumers = deps.consumers;
+    this.#context = deps.context;
+    this.#request = deps.request;
+    this.#groupId = deps.groupId;
+    this.#memberId = deps.memberId;
+    this.#fetch = deps.fetch;
+    this.#isRenew = deps.isRenew;
+    this.#maxBytes = deps.maxResponseBytes;
   }
 
   async run(): Promise<ShareFetchResponse> {

@@ -28,7 +28,7 @@ const MISSING_INTERNAL_TOPICS = 3;
 /** The response names the errors of this many topics. */
 const MAX_SHOWN_ERRORS = 3;
 
-interface StreamsGroupHeartbeatParts {
+interface StreamsGroupHeartbeatDependencies {
   readonly groups: GroupCoordinatorHost;
   readonly isEnabled: () => boolean;
   readonly topicCreation: StreamsTopicCreation;
@@ -36,7 +36,7 @@ interface StreamsGroupHeartbeatParts {
 }
 
 export function streamsGroupHeartbeatHandler(
-  parts: StreamsGroupHeartbeatParts,
+  deps: StreamsGroupHeartbeatDependencies,
 ): HandlerOf<typeof streamsGroupHeartbeatApi> {
   const failed = (errorCode: ErrorCode, errorMessage: string | null = null): StreamsGroupHeartbeatResponse =>
     newStreamsGroupHeartbeatResponse({ errorCode, errorMessage });
@@ -44,7 +44,7 @@ export function streamsGroupHeartbeatHandler(
     api: streamsGroupHeartbeatApi,
     handle: async (context, request) => {
       const { groupId } = request;
-      if (!parts.isEnabled()) return failed(ErrorCode.UNSUPPORTED_VERSION);
+      if (!deps.isEnabled()) return failed(ErrorCode.UNSUPPORTED_VERSION);
       if (!context.isAuthorized('READ', 'GROUP', groupId)) return failed(ErrorCode.GROUP_AUTHORIZATION_FAILED);
       const topics = topologyTopics(request.topology?.subtopologies);
       const internal = topics.filter(isInternalTopic);
@@ -61,13 +61,13 @@ export function streamsGroupHeartbeatHandler(
         );
       if (!topics.every((topic) => context.isAuthorized('DESCRIBE', 'TOPIC', topic)))
         return failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-      const { response, topicsToCreate } = await parts.groups.send('streamsGroupHeartbeat', context, request);
+      const { response, topicsToCreate } = await deps.groups.send('streamsGroupHeartbeat', context, request);
       if (topicsToCreate.length > 0) {
         // The group has changed, so the request must not run again.
         await context.whenDecided('CREATE', 'CLUSTER', () => [CLUSTER_NAME], 'if allowed');
         if (context.isRemotelyAuthorized && !context.isAuthorizedForCluster('CREATE', 'if allowed'))
           await context.whenDecided('CREATE', 'TOPIC', () => topicsToCreate.map(({ name }) => name));
-        createTopics(parts, context, groupId, response, topicsToCreate);
+        createTopics(deps, context, groupId, response, topicsToCreate);
       }
       return response;
     },
@@ -76,7 +76,7 @@ export function streamsGroupHeartbeatHandler(
 }
 
 function createTopics(
-  { topicCreation, heartbeatIntervalMs }: StreamsGroupHeartbeatParts,
+  { topicCreation, heartbeatIntervalMs }: StreamsGroupHeartbeatDependencies,
   context: RequestContext,
   groupId: string,
   response: StreamsGroupHeartbeatResponse,

@@ -26,7 +26,7 @@ import type { EndOffsets } from '../share/end-offsets.ts';
 import type { ShareConsumers } from '../share/share-consumers.ts';
 import type { SharePersister } from '../share/share-persister.ts';
 
-interface ShareOffsetsParts {
+interface ShareOffsetsDependencies {
   readonly groups: GroupCoordinatorHost;
   readonly consumers: ShareConsumers;
   readonly persister: SharePersister;
@@ -42,7 +42,7 @@ interface RequestedTopic {
 const UNKNOWN = { startOffset: -1n, lag: -1n };
 
 export function describeShareGroupOffsetsHandler(
-  parts: ShareOffsetsParts,
+  deps: ShareOffsetsDependencies,
 ): HandlerOf<typeof describeShareGroupOffsetsApi> {
   const failed = (groupId: string, errorCode: ErrorCode): DescribedGroup => newDescribedGroup({ groupId, errorCode });
   return {
@@ -52,10 +52,10 @@ export function describeShareGroupOffsetsHandler(
         context,
         request.groups,
         (group) => {
-          if (!parts.consumers.isEnabled) return failed(group.groupId, ErrorCode.UNSUPPORTED_VERSION);
+          if (!deps.consumers.isEnabled) return failed(group.groupId, ErrorCode.UNSUPPORTED_VERSION);
           if (!context.isAuthorized('DESCRIBE', 'GROUP', group.groupId))
             return failed(group.groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED);
-          return group.topics === null ? describeAll(parts, context, group) : describeSome(parts, context, group);
+          return group.topics === null ? describeAll(deps, context, group) : describeSome(deps, context, group);
         },
         ({ groupId }, errorCode) =>
           newDescribedGroup({ groupId, errorCode, errorMessage: defaultErrorMessage(errorCode) }),
@@ -69,7 +69,7 @@ export function describeShareGroupOffsetsHandler(
 
 /** Describes all partitions that have a state, except those of topics for which the client is not authorized. */
 async function describeAll(
-  { groups, consumers, ...parts }: ShareOffsetsParts,
+  { groups, consumers, ...deps }: ShareOffsetsDependencies,
   context: RequestContext,
   { groupId }: RequestedGroup,
 ): Promise<DescribedGroup> {
@@ -81,12 +81,12 @@ async function describeAll(
     const isShown = topicName !== undefined && context.isAuthorized('DESCRIBE', 'TOPIC', topicName);
     return isShown ? [{ topicName, topicId, partitions }] : [];
   });
-  const topics = await describeTopics(parts, context, groupId, requested);
+  const topics = await describeTopics(deps, context, groupId, requested);
   return newDescribedGroup({ groupId, topics });
 }
 
 async function describeSome(
-  { consumers, ...parts }: ShareOffsetsParts,
+  { consumers, ...deps }: ShareOffsetsDependencies,
   context: RequestContext,
   { groupId, topics }: RequestedGroup,
 ): Promise<DescribedGroup> {
@@ -111,12 +111,12 @@ async function describeSome(
     else if (topicId === undefined) unknown.push(unavailable({}));
     else known.push({ topicName, topicId, partitions });
   }
-  const described = await describeTopics(parts, context, groupId, known);
+  const described = await describeTopics(deps, context, groupId, known);
   return newDescribedGroup({ groupId, topics: [...described, ...unknown, ...forbidden] });
 }
 
 function describeTopics(
-  parts: Pick<ShareOffsetsParts, 'persister' | 'endOffsets'>,
+  deps: Pick<ShareOffsetsDependencies, 'persister' | 'endOffsets'>,
   context: RequestContext,
   groupId: string,
   topics: readonly RequestedTopic[],
@@ -124,7 +124,7 @@ function describeTopics(
   return handleEach(
     context,
     topics,
-    (topic) => describeTopic(parts, groupId, topic),
+    (topic) => describeTopic(deps, groupId, topic),
     ({ topicName, topicId, partitions }, errorCode) => {
       const errorMessage = defaultErrorMessage(errorCode);
       const failed = partitions.map((partitionIndex) =>
@@ -136,16 +136,16 @@ function describeTopics(
 }
 
 async function describeTopic(
-  parts: Pick<ShareOffsetsParts, 'persister' | 'endOffsets'>,
+  deps: Pick<ShareOffsetsDependencies, 'persister' | 'endOffsets'>,
   groupId: string,
   { topicName, topicId, partitions }: RequestedTopic,
 ) {
-  const described = partitions.map((partition) => describePartition(parts, groupId, topicName, topicId, partition));
+  const described = partitions.map((partition) => describePartition(deps, groupId, topicName, topicId, partition));
   return newDescribedTopic({ topicName, topicId, partitions: await Promise.all(described) });
 }
 
 async function describePartition(
-  { persister, endOffsets }: Pick<ShareOffsetsParts, 'persister' | 'endOffsets'>,
+  { persister, endOffsets }: Pick<ShareOffsetsDependencies, 'persister' | 'endOffsets'>,
   groupId: string,
   topicName: string,
   topicId: string,

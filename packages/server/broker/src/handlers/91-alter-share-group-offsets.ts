@@ -21,7 +21,7 @@ import type { RequestContext } from '../dispatch/request-context.ts';
 import type { ShareConsumers } from '../share/share-consumers.ts';
 import type { SharePersister } from '../share/share-persister.ts';
 
-interface AlterShareOffsetsParts {
+interface AlterShareOffsetsDependencies {
   readonly groups: GroupCoordinatorHost;
   readonly consumers: ShareConsumers;
   readonly persister: SharePersister;
@@ -30,9 +30,9 @@ interface AlterShareOffsetsParts {
 type TopicResponse = AlteredOffsets['topics'][number];
 
 export function alterShareGroupOffsetsHandler(
-  parts: AlterShareOffsetsParts,
+  deps: AlterShareOffsetsDependencies,
 ): HandlerOf<typeof alterShareGroupOffsetsApi> {
-  const { groups, consumers } = parts;
+  const { groups, consumers } = deps;
   const errorResponse = (
     errorCode: ErrorCode,
     errorMessage = defaultErrorMessage(errorCode),
@@ -48,7 +48,7 @@ export function alterShareGroupOffsetsHandler(
       const altered = await groups.alterShareOffsets({ ...request, topics });
       if (altered.errorCode !== ErrorCode.NONE)
         return errorResponse(altered.errorCode, altered.errorMessage ?? undefined);
-      const responses = await initialize(parts, altered);
+      const responses = await initialize(deps, altered);
       const failed = request.topics.flatMap((topic) => {
         const errorCode = problems.get(topic)!;
         return errorCode === ErrorCode.NONE ? [] : [failedTopic(consumers, topic, errorCode)];
@@ -84,7 +84,7 @@ function withMessages(topic: TopicResponse): TopicResponse {
 
 /** Initializes the states at the share coordinator. The group records them only if all of them are initialized. */
 async function initialize(
-  { groups, persister }: AlterShareOffsetsParts,
+  { groups, persister }: AlterShareOffsetsDependencies,
   { topics, states }: AlteredOffsets,
 ): Promise<readonly TopicResponse[]> {
   if (states === null) return topics;

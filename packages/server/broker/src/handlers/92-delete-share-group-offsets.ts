@@ -16,7 +16,7 @@ import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { ShareConsumers } from '../share/share-consumers.ts';
 import type { SharePersister } from '../share/share-persister.ts';
 
-interface DeleteShareOffsetsParts {
+interface DeleteShareOffsetsDependencies {
   readonly groups: GroupCoordinatorHost;
   readonly consumers: ShareConsumers;
   readonly persister: SharePersister;
@@ -26,7 +26,7 @@ export function deleteShareGroupOffsetsHandler({
   groups,
   consumers,
   persister,
-}: DeleteShareOffsetsParts): HandlerOf<typeof deleteShareGroupOffsetsApi> {
+}: DeleteShareOffsetsDependencies): HandlerOf<typeof deleteShareGroupOffsetsApi> {
   const errorResponse = (
     errorCode: ErrorCode,
     errorMessage = defaultErrorMessage(errorCode),

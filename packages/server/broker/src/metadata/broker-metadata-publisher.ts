@@ -12,7 +12,7 @@ import type { ReplicaManager } from '../replica/replica-manager.ts';
 import { applyBrokerConfigs } from './dynamic-config-publisher.ts';
 import type { MetadataCache } from './metadata-cache.ts';
 
-interface BrokerMetadataPublisherParts {
+interface BrokerMetadataPublisherDependencies {
   readonly cache: MetadataCache;
   readonly replicas: Pick<ReplicaManager, 'stepsOf' | 'run' | 'onTopicConfigChanged' | 'onFirstMetadata'>;
   readonly config: DynamicBrokerConfig;
@@ -35,14 +35,14 @@ const SLICE_MS = 4;
 
 export class BrokerMetadataPublisher implements MetadataPublisher {
   readonly name = 'BrokerMetadataPublisher';
-  readonly #parts: BrokerMetadataPublisherParts;
+  readonly #deps: BrokerMetadataPublisherDependencies;
   readonly #queue: Update[] = [];
   readonly #waiting: { readonly offset: number; readonly resolve: () => void }[] = [];
   #isApplying = false;
   #isFirst = true;
 
-  constructor(parts: BrokerMetadataPublisherParts) {
-    this.#parts = parts;
+  constructor(deps: BrokerMetadataPublisherDependencies) {
+    this.#deps = deps;
   }
 
   onMetadataUpdate(delta: MetadataDelta, image: MetadataImage, _manifest: LoaderManifest): void {
@@ -51,18 +51,18 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   }
 
   onControllerChange(leader: LeaderAndEpoch): void {
-    this.#parts.onControllerChange(leader);
+    this.#deps.onControllerChange(leader);
   }
 
   /** Resolves once clients see the image of `offset` or a newer one. */
   whenPublished(offset: number): Promise<void> {
-    if (this.#parts.cache.image.provenance.lastContainedOffset >= offset) return Promise.resolve();
+    if (this.#deps.cache.image.provenance.lastContainedOffset >= offset) return Promise.resolve();
     return new Promise((resolve) => this.#waiting.push({ offset, resolve }));
   }
 
   /** Applies queued updates until one needs a later turn of the event loop, or the time slice is used up. */
   #applyNext(): void {
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     const start = clock.monotonicMs();
     while (!this.#isApplying && this.#queue.length > 0) {
       this.#isApplying = true;
@@ -73,13 +73,13 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
 
   /** Walk: metadata-record 8 — applies a change to the broker: configurations and replicas, then the metadata cache that clients see, and the coordinators. */
   #apply({ delta, image }: Update): void {
-    this.#parts.cache.newestImage = image;
+    this.#deps.cache.newestImage = image;
     this.#try('configurations', () => this.#applyConfigs(delta, image));
-    const steps = this.#parts.replicas.stepsOf(delta).map((step) => () => this.#try('replicas', step));
+    const steps = this.#deps.replicas.stepsOf(delta).map((step) => () => this.#try('replicas', step));
     let isSameTurn = true;
-    this.#parts.replicas.run(steps, () => {
+    this.#deps.replicas.run(steps, () => {
       this.#queue.shift();
-      if (this.#isFirst) this.#try('strays', () => this.#parts.replicas.onFirstMetadata());
+      if (this.#isFirst) this.#try('strays', () => this.#deps.replicas.onFirstMetadata());
       this.#isFirst = false;
       this.#publish(delta, image);
       if (isSameTurn) this.#isApplying = false;
@@ -93,7 +93,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     try {
       apply();
     } catch (error) {
-      this.#parts.logger.error({ part, error: stackOf(error) }, 'cannot apply part of a metadata update');
+      this.#deps.logger.error({ part, error: stackOf(error) }, 'cannot apply part of a metadata update');
     }
   }
 
@@ -103,12 +103,12 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
   }
 
   #publish(delta: MetadataDelta, image: MetadataImage): void {
-    this.#parts.cache.publish(image);
-    this.#try('listeners', () => this.#parts.onPublished(image, delta));
+    this.#deps.cache.publish(image);
+    this.#try('listeners', () => this.#deps.onPublished(image, delta));
     const deleted = delta.topics === null ? [] : [...delta.topics.deletedTopicIds];
     if (deleted.length > 0) {
       const topics = deleted.map((id) => ({ id, name: delta.image.topics.byId.get(id)?.name ?? '' }));
-      this.#try('deleted topics', () => this.#parts.onTopicsDeleted(topics));
+      this.#try('deleted topics', () => this.#deps.onTopicsDeleted(topics));
     }
     const { lastContainedOffset } = image.provenance;
     for (const waiting of this.#waiting.splice(0)) {
@@ -119,7 +119,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
 
   #applyConfigs(delta: MetadataDelta, image: MetadataImage): void {
     if (delta.configs === null) return;
-    const { config, replicas, logger } = this.#parts;
+    const { config, replicas, logger } = this.#deps;
     for (const { resource } of delta.configs.changedResources) {
       const { type, name } = resource;
       if (type === ConfigResourceType.TOPIC) replicas.onTopicConfigChanged(name);

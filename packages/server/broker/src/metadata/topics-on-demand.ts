@@ -20,7 +20,7 @@ import type { AutoTopicCreation } from './auto-topic-creation.ts';
 import { CONSUMER_OFFSETS_TOPIC, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from './internal-topics.ts';
 import type { MetadataCache } from './metadata-cache.ts';
 
-interface TopicsOnDemandParts {
+interface TopicsOnDemandDependencies {
   readonly metadata: MetadataCache;
   readonly creation: Pick<AutoTopicCreation, 'isEnabled' | 'request' | 'whenSettled'>;
   /** Resolves once clients see all committed metadata. */
@@ -44,16 +44,16 @@ const REQUESTED_TOPICS: Readonly<Record<number, (request: object) => readonly (s
 };
 
 /** Returns the same handlers, except that they find the topics that their requests need. */
-export function withTopicsOnDemand(handlers: readonly AnyApiHandler[], parts: TopicsOnDemandParts): AnyApiHandler[] {
+export function withTopicsOnDemand(handlers: readonly AnyApiHandler[], deps: TopicsOnDemandDependencies): AnyApiHandler[] {
   return handlers.map((handler) => {
     const { key } = handler.api;
     if (key !== ApiKey.FIND_COORDINATOR && REQUESTED_TOPICS[key] === undefined) return handler;
     return {
       ...handler,
       handle: (context, request) => {
-        const missing = missingTopics(parts, context, key, request);
+        const missing = missingTopics(deps, context, key, request);
         if (missing.length === 0) return handler.handle(context, request);
-        return create(parts, missing, originOf(context)).then(() => handler.handle(context, request));
+        return create(deps, missing, originOf(context)).then(() => handler.handle(context, request));
       },
     };
   });
@@ -61,7 +61,7 @@ export function withTopicsOnDemand(handlers: readonly AnyApiHandler[], parts: To
 
 /** Returns the topics that a request needs, that do not exist, and that its client may create. */
 function missingTopics(
-  { metadata, creation }: TopicsOnDemandParts,
+  { metadata, creation }: TopicsOnDemandDependencies,
   context: RequestContext,
   apiKey: number,
   request: object,
@@ -80,7 +80,7 @@ function missingTopics(
 
 /** Resolves once clients can use the topics, or after `MAX_WAIT_MS`. */
 async function create(
-  { creation, whenVisible, clock }: TopicsOnDemandParts,
+  { creation, whenVisible, clock }: TopicsOnDemandDependencies,
   names: readonly string[],
   client: RequestOrigin,
 ): Promise<void> {

@@ -15,10 +15,10 @@ import { addLoadTimes } from './load-time-metrics.ts';
 import { addLogMetrics } from './log-metrics.ts';
 import { addPartitionMetrics } from './partition-metrics.ts';
 import { addReplicaMetrics, addReplicationQuotas } from './replica-metrics.ts';
-import { addRequestPathMetrics, type RequestPathParts } from './request-path-metrics.ts';
+import { addRequestPathMetrics, type RequestPathDependencies } from './request-path-metrics.ts';
 import { addTopicMetrics } from './topic-metrics.ts';
 
-export interface BrokerMetricsParts extends RequestPathParts {
+export interface BrokerMetricsDependencies extends RequestPathDependencies {
   readonly nodeId: number;
   readonly metadata: MetadataCache;
   readonly replicas: ReplicaSet;
@@ -38,8 +38,8 @@ const STATES: Readonly<Record<LifecycleState, number>> = {
   stopped: 0,
 };
 
-export function addBrokerMetrics(metrics: MetricsRegistry, parts: BrokerMetricsParts): void {
-  const { nodeId, metadata, replicas, replication, lifecycle, logs, coordinators, clock } = parts;
+export function addBrokerMetrics(metrics: MetricsRegistry, deps: BrokerMetricsDependencies): void {
+  const { nodeId, metadata, replicas, replication, lifecycle, logs, coordinators, clock } = deps;
   addTopicMetrics(metrics, replicas);
   addPartitionMetrics(metrics, replicas, metadata, nodeId);
   addReplicaMetrics(metrics, replicas, replication);
@@ -48,7 +48,7 @@ export function addBrokerMetrics(metrics: MetricsRegistry, parts: BrokerMetricsP
   addGroupMetrics(metrics, { groups: coordinators.groups.view, endOffsets: coordinators.endOffsets, clock });
   addLoadTimes(metrics, 'group', coordinators.groups.driver, clock);
   addLoadTimes(metrics, 'transaction', coordinators.transactions.driver, clock);
-  addRequestPathMetrics(metrics, parts);
+  addRequestPathMetrics(metrics, deps);
   metrics.gauge(
     'kafka_server_kafkaserver_brokerstate',
     '1: starting, 3: running, 6: controlled shutdown, 0: stopped (BrokerState).',

@@ -8,7 +8,7 @@ import type { MetricsRegistry, Summary } from '@skarab/telemetry';
 import { eventLoopWait } from '../dispatch/request-metrics.ts';
 import { meterName } from './kafka-names.ts';
 
-interface ControllerMetricsParts {
+interface ControllerMetricsDependencies {
   readonly nodeId: number;
   readonly image: () => MetadataImage;
   /** -1 if there is no leader. */
@@ -30,7 +30,7 @@ export class ControllerMetrics implements MetadataPublisher {
   readonly #events: Summary;
   #uncleanElections = 0;
 
-  constructor(metrics: MetricsRegistry, { nodeId, image, leaderId, clock }: ControllerMetricsParts) {
+  constructor(metrics: MetricsRegistry, { nodeId, image, leaderId, clock }: ControllerMetricsDependencies) {
     const gauge = (name: string, help: string, read: () => number): void =>
       metrics.gauge(`kafka_controller_kafkacontroller_${name}`, help, read);
     const brokers = (isFenced: boolean): number =>

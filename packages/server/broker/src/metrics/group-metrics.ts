@@ -11,7 +11,7 @@ import type { EndOffsets } from '../share/end-offsets.ts';
 import { ConsumerLag, type GroupPosition } from './consumer-lag.ts';
 import { counted } from './counted-series.ts';
 
-interface GroupMetricsParts {
+interface GroupMetricsDependencies {
   readonly groups: Pick<GroupCoordinator, 'groups' | 'committedOffsets'>;
   readonly endOffsets: Pick<EndOffsets, 'of'>;
   readonly clock: Clock;
@@ -21,7 +21,7 @@ const PREFIX = 'kafka_coordinator_group_groupmetadatamanager_num';
 /** States of classic groups, as ListGroups names them. */
 const CLASSIC_STATES = ['PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead', 'Empty'];
 
-export function addGroupMetrics(metrics: MetricsRegistry, { groups, endOffsets, clock }: GroupMetricsParts): void {
+export function addGroupMetrics(metrics: MetricsRegistry, { groups, endOffsets, clock }: GroupMetricsDependencies): void {
   addStates(metrics, groups);
   const consumerLag = new ConsumerLag({
     committedOffsets: () => groups.committedOffsets(),
@@ -63,7 +63,7 @@ export function addGroupMetrics(metrics: MetricsRegistry, { groups, endOffsets, 
   );
 }
 
-function addStates(metrics: MetricsRegistry, coordinator: GroupMetricsParts['groups']): void {
+function addStates(metrics: MetricsRegistry, coordinator: GroupMetricsDependencies['groups']): void {
   const count = (matches: (group: { readonly type: string; readonly stateName: string }) => boolean): number => {
     let matching = 0;
     for (const group of coordinator.groups()) if (matches(group)) matching++;

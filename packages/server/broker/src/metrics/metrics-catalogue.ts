@@ -7,9 +7,9 @@ import { networkProbe } from '../node/network-probe.ts';
 import { watchEventLoop } from '../observability/event-loop-monitor.ts';
 import { watchProcess } from '../observability/process-metrics.ts';
 import { ChannelTraffic } from '../quorum/channel-traffic.ts';
-import { addTieringMetrics, type TieringMetricsParts } from '../tiering/tiering-metrics.ts';
+import { addTieringMetrics, type TieringMetricsDependencies } from '../tiering/tiering-metrics.ts';
 import { countAuthentications } from './authentication-metrics.ts';
-import { addBrokerMetrics, type BrokerMetricsParts } from './broker-metrics.ts';
+import { addBrokerMetrics, type BrokerMetricsDependencies } from './broker-metrics.ts';
 import { countClientMetrics } from './client-metrics-counts.ts';
 import { addConnectionMetrics } from './connection-metrics.ts';
 import { ControllerMetrics } from './controller-metrics.ts';
@@ -24,9 +24,9 @@ export function metricsCatalogue(): MetricsRegistry {
     logs: { cleaner: { metrics: {} } },
     coordinators: { groups: {}, transactions: {} },
     clock: systemClock,
-  } as unknown as BrokerMetricsParts;
+  } as unknown as BrokerMetricsDependencies;
   addBrokerMetrics(metrics, nothing);
-  addTieringMetrics(metrics, {} as TieringMetricsParts);
+  addTieringMetrics(metrics, {} as TieringMetricsDependencies);
   new ControllerMetrics(metrics, {
     nodeId: 0,
     image: () => undefined as never,

@@ -11,7 +11,7 @@ import type { Purgatory } from '../replica/purgatory.ts';
 import { meterName } from './kafka-names.ts';
 import { addQuotaMetrics } from './quota-metrics.ts';
 
-export interface RequestPathParts {
+export interface RequestPathDependencies {
   readonly purgatory: Purgatory;
   readonly sessions: FetchSessionCache;
   readonly quotas: ClientQuotas;
@@ -19,7 +19,7 @@ export interface RequestPathParts {
 
 export function addRequestPathMetrics(
   metrics: MetricsRegistry,
-  { purgatory, sessions, quotas }: RequestPathParts,
+  { purgatory, sessions, quotas }: RequestPathDependencies,
 ): void {
   metrics.gauge(
     'kafka_server_delayedoperationpurgatory_purgatorysize',

@@ -13,7 +13,7 @@ import { ClientQuotas } from '../quota/client-quotas.ts';
 import { quotaWindowsOf } from '../quota/quota-windows.ts';
 import { withTracing } from '../tracing/traced-handlers.ts';
 import { brokerHandlers } from './broker-handlers.ts';
-import type { BrokerOptions, CoordinatorParts } from './broker-stages.ts';
+import type { BrokerOptions, CoordinatorDependencies } from './broker-stages.ts';
 
 const FETCH_SESSION_EVICTION_MS = 120_000;
 
@@ -24,11 +24,11 @@ export interface BrokerApis {
   readonly sessions: FetchSessionCache;
 }
 
-export function createBrokerApis(options: BrokerOptions, parts: CoordinatorParts): BrokerApis {
+export function createBrokerApis(options: BrokerOptions, deps: CoordinatorDependencies): BrokerApis {
   const { config, controller, committedOffset, intercept, topicsOnDemand = false } = options;
   const { metrics, clock, random, logger } = options;
-  const { metadata, autoTopicCreation, replication, coordinators, publisher, requests, framePool } = parts;
-  const { clientMetrics, spans } = parts;
+  const { metadata, autoTopicCreation, replication, coordinators, publisher, requests, framePool } = deps;
+  const { clientMetrics, spans } = deps;
   const { current } = config;
   const quotas = new ClientQuotas({
     image: () => metadata.image.clientQuotas,
@@ -50,7 +50,7 @@ export function createBrokerApis(options: BrokerOptions, parts: CoordinatorParts
   const apis = new ServedApis(current.get('unstable.api.versions.enable'));
   const handlers = brokerHandlers({
     ...options,
-    ...parts,
+    ...deps,
     apis,
     authorizer,
     quotas,

@@ -46,7 +46,7 @@ import { SharePartitionManager } from '../share/share-partition-manager.ts';
 import { SharePersister } from '../share/share-persister.ts';
 import type { NodeLinks } from './node-links.ts';
 
-interface CoordinatorParts {
+interface CoordinatorDependencies {
   readonly config: DynamicBrokerConfig;
   readonly metadata: MetadataCache;
   /** Returns the latest metadata, even if it is not visible to clients yet. */
@@ -86,22 +86,22 @@ export class BrokerCoordinators {
   readonly #sharePeers: NodeChannels;
   readonly #endOffsetPeers: NodeChannels;
 
-  constructor(parts: CoordinatorParts) {
-    this.#markerPeers = peersFor(parts, 'transaction-markers');
-    this.#verificationPeers = peersFor(parts, 'transaction-verification');
-    this.#sharePeers = peersFor(parts, 'share-state', SHARE_STATE_REQUESTS_IN_FLIGHT);
-    this.#endOffsetPeers = peersFor(parts, 'end-offsets');
-    this.shares = createShares(parts);
-    this.sharePersister = createPersister(parts, this.shares, this.#sharePeers);
-    this.endOffsets = createEndOffsets(parts, this.#endOffsetPeers);
-    this.groups = createGroups(parts, this.sharePersister);
-    this.markers = this.#createMarkers(parts);
-    this.transactions = this.#createTransactions(parts);
-    this.verification = this.#createVerification(parts);
-    this.shareConsumers = createShareConsumers(parts, this.sharePersister);
-    parts.replicaManager.listen(CONSUMER_OFFSETS_TOPIC, listenerOf(this.groups.driver));
-    parts.replicaManager.listen(TRANSACTION_STATE_TOPIC, listenerOf(this.transactions.driver));
-    parts.replicaManager.listen(SHARE_GROUP_STATE_TOPIC, listenerOf(this.shares.driver));
+  constructor(deps: CoordinatorDependencies) {
+    this.#markerPeers = peersFor(deps, 'transaction-markers');
+    this.#verificationPeers = peersFor(deps, 'transaction-verification');
+    this.#sharePeers = peersFor(deps, 'share-state', SHARE_STATE_REQUESTS_IN_FLIGHT);
+    this.#endOffsetPeers = peersFor(deps, 'end-offsets');
+    this.shares = createShares(deps);
+    this.sharePersister = createPersister(deps, this.shares, this.#sharePeers);
+    this.endOffsets = createEndOffsets(deps, this.#endOffsetPeers);
+    this.groups = createGroups(deps, this.sharePersister);
+    this.markers = this.#createMarkers(deps);
+    this.transactions = this.#createTransactions(deps);
+    this.verification = this.#createVerification(deps);
+    this.shareConsumers = createShareConsumers(deps, this.sharePersister);
+    deps.replicaManager.listen(CONSUMER_OFFSETS_TOPIC, listenerOf(this.groups.driver));
+    deps.replicaManager.listen(TRANSACTION_STATE_TOPIC, listenerOf(this.transactions.driver));
+    deps.replicaManager.listen(SHARE_GROUP_STATE_TOPIC, listenerOf(this.shares.driver));
   }
 
   /** Called when an image has become visible to clients. */
@@ -134,7 +134,7 @@ export class BrokerCoordinators {
     this.#endOffsetPeers.close();
   }
 
-  #createMarkers({ replicas, purgatory, config, clock }: CoordinatorParts): TransactionMarkers {
+  #createMarkers({ replicas, purgatory, config, clock }: CoordinatorDependencies): TransactionMarkers {
     return new LocalMarkers({
       replicas,
       endInOffsets: (partition, end) => this.groups.endTransaction(partition, end),
@@ -144,8 +144,8 @@ export class BrokerCoordinators {
     });
   }
 
-  #createTransactions(parts: CoordinatorParts): TransactionCoordinatorHost {
-    const { config, replicas, producerIds, metadata, newestImage, clock, logger } = parts;
+  #createTransactions(deps: CoordinatorDependencies): TransactionCoordinatorHost {
+    const { config, replicas, producerIds, metadata, newestImage, clock, logger } = deps;
     const { current } = config;
     const log = new ReplicaCoordinatorLog(
       TRANSACTION_STATE_TOPIC,
@@ -180,7 +180,7 @@ export class BrokerCoordinators {
     return new TransactionCoordinatorHost({ transactions, log, markers, producerIds, clock, logger });
   }
 
-  #createVerification({ config, replicas, metadata, clock, logger }: CoordinatorParts): TransactionVerification {
+  #createVerification({ config, replicas, metadata, clock, logger }: CoordinatorDependencies): TransactionVerification {
     return new TransactionVerification({
       nodeId: config.current.nodeId,
       remote: remoteTransactions(this.#verificationPeers, logger),
@@ -199,8 +199,8 @@ export class BrokerCoordinators {
   }
 }
 
-function createGroups(parts: CoordinatorParts, persister: SharePersister): GroupCoordinatorHost {
-  const { config, replicas, newestImage, random, clock, logger } = parts;
+function createGroups(deps: CoordinatorDependencies, persister: SharePersister): GroupCoordinatorHost {
+  const { config, replicas, newestImage, random, clock, logger } = deps;
   const log = new ReplicaCoordinatorLog(
     CONSUMER_OFFSETS_TOPIC,
     replicas,
@@ -224,7 +224,7 @@ function createGroups(parts: CoordinatorParts, persister: SharePersister): Group
   });
 }
 
-function createShares({ config, replicas, metadata, clock, logger }: CoordinatorParts): ShareCoordinatorHost {
+function createShares({ config, replicas, metadata, clock, logger }: CoordinatorDependencies): ShareCoordinatorHost {
   const { current } = config;
   const log = new ReplicaCoordinatorLog(
     SHARE_GROUP_STATE_TOPIC,
@@ -254,7 +254,7 @@ function createShares({ config, replicas, metadata, clock, logger }: Coordinator
 }
 
 function createPersister(
-  { config, metadata, newestImage, autoTopicCreation, clock, logger }: CoordinatorParts,
+  { config, metadata, newestImage, autoTopicCreation, clock, logger }: CoordinatorDependencies,
   local: ShareCoordinatorHost,
   peers: NodeChannels,
 ): SharePersister {
@@ -272,13 +272,13 @@ function createPersister(
   });
 }
 
-function createEndOffsets({ config, replicas, newestImage }: CoordinatorParts, peers: NodeChannels): EndOffsets {
+function createEndOffsets({ config, replicas, newestImage }: CoordinatorDependencies, peers: NodeChannels): EndOffsets {
   const { nodeId } = config.current;
   return new EndOffsets({ nodeId, replicas, peers, leaderOf: (at) => leaderOf(newestImage(), at) });
 }
 
-function createShareConsumers(parts: CoordinatorParts, persister: SharePersister): ShareConsumers {
-  const { config, metadata, newestImage, replicas, purgatory, clock } = parts;
+function createShareConsumers(deps: CoordinatorDependencies, persister: SharePersister): ShareConsumers {
+  const { config, metadata, newestImage, replicas, purgatory, clock } = deps;
   return new ShareConsumers({
     partitions: new SharePartitionManager({
       replicas,
@@ -298,7 +298,7 @@ function hasShareGroups(image: MetadataImage): boolean {
   return (image.features.finalizedVersions.get(SHARE_VERSION_FEATURE) ?? 0) >= 1;
 }
 
-function peersFor({ config, newestImage, links }: CoordinatorParts, name: string, maxInFlight = 1): NodeChannels {
+function peersFor({ config, newestImage, links }: CoordinatorDependencies, name: string, maxInFlight = 1): NodeChannels {
   const { current } = config;
   const clientId = `${name}-${current.nodeId}`;
   const purpose = { clientId, maxInFlight, requestTimeoutMs: current.get('request.timeout.ms'), reconnect: RECONNECT };

@@ -92,9 +92,9 @@ import type { StreamsTopicCreation } from '../metadata/streams-topic-creation.ts
 import { loadCounters } from '../metrics/load-counters.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
 import { replicaSelectorOf } from '../replica/replica-selector.ts';
-import type { BrokerOptions, CoordinatorParts } from './broker-stages.ts';
+import type { BrokerOptions, CoordinatorDependencies } from './broker-stages.ts';
 
-interface BrokerHandlerParts extends BrokerOptions, CoordinatorParts {
+interface BrokerHandlerDependencies extends BrokerOptions, CoordinatorDependencies {
   readonly sessions: FetchSessionCache;
   readonly quotas: ClientQuotas;
   readonly authorizer: Authorizer;
@@ -103,14 +103,14 @@ interface BrokerHandlerParts extends BrokerOptions, CoordinatorParts {
   readonly apis: ServedApis;
 }
 
-export function brokerHandlers(parts: BrokerHandlerParts): AnyApiHandler[] {
-  const { clusterId, config, metadata, purgatory, sessions, logs, controller, autoTopicCreation, clock } = parts;
-  const { quotas, clientMetrics, replication } = parts;
+export function brokerHandlers(deps: BrokerHandlerDependencies): AnyApiHandler[] {
+  const { clusterId, config, metadata, purgatory, sessions, logs, controller, autoTopicCreation, clock } = deps;
+  const { quotas, clientMetrics, replication } = deps;
   const { replicas, mover } = replication;
   const { nodeId } = config.current;
-  const logLevels = parts.logger.levels;
-  const { groups, transactions, markers, verification } = parts.coordinators;
-  const { shares, shareConsumers, sharePersister, endOffsets } = parts.coordinators;
+  const logLevels = deps.logger.levels;
+  const { groups, transactions, markers, verification } = deps.coordinators;
+  const { shares, shareConsumers, sharePersister, endOffsets } = deps.coordinators;
   const partitionForGroup = (group: string): number => groups.partitionFor(group);
   const topics = cacheTopicsView(metadata);
   const stored = (name: string): ReadonlyMap<string, string> =>
@@ -122,7 +122,7 @@ export function brokerHandlers(parts: BrokerHandlerParts): AnyApiHandler[] {
   const isStreamsProtocolEnabled = (): boolean =>
     config.current.get('group.coordinator.rebalance.protocols').includes('streams') &&
     (metadata.image.features.finalizedVersions.get('streams.version') ?? 0) >= 1;
-  const inspector = new BatchInspector(clock, parts.threads?.inspectors);
+  const inspector = new BatchInspector(clock, deps.threads?.inspectors);
   const alterations = { nodeId, broker: config, stored };
   return [
     produceHandler({ metadata, replicas, purgatory, verification, quotas, inspector, clock }),
@@ -165,26 +165,26 @@ export function brokerHandlers(parts: BrokerHandlerParts): AnyApiHandler[] {
     saslHandshakeHandler,
     saslAuthenticateHandler,
     apiVersionsHandler({
-      advertised: () => parts.apis.advertised(),
-      ...featureVersions(config.current, () => metadata.image, parts.kraftVersion),
+      advertised: () => deps.apis.advertised(),
+      ...featureVersions(config.current, () => metadata.image, deps.kraftVersion),
     }),
     createTopicsHandler(controller),
     deleteTopicsHandler(controller),
     deleteRecordsHandler({ logs, metadata, replicas, purgatory }),
-    initProducerIdHandler(parts.producerIds, transactions),
+    initProducerIdHandler(deps.producerIds, transactions),
     offsetForLeaderEpochHandler(metadata, replicas),
     addPartitionsToTxnHandler({ transactions, metadata }),
     addOffsetsToTxnHandler(transactions, partitionForGroup),
     endTxnHandler(transactions),
     writeTxnMarkersHandler(markers),
     txnOffsetCommitHandler({ groups, partitionFor: partitionForGroup, topics, verification }),
-    describeAclsHandler(metadata, parts.authorizer),
-    createAclsHandler(controller, parts.authorizer),
-    deleteAclsHandler(controller, parts.authorizer),
+    describeAclsHandler(metadata, deps.authorizer),
+    createAclsHandler(controller, deps.authorizer),
+    deleteAclsHandler(controller, deps.authorizer),
     describeConfigsHandler({ nodeId, metadata, broker: config, logLevels, clock }),
     alterConfigsHandler(alterations, controller),
     alterReplicaLogDirsHandler({ logs, metadata, replicas, mover, isCordoned: isCordonedDirectory }),
-    describeLogDirsHandler({ logs, replicas, isCordoned: isCordonedDirectory, counters: loadCounters(parts) }),
+    describeLogDirsHandler({ logs, replicas, isCordoned: isCordonedDirectory, counters: loadCounters(deps) }),
     createPartitionsHandler(controller),
     createDelegationTokenHandler(controller),
     renewDelegationTokenHandler(controller),
@@ -217,14 +217,14 @@ export function brokerHandlers(parts: BrokerHandlerParts): AnyApiHandler[] {
     streamsGroupHeartbeatHandler({
       groups,
       isEnabled: isStreamsProtocolEnabled,
-      topicCreation: parts.streamsTopicCreation,
+      topicCreation: deps.streamsTopicCreation,
       heartbeatIntervalMs: (groupId) =>
         groupConfigsOf(config, () => metadata.image).streams(groupId).heartbeatIntervalMs,
     }),
     streamsGroupDescribeHandler(groups, isStreamsProtocolEnabled),
     ...(clientMetrics === undefined
       ? []
-      : [getTelemetrySubscriptionsHandler(clientMetrics, parts.random), pushTelemetryHandler(clientMetrics)]),
+      : [getTelemetrySubscriptionsHandler(clientMetrics, deps.random), pushTelemetryHandler(clientMetrics)]),
     listConfigResourcesHandler(metadata),
     shareGroupHeartbeatHandler(groups, shareConsumers),
     shareGroupDescribeHandler(groups, shareConsumers),

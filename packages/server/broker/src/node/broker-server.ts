@@ -15,7 +15,7 @@ import { logSettingsOf } from '../config/log-settings.ts';
 import type { LocalClient } from '../dispatch/local-client.ts';
 import { brokerRegistration } from '../lifecycle/broker-registration.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
-import { type BrokerParts, createBrokerParts } from './broker-parts.ts';
+import { type BrokerComponents, createBrokerComponents } from './broker-components.ts';
 import type { BrokerOptions } from './broker-stages.ts';
 import type { NodeListeners } from './node-listeners.ts';
 
@@ -24,67 +24,67 @@ const DRAIN_MS = 500;
 
 export class BrokerServer {
   readonly #options: BrokerOptions;
-  readonly #parts: BrokerParts;
+  readonly #components: BrokerComponents;
   readonly #stopWatchingConfig: () => void;
 
   /** Loads the logs, but binds no port yet. Errors: `ConfigError`, `StateError`, `StorageError`. */
   static async create(options: BrokerOptions): Promise<BrokerServer> {
-    return new BrokerServer(options, await createBrokerParts(options));
+    return new BrokerServer(options, await createBrokerComponents(options));
   }
 
-  private constructor(options: BrokerOptions, parts: BrokerParts) {
+  private constructor(options: BrokerOptions, components: BrokerComponents) {
     this.#options = options;
-    this.#parts = parts;
-    parts.logs.host.onLogDirFailure((directory, error) => this.#onLogDirFailure(directory, error));
-    parts.logs.directories.cordon(options.config.current.cordonedLogDirs);
+    this.#components = components;
+    components.logs.host.onLogDirFailure((directory, error) => this.#onLogDirFailure(directory, error));
+    components.logs.directories.cordon(options.config.current.cordonedLogDirs);
     this.#stopWatchingConfig = options.config.onChange(({ changed }) => this.#onConfigChanged(changed));
   }
 
   get listeners(): NodeListeners {
-    return this.#parts.listeners;
+    return this.#components.listeners;
   }
 
   get logs(): LogManager {
-    return this.#parts.logs;
+    return this.#components.logs;
   }
 
   get replicas(): ReplicaSet {
-    return this.#parts.replication.replicas;
+    return this.#components.replication.replicas;
   }
 
   /** Undefined unless tiered storage is enabled. */
-  get tiering(): BrokerParts['tiering'] {
-    return this.#parts.tiering;
+  get tiering(): BrokerComponents['tiering'] {
+    return this.#components.tiering;
   }
 
   /** The replicas that stay offline because their records are missing. They are not among `replicas`. */
   get missingReplicas(): LocalReplica[] {
-    return this.#parts.replication.manager.missing;
+    return this.#components.replication.manager.missing;
   }
 
   /** The reason why clients are not served now; undefined if they are. */
   get reasonNotReady(): string | undefined {
-    const state = this.#parts.lifecycle.state;
+    const state = this.#components.lifecycle.state;
     return state === 'running' ? undefined : `the broker is ${state}`;
   }
 
   /** See `BrokerLifecycle.sendHeartbeat`. */
   sendHeartbeat(): void {
-    this.#parts.lifecycle.sendHeartbeat();
+    this.#components.lifecycle.sendHeartbeat();
   }
 
   /** Calls the broker's APIs without a connection. */
   get localClient(): LocalClient {
-    return this.#parts.localClient;
+    return this.#components.localClient;
   }
 
   /** Holds all requests of clients until `resume`. */
   pause(): void {
-    this.#parts.dispatcher.pause();
+    this.#components.dispatcher.pause();
   }
 
   resume(): void {
-    this.#parts.dispatcher.resume();
+    this.#components.dispatcher.resume();
   }
 
   /**
@@ -92,7 +92,7 @@ export class BrokerServer {
    * their default position. For tests.
    */
   emptyTopics(topics: readonly { readonly id: string; readonly name: string }[]): void {
-    this.#parts.coordinators.groups.onTopicsDeleted(topics);
+    this.#components.coordinators.groups.onTopicsDeleted(topics);
     for (const { name } of topics) for (const partition of this.replicas.ofTopic(name)) partition.restartAtZero();
   }
 
@@ -110,16 +110,16 @@ export class BrokerServer {
       incarnationId: randomUuid(random.bytes),
       listeners: this.listeners.advertised(),
       logs: this.logs,
-      hasLostLogs: this.#parts.hasLostLogs,
+      hasLostLogs: this.#components.hasLostLogs,
     });
     // The metadata must include this registration: replicas depend on the new broker epoch.
-    await this.#parts.lifecycle.register(registration);
-    subscribe(this.#parts.publisher);
-    await this.#parts.lifecycle.whenRunning();
+    await this.#components.lifecycle.register(registration);
+    subscribe(this.#components.publisher);
+    await this.#components.lifecycle.whenRunning();
     await this.#whenUnfenced();
-    this.#parts.replication.start();
+    this.#components.replication.start();
     this.listeners.open();
-    this.#parts.tiering?.start({
+    this.#components.tiering?.start({
       replicas: () => this.replicas.all(),
       catchUp: async () => this.whenPublished((await this.#options.committedOffset()) - 1),
     });
@@ -129,41 +129,41 @@ export class BrokerServer {
   async stop(): Promise<void> {
     const { current } = this.#options.config;
     if (current.get('controlled.shutdown.enable'))
-      await this.#parts.lifecycle.shutDown(current.get('request.timeout.ms'));
-    else this.#parts.lifecycle.stop();
+      await this.#components.lifecycle.shutDown(current.get('request.timeout.ms'));
+    else this.#components.lifecycle.stop();
     this.#stopWatchingConfig();
-    this.#parts.coordinators.stop();
-    this.#parts.replication.stop();
-    await this.#parts.tiering?.stop();
+    this.#components.coordinators.stop();
+    this.#components.replication.stop();
+    await this.#components.tiering?.stop();
     await this.listeners.stop(DRAIN_MS);
-    await this.#parts.tiering?.manager.save();
-    this.#parts.purgatory.stop();
-    this.#parts.clientMetrics?.stop();
-    this.#parts.spans?.stop();
-    await this.#parts.replication.stopMoves();
-    this.#options.unsubscribe(this.#parts.publisher);
-    await this.logs.close(this.#parts.lifecycle.brokerEpoch);
+    await this.#components.tiering?.manager.save();
+    this.#components.purgatory.stop();
+    this.#components.clientMetrics?.stop();
+    this.#components.spans?.stop();
+    await this.#components.replication.stopMoves();
+    this.#options.unsubscribe(this.#components.publisher);
+    await this.logs.close(this.#components.lifecycle.brokerEpoch);
   }
 
   /** Stops like a killed process: notifies no other node and writes nothing. The caller must then detach its storage and clock. */
   async kill(): Promise<void> {
-    this.#parts.lifecycle.stop();
-    this.#options.unsubscribe(this.#parts.publisher);
-    this.#parts.replication.stop();
-    this.#parts.coordinators.closePeers();
-    this.#parts.clientMetrics?.stop();
-    this.#parts.spans?.stop();
-    void this.#parts.tiering?.stop();
+    this.#components.lifecycle.stop();
+    this.#options.unsubscribe(this.#components.publisher);
+    this.#components.replication.stop();
+    this.#components.coordinators.closePeers();
+    this.#components.clientMetrics?.stop();
+    this.#components.spans?.stop();
+    void this.#components.tiering?.stop();
     this.listeners.dropConnections();
     await this.listeners.stop(0);
   }
 
   #onLogDirFailure(directory: string, error: unknown): void {
     const { config, onFatal } = this.#options;
-    this.#parts.replication.manager.onLogDirFailure(directory);
+    this.#components.replication.manager.onLogDirFailure(directory);
     const timeoutMs = config.current.get('log.dir.failure.timeout.ms');
     for (const id of this.logs.directories.ids('offline')) {
-      this.#parts.lifecycle.reportOfflineDirectory(id, timeoutMs, () =>
+      this.#components.lifecycle.reportOfflineDirectory(id, timeoutMs, () =>
         onFatal(
           new StateError(
             `cannot report the failure of log directory ${directory} to the controller within ${timeoutMs} ms`,
@@ -177,9 +177,9 @@ export class BrokerServer {
 
   /** Applies changed dynamic configurations of the broker. They are also the defaults of its topics. */
   #onConfigChanged(changed: ReadonlySet<string>): void {
-    for (const topic of this.replicas.topics()) this.#parts.replication.manager.onTopicConfigChanged(topic);
-    this.#parts.replication.onConfigChanged(changed);
-    this.#parts.tiering?.onConfigChanged();
+    for (const topic of this.replicas.topics()) this.#components.replication.manager.onTopicConfigChanged(topic);
+    this.#components.replication.onConfigChanged(changed);
+    this.#components.tiering?.onConfigChanged();
     this.logs.host.settings = logSettingsOf(this.#options.config.current);
     this.logs.directories.cordon(this.#options.config.current.cordonedLogDirs);
     if (changed.has('cordoned.log.dirs')) this.sendHeartbeat();
@@ -191,13 +191,13 @@ export class BrokerServer {
 
   /** Resolves once the metadata up to `offset` is visible to clients. */
   whenPublished(offset: number): Promise<void> {
-    return this.#parts.publisher.whenPublished(offset);
+    return this.#components.publisher.whenPublished(offset);
   }
 
   /** Resolves once the metadata that clients see shows this broker as unfenced. It may lag behind the heartbeat response. */
   async #whenUnfenced(): Promise<void> {
     const { nodeId } = this.#options.config.current;
-    while (this.#parts.metadata.image.cluster.brokers.get(nodeId)?.fenced !== false) {
+    while (this.#components.metadata.image.cluster.brokers.get(nodeId)?.fenced !== false) {
       await sleep(this.#options.clock, 1);
     }
   }

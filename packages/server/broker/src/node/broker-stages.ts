@@ -52,7 +52,7 @@ export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'd
 }
 
 /** Stage 2: the replicas, and the broker's registration and heartbeats. */
-export interface ReplicaParts extends BrokerLogs {
+export interface ReplicaDependencies extends BrokerLogs {
   readonly framePool: FramePool;
   readonly requests: BrokerRequests;
   readonly links: NodeLinks;
@@ -63,7 +63,7 @@ export interface ReplicaParts extends BrokerLogs {
 }
 
 /** Stage 3: the coordinators, and the publisher of metadata to replicas and coordinators. */
-export interface CoordinatorParts extends ReplicaParts {
+export interface CoordinatorDependencies extends ReplicaDependencies {
   readonly purgatory: Purgatory;
   readonly producerIds: ProducerIds;
   readonly autoTopicCreation: AutoTopicCreation;

@@ -53,7 +53,7 @@ import type { QuorumReplica } from '../handlers/quorum/quorum-handler.ts';
 import { featureVersions } from '../metadata/feature-versions.ts';
 import type { NodeEndpoint } from '../metadata/metadata-cache.ts';
 
-export interface ControllerHandlerParts {
+export interface ControllerHandlerDependencies {
   readonly clusterId: string;
   readonly config: DynamicBrokerConfig;
   readonly metadata: MetadataNode;
@@ -76,8 +76,8 @@ const quorumHandlers: readonly ((replica: QuorumReplica) => AnyApiHandler)[] = [
   updateRaftVoterHandler,
 ];
 
-export function controllerHandlers(parts: ControllerHandlerParts): AnyApiHandler[] {
-  const { clusterId, config, metadata, controller, brokerConnections, apis, authorizer, clock, logger } = parts;
+export function controllerHandlers(deps: ControllerHandlerDependencies): AnyApiHandler[] {
+  const { clusterId, config, metadata, controller, brokerConnections, apis, authorizer, clock, logger } = deps;
   const stored = (name: string): ReadonlyMap<string, string> =>
     name === '' ? config.clusterConfigs : config.brokerConfigs;
   const alterations = { nodeId: config.current.nodeId, isController: true, broker: config, stored };

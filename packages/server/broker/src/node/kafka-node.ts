@@ -2,7 +2,7 @@
  * One node: the controller's role, the broker's, or both, over one storage. The composition root.
  *
  * ```
- *  identify the log directories ─► metadata and quorum (node-quorum.ts) ─► broker (broker-parts.ts)
+ *  identify the log directories ─► metadata and quorum (node-quorum.ts) ─► broker (broker-components.ts)
  * ```
  * Each stage takes the finished parts of those before it. Source: kafka.server.KafkaRaftServer, SharedServer.
  */
@@ -129,13 +129,13 @@ export class KafkaNode {
     lifetime.onStop(() => threads?.stop());
     lifetime.onStop(() => tls.stop());
     const limits = { maxMs: config.get('server.max.startup.time.ms'), signal: options.signal };
-    const parts = await lifetime.start(() => startParts(options, environment, lifetime), limits);
-    return new KafkaNode(environment, parts, lifetime);
+    const components = await lifetime.start(() => startComponents(options, environment, lifetime), limits);
+    return new KafkaNode(environment, components, lifetime);
   }
 
   private constructor(
     { clusterId, metrics, tls }: NodeEnvironment,
-    { metadata, broker }: NodeParts,
+    { metadata, broker }: NodeComponents,
     lifetime: NodeLifetime,
   ) {
     this.clusterId = clusterId;
@@ -199,16 +199,16 @@ export class KafkaNode {
   }
 }
 
-interface NodeParts {
+interface NodeComponents {
   readonly metadata: MetadataNode;
   readonly broker: BrokerServer | undefined;
 }
 
-async function startParts(
+async function startComponents(
   options: KafkaNodeOptions,
   environment: NodeEnvironment,
   lifetime: NodeLifetime,
-): Promise<NodeParts> {
+): Promise<NodeComponents> {
   const { processRoles, logDirs, metadataLogDir } = environment.config.current;
   const releaseMetadata = lockMetadata(environment, lifetime);
   await startObservability(options, environment, lifetime);

@@ -21,7 +21,7 @@ import type { ReplicaSet } from '../replica/replica-set.ts';
 
 import { Acknowledgements } from './acknowledgements.ts';
 
-export interface AppendParts {
+export interface AppendDependencies {
   readonly metadata: MetadataCache;
   readonly replicas: ReplicaSet;
   readonly inspector: BatchInspector;
@@ -58,7 +58,7 @@ interface Delayed {
 export class ProduceAppends {
   readonly response = newProduceResponse();
   readonly acknowledgements: Acknowledgements;
-  readonly #parts: AppendParts;
+  readonly #deps: AppendDependencies;
   readonly #context: RequestContext;
   readonly #request: ProduceRequest;
   /** Used once the response has more than one topic. */
@@ -71,8 +71,8 @@ export class ProduceAppends {
   /** Only a request for several partitions reads the clock. */
   #slice: TimeSlice | undefined;
 
-  constructor(parts: AppendParts, context: RequestContext, request: ProduceRequest) {
-    this.#parts = parts;
+  constructor(deps: AppendDependencies, context: RequestContext, request: ProduceRequest) {
+    this.#deps = deps;
     this.#context = context;
     this.#request = request;
     this.acknowledgements = new Acknowledgements(request.acks);
@@ -88,7 +88,7 @@ export class ProduceAppends {
    * for the promise.
    */
   inspectAhead(): Promise<unknown> | undefined {
-    const { replicas, inspector } = this.#parts;
+    const { replicas, inspector } = this.#deps;
     const context = this.#context;
     const running: Promise<unknown>[] = [];
     for (const topic of this.#request.topicData) {
@@ -112,13 +112,13 @@ export class ProduceAppends {
     const { topicData } = this.#request;
     this.#verdicts = verdicts;
     if (topicData.length > 1 || (topicData[0]?.partitionData.length ?? 0) > 1)
-      this.#slice = new TimeSlice(this.#parts.clock);
+      this.#slice = new TimeSlice(this.#deps.clock);
     for (const topic of topicData) this.#appendTopic(topic);
   }
 
   /** Appends delayed batches. Checks each partition again, because it may have changed since. */
   async finish(): Promise<void> {
-    const { inspector } = this.#parts;
+    const { inspector } = this.#deps;
     for (const { topic, result, records, partition } of this.#delayed) {
       if (this.#slice?.isOver) await this.#slice.renew();
       let uninspected = partition ?? this.#appendPartition(topic, result, records);
@@ -133,7 +133,7 @@ export class ProduceAppends {
   /** Returns an empty name for an unknown topic ID. */
   #nameOf({ name, topicId }: TopicProduceData): string {
     if (this.#context.apiVersion < TOPIC_IDS_VERSION) return name;
-    return this.#parts.metadata.topicById(topicId)?.name ?? '';
+    return this.#deps.metadata.topicById(topicId)?.name ?? '';
   }
 
   #appendTopic(topic: TopicProduceData): void {
@@ -176,7 +176,7 @@ export class ProduceAppends {
     records: Uint8Array | null,
     inspection: Inspection | null = this.#inspections?.get(records) ?? null,
   ): Partition | undefined {
-    const { metadata, replicas } = this.#parts;
+    const { metadata, replicas } = this.#deps;
     const { acks } = this.#request;
     if (metadata.topic(topic)?.partitions[result.index] === undefined) {
       fail(result, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);

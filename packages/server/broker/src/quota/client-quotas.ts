@@ -10,7 +10,7 @@ import type { RateWindows } from '@skarab/network';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { ClientQuotaManager, type QuotaUsage } from './client-quota-manager.ts';
 
-interface ClientQuotasParts {
+interface ClientQuotasDependencies {
   readonly image: () => ClientQuotasImage;
   readonly windows: RateWindows;
   readonly clock: Clock;
@@ -19,14 +19,14 @@ interface ClientQuotasParts {
 export type QuotaKind = 'produce' | 'fetch' | 'request';
 
 export class ClientQuotas {
-  readonly #parts: ClientQuotasParts;
+  readonly #deps: ClientQuotasDependencies;
   readonly #produce: ClientQuotaManager;
   readonly #fetch: ClientQuotaManager;
   readonly #request: ClientQuotaManager;
 
-  constructor(parts: ClientQuotasParts) {
-    const { windows } = parts;
-    this.#parts = parts;
+  constructor(deps: ClientQuotasDependencies) {
+    const { windows } = deps;
+    this.#deps = deps;
     this.#produce = new ClientQuotaManager({ key: 'producer_byte_rate', windows });
     this.#fetch = new ClientQuotaManager({ key: 'consumer_byte_rate', windows });
     this.#request = new ClientQuotaManager({ key: 'request_percentage', windows, maxThrottleMs: windows.sizeMs });
@@ -34,26 +34,26 @@ export class ClientQuotas {
 
   /** False while no quota is set; callers can then skip the other methods. */
   get isEnabled(): boolean {
-    return this.#parts.image().entities.size > 0;
+    return this.#deps.image().entities.size > 0;
   }
 
   /** Yields the usage of produce, fetch or request quotas. Units: bytes or percent per second. */
   usage(kind: QuotaKind): Iterable<QuotaUsage> {
     const managers = { produce: this.#produce, fetch: this.#fetch, request: this.#request };
-    return managers[kind].usage(this.#parts.clock.monotonicMs());
+    return managers[kind].usage(this.#deps.clock.monotonicMs());
   }
 
   /** Charges a produce request. Returns the throttle time in milliseconds. */
   onProduced(context: RequestContext): number {
-    const { image, clock } = this.#parts;
+    const { image, clock } = this.#deps;
     return this.#produce.charge(image(), clientOf(context), context.frameBytes, clock.monotonicMs());
   }
 
   /** Charges fetched records before they are sent. If the throttle time is not 0 the charge is reversed: the caller must not send them. */
   onFetching(context: RequestContext, bytes: number): number {
     const client = clientOf(context);
-    const image = this.#parts.image();
-    const nowMs = this.#parts.clock.monotonicMs();
+    const image = this.#deps.image();
+    const nowMs = this.#deps.clock.monotonicMs();
     const throttleMs = this.#fetch.charge(image, client, bytes, nowMs);
     if (throttleMs > 0) this.#fetch.refund(image, client, bytes, nowMs);
     return throttleMs;
@@ -61,18 +61,18 @@ export class ClientQuotas {
 
   /** Charges fetched records that are sent in any case. Returns the throttle time in milliseconds. */
   onFetched(context: RequestContext, bytes: number): number {
-    const { image, clock } = this.#parts;
+    const { image, clock } = this.#deps;
     return this.#fetch.charge(image(), clientOf(context), bytes, clock.monotonicMs());
   }
 
   /** Returns how many bytes a single fetch may return without exceeding the client's quota. */
   maxFetchBytes(context: RequestContext): number {
-    return this.#fetch.maxBurst(this.#parts.image(), clientOf(context));
+    return this.#fetch.maxBurst(this.#deps.image(), clientOf(context));
   }
 
   /** Charges the time for which a request blocked the event loop. Returns the throttle time. The quota is a percentage of the node's one thread. */
   onHandled(context: RequestContext, busyMs: number): number {
-    const { image, clock } = this.#parts;
+    const { image, clock } = this.#deps;
     return this.#request.charge(image(), clientOf(context), busyMs / 10, clock.monotonicMs());
   }
 }

@@ -7,7 +7,7 @@ import type { CollectedSeries, MetricsRegistry } from '@skarab/telemetry';
 import type { Counts, RemoteLogManager, SegmentStore, TieringCounts } from '@skarab/tiered';
 import { meterName, percentName } from '../metrics/kafka-names.ts';
 
-export interface TieringMetricsParts {
+export interface TieringMetricsDependencies {
   readonly manager: RemoteLogManager;
   readonly counts: TieringCounts;
   readonly store: SegmentStore;
@@ -15,23 +15,23 @@ export interface TieringMetricsParts {
 
 type Led = RemoteLogManager['led'][number];
 
-export function addTieringMetrics(metrics: MetricsRegistry, parts: TieringMetricsParts): void {
-  addCounters(metrics, parts);
-  addPartitionGauges(metrics, parts);
-  addPools(metrics, parts);
+export function addTieringMetrics(metrics: MetricsRegistry, deps: TieringMetricsDependencies): void {
+  addCounters(metrics, deps);
+  addPartitionGauges(metrics, deps);
+  addPools(metrics, deps);
   metrics.gauge(
     'skarab_tiered_blocked_replicas',
     'Replicas that keep segments beyond local retention, because the store has not confirmed their copies.',
-    () => parts.manager.blockedCount,
+    () => deps.manager.blockedCount,
   );
-  addStore(metrics, parts);
+  addStore(metrics, deps);
 }
 
-function addCounters(metrics: MetricsRegistry, parts: TieringMetricsParts): void {
+function addCounters(metrics: MetricsRegistry, deps: TieringMetricsDependencies): void {
   const counted = (name: string, field: keyof Counts, help: string): void => {
     const series = (): CollectedSeries[] => [
-      ...Array.from(parts.counts.byTopic, ([topic, counts]) => [{ topic }, counts[field]] as const),
-      [{}, parts.counts.total[field]],
+      ...Array.from(deps.counts.byTopic, ([topic, counts]) => [{ topic }, counts[field]] as const),
+      [{}, deps.counts.total[field]],
     ];
     const names = meterName('server_brokertopicmetrics', name.toLowerCase());
     metrics.collected(names, `${help}, in total and by topic (${name}PerSec).`, 'counter', ['topic'], series);
@@ -47,7 +47,7 @@ function addCounters(metrics: MetricsRegistry, parts: TieringMetricsParts): void
   counted('BuildRemoteLogAuxStateRequests', 'restoreRequests', 'Attempts to start a follower from remote storage');
   counted('BuildRemoteLogAuxStateErrors', 'restoreErrors', 'Failed attempts to start a follower from remote storage');
   const total = (name: string, help: string, read: (counts: Counts) => number): void =>
-    metrics.collected(name, help, 'counter', [], () => [[{}, read(parts.counts.total)]]);
+    metrics.collected(name, help, 'counter', [], () => [[{}, read(deps.counts.total)]]);
   const timer = 'kafka_log_remote_remotelogmanager_remotelogreaderfetchrateandtimems';
   total(`${timer}_count`, 'Reads from remote storage (RemoteLogReaderFetchRateAndTimeMs).', (all) => all.fetchRequests);
   total(`${timer}_sum`, 'Milliseconds that reads from remote storage have taken.', (all) => all.fetchMs);
@@ -57,11 +57,11 @@ function addCounters(metrics: MetricsRegistry, parts: TieringMetricsParts): void
   }
 }
 
-function addPartitionGauges(metrics: MetricsRegistry, parts: TieringMetricsParts): void {
+function addPartitionGauges(metrics: MetricsRegistry, deps: TieringMetricsDependencies): void {
   const summed = (name: string, help: string, read: (led: Led) => number): void => {
     const series = (): CollectedSeries[] => {
       const sums = new Map<string, number>();
-      for (const led of parts.manager.led) sums.set(led.at.topic, getOrInsert(sums, led.at.topic, () => 0) + read(led));
+      for (const led of deps.manager.led) sums.set(led.at.topic, getOrInsert(sums, led.at.topic, () => 0) + read(led));
       const total = [...sums.values()].reduce((sum, value) => sum + value, 0);
       return [...Array.from(sums, ([topic, sum]) => [{ topic }, sum] as const), [{}, total]];
     };
@@ -95,7 +95,7 @@ function addPartitionGauges(metrics: MetricsRegistry, parts: TieringMetricsParts
   );
   const percent = (name: string, help: string, read: (led: Led) => readonly [size: number, limit: number]): void => {
     const series = (): CollectedSeries[] =>
-      parts.manager.led.map((led) => {
+      deps.manager.led.map((led) => {
         const [[size, limit], { topic, partition }] = [read(led), led.at];
         return [{ topic, partition: String(partition) }, limit > 0 ? Math.floor((100 * size) / limit) : 0];
       });
@@ -114,29 +114,29 @@ function addPartitionGauges(metrics: MetricsRegistry, parts: TieringMetricsParts
   );
 }
 
-function addPools(metrics: MetricsRegistry, parts: TieringMetricsParts): void {
+function addPools(metrics: MetricsRegistry, deps: TieringMetricsDependencies): void {
   metrics.gauge(
     percentName('log_remote_remotelogmanager', 'remotelogmanagertasksavgidle'),
     'Free share of remote.log.manager.copier.thread.pool.size, from 0 to 1 (RemoteLogManagerTasksAvgIdlePercent).',
-    () => parts.manager.transfers.copies.idleRatio,
+    () => deps.manager.transfers.copies.idleRatio,
   );
   metrics.gauge(
     percentName('log_remote_remotestoragethreadpool', 'remotelogreaderavgidle'),
     'Free share of remote.log.reader.threads, from 0 to 1 (RemoteLogReaderAvgIdlePercent).',
-    () => parts.manager.reads.idleRatio,
+    () => deps.manager.reads.idleRatio,
   );
   metrics.gauge(
     'kafka_log_remote_remotestoragethreadpool_remotelogreadertaskqueuesize',
     'Reads from remote storage that have not begun (RemoteLogReaderTaskQueueSize).',
-    () => parts.manager.reads.queueLength,
+    () => deps.manager.reads.queueLength,
   );
 }
 
-function addStore(metrics: MetricsRegistry, parts: TieringMetricsParts): void {
+function addStore(metrics: MetricsRegistry, deps: TieringMetricsDependencies): void {
   type Stats = SegmentStore['stats'];
   const counter = (name: string, help: string, label: string, read: (stats: Stats) => Record<string, number>): void =>
     metrics.collected(`skarab_object_store_${name}_total`, help, 'counter', [label], () =>
-      Object.entries(read(parts.store.stats)).map(([value, count]) => [{ [label]: value }, count] as const),
+      Object.entries(read(deps.store.stats)).map(([value, count]) => [{ [label]: value }, count] as const),
     );
   counter('requests', 'Reads of ranges, and uploads and deletions of objects.', 'operation', (stats) => ({
     read: stats.readRequests,
@@ -157,7 +157,7 @@ function addStore(metrics: MetricsRegistry, parts: TieringMetricsParts): void {
       help,
       field === 'size' ? 'gauge' : 'counter',
       ['cache'],
-      () => Object.entries(parts.store.stats.caches).map(([cache, stats]) => [{ cache }, stats[field]] as const),
+      () => Object.entries(deps.store.stats.caches).map(([cache, stats]) => [{ cache }, stats[field]] as const),
     );
   ofCaches('hits_total', 'Lookups that a cache of tiered storage has served.', 'hits');
   ofCaches('misses_total', 'Lookups that a cache of tiered storage could not serve.', 'misses');

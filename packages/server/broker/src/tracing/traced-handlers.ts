@@ -21,7 +21,7 @@ import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
 import { type RecordContext, recordContexts } from './record-contexts.ts';
 
-interface TracingParts {
+interface TracingDependencies {
   readonly spans: Pick<SpanQueue, 'add'>;
   readonly metadata: Pick<MetadataCache, 'topicById'>;
   readonly replicas: Pick<ReplicaSet, 'get'>;
@@ -44,33 +44,33 @@ type Place = Pick<TracedBatch, 'topic' | 'partition'>;
 const MAX_SPANS_PER_BATCH = 100;
 
 /** Returns the same handlers, except that those of Produce and Fetch create spans. */
-export function withTracing(handlers: readonly AnyApiHandler[], parts: TracingParts): AnyApiHandler[] {
+export function withTracing(handlers: readonly AnyApiHandler[], deps: TracingDependencies): AnyApiHandler[] {
   return handlers.map((handler) => {
-    if (handler.api.key === ApiKey.PRODUCE) return { ...handler, handle: tracedProduce(handler, parts) };
-    if (handler.api.key === ApiKey.FETCH) return { ...handler, handle: tracedFetch(handler, parts) };
+    if (handler.api.key === ApiKey.PRODUCE) return { ...handler, handle: tracedProduce(handler, deps) };
+    if (handler.api.key === ApiKey.FETCH) return { ...handler, handle: tracedFetch(handler, deps) };
     return handler;
   });
 }
 
-function tracedProduce(handler: AnyApiHandler, parts: TracingParts): AnyApiHandler['handle'] {
+function tracedProduce(handler: AnyApiHandler, deps: TracingDependencies): AnyApiHandler['handle'] {
   return (context, message) => {
     const request = message as ProduceRequest;
-    const batches = tracedBatches(parts, request);
+    const batches = tracedBatches(deps, request);
     if (batches.length === 0) return handler.handle(context, request);
-    const now = timeSince(parts.clock);
+    const now = timeSince(deps.clock);
     const startMs = now();
-    const ends = batches.map((batch) => stagedEnd(parts, batch));
+    const ends = batches.map((batch) => stagedEnd(deps, batch));
     const result = handler.handle(context, request);
-    for (const [i, batch] of batches.entries()) watchAppend(parts, batch, ends[i], now);
+    for (const [i, batch] of batches.entries()) watchAppend(deps, batch, ends[i], now);
     return whenFinished(result, (response) => {
       const endMs = now();
       for (const batch of batches)
-        addAppends(parts, context, batch, response as ProduceResponse | null, startMs, endMs);
+        addAppends(deps, context, batch, response as ProduceResponse | null, startMs, endMs);
     });
   };
 }
 
-function tracedBatches({ metadata }: TracingParts, { topicData }: ProduceRequest): TracedBatch[] {
+function tracedBatches({ metadata }: TracingDependencies, { topicData }: ProduceRequest): TracedBatch[] {
   return topicData.flatMap(({ name, topicId, partitionData }) => {
     const topic = name === '' ? metadata.topicById(topicId)?.name : name;
     if (topic === undefined) return [];
@@ -81,21 +81,21 @@ function tracedBatches({ metadata }: TracingParts, { topicData }: ProduceRequest
   });
 }
 
-function stagedEnd({ replicas }: TracingParts, { topic, partition }: Place): number | undefined {
+function stagedEnd({ replicas }: TracingDependencies, { topic, partition }: Place): number | undefined {
   return replicas.get(topic, partition)?.log.stagedEndOffset;
 }
 
 /** Notes when the batch is written. A batch that had to wait before it was appended is not followed. */
-function watchAppend(parts: TracingParts, batch: TracedBatch, endBefore: number | undefined, now: () => number): void {
-  const end = stagedEnd(parts, batch);
+function watchAppend(deps: TracingDependencies, batch: TracedBatch, endBefore: number | undefined, now: () => number): void {
+  const end = stagedEnd(deps, batch);
   if (end === undefined || end === endBefore) return;
-  parts.replicas.get(batch.topic, batch.partition)?.whenAcknowledged(1, end, () => {
+  deps.replicas.get(batch.topic, batch.partition)?.whenAcknowledged(1, end, () => {
     batch.appendedMs = now();
   });
 }
 
 function addAppends(
-  { spans }: TracingParts,
+  { spans }: TracingDependencies,
   context: RequestContext,
   batch: TracedBatch,
   response: ProduceResponse | null,
@@ -119,22 +119,22 @@ function addAppends(
   }
 }
 
-function tracedFetch(handler: AnyApiHandler, parts: TracingParts): AnyApiHandler['handle'] {
+function tracedFetch(handler: AnyApiHandler, deps: TracingDependencies): AnyApiHandler['handle'] {
   return (context, request) => {
     if (handler.isFromBroker?.(request as FetchRequest) === true) return handler.handle(context, request);
-    const now = timeSince(parts.clock);
+    const now = timeSince(deps.clock);
     const startMs = now();
     const result = handler.handle(context, request);
     return whenFinished(result, (response) => {
       const endMs = now();
       // The time during which a request waits for records is not part of their trace.
-      addFetches(parts, context, response as FetchResponse, result instanceof Promise ? endMs : startMs, endMs);
+      addFetches(deps, context, response as FetchResponse, result instanceof Promise ? endMs : startMs, endMs);
     });
   };
 }
 
 function addFetches(
-  { spans, metadata }: TracingParts,
+  { spans, metadata }: TracingDependencies,
   context: RequestContext,
   { responses }: FetchResponse,
   startMs: number,

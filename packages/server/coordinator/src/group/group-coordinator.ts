@@ -159,13 +159,13 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
 
   /** Yields the groups that this broker coordinates. */
   *groups(): Generator<Pick<Group, 'groupId' | 'type' | 'stateName'>> {
-    for (const { parts } of this.runtime.shards()) yield* parts.registry.values();
+    for (const { deps } of this.runtime.shards()) yield* deps.registry.values();
   }
 
   /** Yields the newest committed offsets of all groups. */
   *committedOffsets(): Generator<CommittedOffset> {
-    for (const { parts } of this.runtime.shards())
-      for (const { groupId, topic, partition, value } of parts.offsets.committed.entries())
+    for (const { deps } of this.runtime.shards())
+      for (const { groupId, topic, partition, value } of deps.offsets.committed.entries())
         yield { groupId, topic, partition, offset: Number(value.committedOffset) };
   }
 

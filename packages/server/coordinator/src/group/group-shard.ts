@@ -33,7 +33,7 @@ import { OffsetStore } from './offsets/offset-store.ts';
 import type { GroupRecord, OffsetCommitRecord } from './records/group-record.ts';
 import { isStreamsGroupRecord } from './records/streams-group-records.ts';
 import { removeGroup } from './replayed-group.ts';
-import type { ShardParts } from './shard-parts.ts';
+import type { ShardDependencies } from './shard-dependencies.ts';
 import { withoutDeletedTopics } from './share/offsets.ts';
 import { replayShareGroupRecord } from './share/replay.ts';
 import { renewShareSession } from './share/sessions.ts';
@@ -46,20 +46,20 @@ import { endInitialWait } from './streams/target-tasks.ts';
 const EXPIRATION_KEY = 'expire-group-metadata';
 
 /** Settings that all shards of a coordinator share. */
-interface ShardSettings extends Pick<ShardParts, 'config' | 'groupConfigs' | 'assignors' | 'random'> {
+interface ShardSettings extends Pick<ShardDependencies, 'config' | 'groupConfigs' | 'assignors' | 'random'> {
   /** Returns the newest image. */
   readonly image: () => ClusterImage;
 }
 
 export class GroupShard implements CoordinatorShard<GroupRecord> {
-  readonly parts: ShardParts;
+  readonly deps: ShardDependencies;
 
   readonly #image: () => ClusterImage;
 
   constructor(environment: ShardEnvironment<GroupRecord>, { image, ...settings }: ShardSettings) {
     const { timeline, timers, logger } = environment;
     this.#image = image;
-    this.parts = {
+    this.deps = {
       ...settings,
       registry: new GroupRegistry(timeline),
       offsets: new OffsetStore(timeline),
@@ -68,8 +68,8 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
       timeline,
       timers,
       logger,
-      onClassicSessionExpired: (groupId, memberId, nowMs) => expireSession(this.parts, groupId, memberId, nowMs),
-      onConsumerMemberOverdue: (...overdue) => fenceOverdueMember(this.parts, ...overdue),
+      onClassicSessionExpired: (groupId, memberId, nowMs) => expireSession(this.deps, groupId, memberId, nowMs),
+      onConsumerMemberOverdue: (...overdue) => fenceOverdueMember(this.deps, ...overdue),
     };
   }
 
@@ -87,17 +87,17 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
       case 'shareGroupTargetAssignmentMember':
       case 'shareGroupCurrentMemberAssignment':
       case 'shareGroupStatePartitionMetadata':
-        replayShareGroupRecord(this.parts, record);
+        replayShareGroupRecord(this.deps, record);
         break;
       default:
-        if (isStreamsGroupRecord(record)) replayStreamsGroupRecord(this.parts, record);
-        else replayConsumerGroupRecord(this.parts, record);
+        if (isStreamsGroupRecord(record)) replayStreamsGroupRecord(this.deps, record);
+        else replayConsumerGroupRecord(this.deps, record);
     }
   }
 
   #replayOffsetCommit({ key, value }: OffsetCommitRecord, { offset, producerId }: ReplaySource): void {
     const { group, topic, partition } = key;
-    const { offsets, registry } = this.parts;
+    const { offsets, registry } = this.deps;
     if (value === null) {
       offsets.delete(group, topic, partition);
       return;
@@ -109,54 +109,54 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
   }
 
   #replayGroupMetadata(groupId: string, value: GroupMetadataValue | null): void {
-    removeGroup(this.parts, groupId);
-    if (value !== null) this.parts.registry.put(ClassicGroup.fromRecord(groupId, value));
+    removeGroup(this.deps, groupId);
+    if (value !== null) this.deps.registry.put(ClassicGroup.fromRecord(groupId, value));
   }
 
   replayEndTransactionMarker(producerId: number, isCommit: boolean): void {
-    this.parts.offsets.endTransaction(producerId, isCommit);
+    this.deps.offsets.endTransaction(producerId, isCommit);
   }
 
   onLoaded(nowMs: number): void {
     this.onMetadataUpdate(this.#image(), { hasCreatedTopics: false, changedTopics: [], deletedTopics: [] });
-    for (const group of this.parts.registry.values())
+    for (const group of this.deps.registry.values())
       if (group instanceof ClassicGroup) this.#resumeClassic(group, nowMs);
       else if (group instanceof ConsumerGroup) this.#resumeConsumer(group, nowMs);
       else if (group instanceof ShareGroup)
-        for (const memberId of group.members.keys()) renewShareSession(this.parts, group.groupId, memberId, nowMs);
-      else if (group instanceof StreamsGroup) resumeStreamsGroup(this.parts, group, nowMs);
+        for (const memberId of group.members.keys()) renewShareSession(this.deps, group.groupId, memberId, nowMs);
+      else if (group instanceof StreamsGroup) resumeStreamsGroup(this.deps, group, nowMs);
     this.#scheduleExpiration(nowMs);
   }
 
   /** Switches to a newer image; groups that subscribe to changed topics check them at their next heartbeat. */
   onMetadataUpdate(image: ClusterImage, change: ClusterChange): void {
-    const { topics, registry } = this.parts;
+    const { topics, registry } = this.deps;
     for (const groupId of topics.update(image, change)) registry.get(groupId)?.requestMetadataRefresh();
   }
 
   #resumeConsumer(group: ConsumerGroup, nowMs: number): void {
     const { groupId } = group;
-    const { sessionTimeoutMs } = this.parts.groupConfigs.consumer(groupId);
+    const { sessionTimeoutMs } = this.deps.groupConfigs.consumer(groupId);
     for (const member of group.orderedMembers()) {
-      renewConsumerSession(this.parts, groupId, member.memberId, sessionTimeoutMs, nowMs);
-      if (member.state === MemberState.UNREVOKED_PARTITIONS) awaitRevocation(this.parts, groupId, member, nowMs);
+      renewConsumerSession(this.deps, groupId, member.memberId, sessionTimeoutMs, nowMs);
+      if (member.state === MemberState.UNREVOKED_PARTITIONS) awaitRevocation(this.deps, groupId, member, nowMs);
     }
   }
 
   #resumeClassic(group: ClassicGroup, nowMs: number): void {
-    const { config } = this.parts;
-    for (const member of group.members.values()) renewSession(this.parts, group, member, nowMs);
+    const { config } = this.deps;
+    for (const member of group.members.values()) renewSession(this.deps, group, member, nowMs);
     const { groupId } = group;
     const size = group.members.size;
     if (size <= config.maxSize) return;
     // `group.max.size` was lowered since the last load. No member has rejoined yet, so there is no decision to append.
     const reason = `Freshly-loaded group ${groupId} (size ${size}) is over capacity ${config.maxSize}. Rebalancing in order to give a chance for consumers to commit offsets`;
-    prepareRebalance(this.parts, group, reason, nowMs);
+    prepareRebalance(this.deps, group, reason, nowMs);
   }
 
   onUnloaded(nowMs: number): void {
     const errorCode = ErrorCode.NOT_COORDINATOR;
-    for (const group of this.parts.registry.values()) {
+    for (const group of this.deps.registry.values()) {
       if (!(group instanceof ClassicGroup)) continue;
       group.transitionTo('Dead', nowMs);
       for (const member of group.members.values()) {
@@ -168,7 +168,7 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
 
   /** Decides DeleteGroups for groups of this shard. */
   deleteGroups(groupIds: readonly string[]): Decision<DeletableGroupResult[], GroupRecord> {
-    const { registry, offsets, logger } = this.parts;
+    const { registry, offsets, logger } = this.deps;
     const records: GroupRecord[] = [];
     const results = groupIds.map((groupId) => {
       const group = registry.get(groupId);
@@ -176,7 +176,7 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
       if (group !== undefined && errorCode === ErrorCode.NONE) {
         for (const record of allOffsetTombstones(offsets, groupId)) records.push(record);
         records.push(...group.tombstones());
-        endInitialWait(this.parts, groupId);
+        endInitialWait(this.deps, groupId);
         logger.info({ groupId }, 'deleting group');
       }
       return newDeletableGroupResult({ groupId, errorCode });
@@ -187,26 +187,26 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
   /** Decides which offsets and share states to delete with topics. */
   onTopicsDeleted(topics: readonly DeletedTopic[]): Decision<null, GroupRecord> {
     const topicIds = new Set(topics.map(({ id }) => id));
-    const { offsets } = this.parts;
-    return decidedInParts([...deletedTopicTombstones(offsets, topics), ...withoutDeletedTopics(this.parts, topicIds)]);
+    const { offsets } = this.deps;
+    return decidedInParts([...deletedTopicTombstones(offsets, topics), ...withoutDeletedTopics(this.deps, topicIds)]);
   }
 
   #scheduleExpiration(nowMs: number): void {
-    const { offsetsRetentionCheckIntervalMs: intervalMs } = this.parts.config;
-    this.parts.timers.schedule(EXPIRATION_KEY, nowMs + intervalMs, intervalMs, (dueMs) => this.#expire(dueMs));
+    const { offsetsRetentionCheckIntervalMs: intervalMs } = this.deps.config;
+    this.deps.timers.schedule(EXPIRATION_KEY, nowMs + intervalMs, intervalMs, (dueMs) => this.#expire(dueMs));
   }
 
   /** Deletes expired offsets, and empty groups that have no offsets left. */
   #expire(nowMs: number): Decision<null, GroupRecord> {
     const records: GroupRecord[] = [];
-    for (const group of this.parts.registry.values()) {
-      const { tombstones, hasOffsetsLeft } = expireOffsets(this.parts, group, nowMs);
+    for (const group of this.deps.registry.values()) {
+      const { tombstones, hasOffsetsLeft } = expireOffsets(this.deps, group, nowMs);
       for (const record of tombstones) records.push(record);
       if (hasOffsetsLeft || !group.isEmpty) continue;
       records.push(...group.tombstones());
-      endInitialWait(this.parts, group.groupId);
+      endInitialWait(this.deps, group.groupId);
     }
-    if (records.length > 0) this.parts.logger.info({ count: records.length }, 'expired offsets and empty groups');
+    if (records.length > 0) this.deps.logger.info({ count: records.length }, 'expired offsets and empty groups');
     this.#scheduleExpiration(nowMs);
     return decidedInParts(records);
   }

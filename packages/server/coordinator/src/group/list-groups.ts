@@ -4,7 +4,7 @@
  * Source: GroupMetadataManager.listGroups.
  */
 import type { ListedGroup, ListGroupsRequest } from '@skarab/protocol';
-import type { ShardParts } from './shard-parts.ts';
+import type { ShardDependencies } from './shard-dependencies.ts';
 
 /** An empty set matches every group; an unknown state or type matches none. */
 export interface GroupFilter {
@@ -20,7 +20,7 @@ export function groupFilterOf({ statesFilter, typesFilter }: ListGroupsRequest):
 }
 
 /** Returns the groups that match the filter. */
-export function listGroups({ registry }: Pick<ShardParts, 'registry'>, { states, types }: GroupFilter): ListedGroup[] {
+export function listGroups({ registry }: Pick<ShardDependencies, 'registry'>, { states, types }: GroupFilter): ListedGroup[] {
   const listed: ListedGroup[] = [];
   for (const group of registry.committed()) {
     if (states.size > 0 && !states.has(filterNameOf(group.stateName))) continue;

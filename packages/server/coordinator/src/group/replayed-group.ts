@@ -7,10 +7,10 @@
 import type { Timeline } from '../runtime/timeline.ts';
 import type { Group } from './group.ts';
 import { ModernGroup } from './modern-group.ts';
-import type { ShardParts } from './shard-parts.ts';
+import type { ShardDependencies } from './shard-dependencies.ts';
 
 /** The parts of a shard that change when records are replayed. */
-export type ReplayParts = Pick<ShardParts, 'registry' | 'timeline' | 'topics'>;
+export type ReplayDependencies = Pick<ShardDependencies, 'registry' | 'timeline' | 'topics'>;
 
 /** A record whose key names a group; a null value is a tombstone. */
 interface GroupRecordEntry {
@@ -20,21 +20,21 @@ interface GroupRecordEntry {
 
 /** Returns the group of a record, after removing a group of another type. Returns null if the record is a tombstone and its group is missing. */
 export function replayedGroup<G extends Group>(
-  parts: ReplayParts,
+  deps: ReplayDependencies,
   GroupClass: new (groupId: string, timeline: Timeline) => G,
   { key: { groupId }, value }: GroupRecordEntry,
 ): G | null {
-  const existing = parts.registry.get(groupId);
+  const existing = deps.registry.get(groupId);
   if (existing instanceof GroupClass) return existing;
-  if (existing !== undefined) removeGroup(parts, groupId);
+  if (existing !== undefined) removeGroup(deps, groupId);
   if (value === null) return null;
-  const group = new GroupClass(groupId, parts.timeline);
-  parts.registry.put(group);
+  const group = new GroupClass(groupId, deps.timeline);
+  deps.registry.put(group);
   return group;
 }
 
 /** Removes a group with all that is left of its members and subscriptions. Its offsets have their own records. */
-export function removeGroup({ registry, topics }: ReplayParts, groupId: string): void {
+export function removeGroup({ registry, topics }: ReplayDependencies, groupId: string): void {
   const group = registry.get(groupId);
   if (group instanceof ModernGroup) topics.onSubscriptionChanged(groupId, new Set(group.watchedTopics()), new Set());
   registry.delete(groupId);

@@ -8,20 +8,20 @@ import { startAllMarkers } from './complete-transaction.ts';
 import { fenceAndAbort } from './fence-and-abort.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
 import { NO_TIMEOUT_MS } from './transaction-metadata.ts';
-import type { TransactionParts } from './transaction-parts.ts';
+import type { TransactionDependencies } from './transaction-dependencies.ts';
 import type { TransactionView } from './transaction-store.ts';
 
 /** Fences the producers of timed-out transactions and aborts these. Also starts markers that were not started after a late commit. */
-export function abortTimedOut(parts: TransactionParts, nowMs: number): Decision<null, TransactionRecord> {
-  startAllMarkers(parts, nowMs);
+export function abortTimedOut(deps: TransactionDependencies, nowMs: number): Decision<null, TransactionRecord> {
+  startAllMarkers(deps, nowMs);
   const records: TransactionRecord[] = [];
   const listeners: Decision<null, TransactionRecord>['onWritten'][] = [];
-  for (const [transactionalId, view] of parts.store.entries()) {
+  for (const [transactionalId, view] of deps.store.entries()) {
     if (!isTimedOut(view, nowMs)) continue;
-    const verdict = fenceAndAbort(parts, transactionalId, view, null, nowMs);
+    const verdict = fenceAndAbort(deps, transactionalId, view, null, nowMs);
     // No producer ID is available: retried in the next round.
     if (verdict.kind === 'refusal') continue;
-    parts.logger.info({ transactionalId, producerId: view.metadata.producerId }, 'aborting timed-out transaction');
+    deps.logger.info({ transactionalId, producerId: view.metadata.producerId }, 'aborting timed-out transaction');
     records.push(...verdict.records);
     listeners.push(verdict.onWritten);
   }

@@ -8,18 +8,18 @@ import { ErrorCode } from '@skarab/protocol';
 import { decided, refused, type Verdict } from '../runtime/decision.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
 import { extended } from './transaction-metadata.ts';
-import { recordOf, type TransactionParts } from './transaction-parts.ts';
+import { recordOf, type TransactionDependencies } from './transaction-dependencies.ts';
 import type { AddPartitionsCall, PartitionErrors, VerifyPartitionsCall } from './transaction-requests.ts';
 import { isPrepared } from './transaction-state.ts';
 
 /** Decides an addition. Responds NONE without a record if the transaction already has all the partitions. */
 export function addPartitions(
-  parts: TransactionParts,
+  deps: TransactionDependencies,
   call: AddPartitionsCall,
   nowMs: number,
 ): Verdict<ErrorCode, TransactionRecord> {
   const { transactionalId, producerId, producerEpoch, partitions, transactionVersion } = call;
-  const view = parts.store.get(transactionalId);
+  const view = deps.store.get(transactionalId);
   if (view === undefined) return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   const { metadata, isPending } = view;
   // Checked first, so that a pending change can complete: the producer may have received its new ID before the change is committed.
@@ -29,11 +29,11 @@ export function addPartitions(
   if (metadata.state === 'Ongoing' && partitions.every((partition) => metadata.partitions.has(partition)))
     return refused(ErrorCode.NONE);
   const after = extended(metadata, partitions, transactionVersion, nowMs);
-  return decided([recordOf(parts, transactionalId, after)], ErrorCode.NONE);
+  return decided([recordOf(deps, transactionalId, after)], ErrorCode.NONE);
 }
 
 /** Checks against the committed state whether the transaction has the partitions. */
-export function verifyPartitions({ store }: TransactionParts, call: VerifyPartitionsCall): PartitionErrors {
+export function verifyPartitions({ store }: TransactionDependencies, call: VerifyPartitionsCall): PartitionErrors {
   const { transactionalId, producerId, producerEpoch, partitions } = call;
   const all = (error: ErrorCode): PartitionErrors => partitions.map(() => error);
   const metadata = store.get(transactionalId)?.metadata;

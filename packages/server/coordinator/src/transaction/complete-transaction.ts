@@ -10,7 +10,7 @@ import { MARKER_RETRY_MS } from './pending-markers.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
 import type { MarkerResult } from './transaction-effects.ts';
 import { completed, type TransactionMetadata } from './transaction-metadata.ts';
-import { recordOf, type TransactionParts } from './transaction-parts.ts';
+import { recordOf, type TransactionDependencies } from './transaction-dependencies.ts';
 import { isPrepared } from './transaction-state.ts';
 
 /** The producer or the coordinator was superseded, and its successor ends the transaction. */
@@ -27,49 +27,49 @@ const doneErrors: ReadonlySet<ErrorCode> = new Set([
 
 /** Writes the prepared state, responds, and starts the markers once the state is committed. */
 export function decideEnd<R>(
-  parts: TransactionParts,
+  deps: TransactionDependencies,
   transactionalId: string,
   metadata: TransactionMetadata,
   response: R,
   onFailed?: () => void,
 ): Decision<R, TransactionRecord> {
   return {
-    ...decided([recordOf(parts, transactionalId, metadata)], response),
+    ...decided([recordOf(deps, transactionalId, metadata)], response),
     onWritten: (error, nowMs) => {
-      if (error === ErrorCode.NONE) startMarkers(parts, transactionalId, nowMs);
+      if (error === ErrorCode.NONE) startMarkers(deps, transactionalId, nowMs);
       else onFailed?.();
     },
   };
 }
 
 /** Starts writing the markers of a transaction whose prepared state is committed, unless that has already started. */
-function startMarkers(parts: TransactionParts, transactionalId: string, nowMs: number): void {
-  const { store, markers } = parts;
+function startMarkers(deps: TransactionDependencies, transactionalId: string, nowMs: number): void {
+  const { store, markers } = deps;
   const metadata = store.getCommitted(transactionalId);
   if (metadata === undefined || !isPrepared(metadata.state) || markers.has(transactionalId, metadata)) return;
   // Its completion is in the log. Once that is committed, further markers could end the next transaction.
   if (store.getNewest(transactionalId) !== metadata) return;
   store.dropFailedFence(transactionalId);
   markers.begin(transactionalId, metadata);
-  if (metadata.partitions.isEmpty) scheduleCompletion(parts, transactionalId, metadata, nowMs);
+  if (metadata.partitions.isEmpty) scheduleCompletion(deps, transactionalId, metadata, nowMs);
   else markers.send(transactionalId);
 }
 
 /** Starts all markers that are due: after a load, and for decisions that were committed after their write had timed out. */
-export function startAllMarkers(parts: TransactionParts, nowMs: number): void {
-  for (const [transactionalId, { metadata }] of parts.store.entries())
-    if (isPrepared(metadata.state)) startMarkers(parts, transactionalId, nowMs);
+export function startAllMarkers(deps: TransactionDependencies, nowMs: number): void {
+  for (const [transactionalId, { metadata }] of deps.store.entries())
+    if (isPrepared(metadata.state)) startMarkers(deps, transactionalId, nowMs);
 }
 
 /** Handles the results of an attempt to write markers: completes the transaction, schedules a retry, or gives up if fenced. */
 export function onMarkersWritten(
-  parts: TransactionParts,
+  deps: TransactionDependencies,
   transactionalId: string,
   attempt: number,
   results: readonly MarkerResult[],
   nowMs: number,
 ): Verdict<null, TransactionRecord> {
-  const { markers, timers, logger } = parts;
+  const { markers, timers, logger } = deps;
   const done = results.filter(({ errorCode }) => doneErrors.has(errorCode));
   const metadata = markers.onWritten(transactionalId, attempt, done);
   if (metadata === null) return nothing;
@@ -84,7 +84,7 @@ export function onMarkersWritten(
     return nothing;
   }
   if (markers.remaining(transactionalId, metadata).isEmpty)
-    return completeTransaction(parts, transactionalId, metadata, nowMs);
+    return completeTransaction(deps, transactionalId, metadata, nowMs);
   timers.schedule(markersTimer(transactionalId), nowMs + MARKER_RETRY_MS, null, () => {
     markers.send(transactionalId);
     return nothing;
@@ -94,31 +94,31 @@ export function onMarkersWritten(
 
 /** Decides the completion of a transaction with all markers written. Does nothing if it is already complete or was reverted. */
 function completeTransaction(
-  parts: TransactionParts,
+  deps: TransactionDependencies,
   transactionalId: string,
   metadata: TransactionMetadata,
   nowMs: number,
 ): Verdict<null, TransactionRecord> {
-  if (parts.store.getNewest(transactionalId) !== metadata) return nothing;
+  if (deps.store.getNewest(transactionalId) !== metadata) return nothing;
   return {
-    ...decided([recordOf(parts, transactionalId, completed(metadata, nowMs))], null),
+    ...decided([recordOf(deps, transactionalId, completed(metadata, nowMs))], null),
     onWritten: (error, endMs) => {
-      if (error === ErrorCode.NONE) parts.markers.end(transactionalId, metadata);
-      else scheduleCompletion(parts, transactionalId, metadata, endMs + MARKER_RETRY_MS);
+      if (error === ErrorCode.NONE) deps.markers.end(transactionalId, metadata);
+      else scheduleCompletion(deps, transactionalId, metadata, endMs + MARKER_RETRY_MS);
     },
   };
 }
 
 function scheduleCompletion(
-  parts: TransactionParts,
+  deps: TransactionDependencies,
   transactionalId: string,
   metadata: TransactionMetadata,
   atMs: number,
 ): void {
-  parts.timers.schedule(markersTimer(transactionalId), atMs, null, (nowMs) => {
-    const verdict = completeTransaction(parts, transactionalId, metadata, nowMs);
+  deps.timers.schedule(markersTimer(transactionalId), atMs, null, (nowMs) => {
+    const verdict = completeTransaction(deps, transactionalId, metadata, nowMs);
     // An earlier attempt has timed out, but its record is in the log.
-    if (verdict === nothing) parts.markers.end(transactionalId, metadata);
+    if (verdict === nothing) deps.markers.end(transactionalId, metadata);
     return verdict;
   });
 }

@@ -10,12 +10,12 @@ import {
   newDescribeTransactionsResponseTransactionState,
 } from '@skarab/protocol';
 import type { TransactionMetadata } from './transaction-metadata.ts';
-import type { TransactionParts } from './transaction-parts.ts';
+import type { TransactionDependencies } from './transaction-dependencies.ts';
 import type { TransactionState } from './transaction-state.ts';
 
 /** Describes a transactional ID, without the partitions whose marker is already written. */
 export function describeTransaction(
-  { store, markers }: TransactionParts,
+  { store, markers }: TransactionDependencies,
   transactionalId: string,
 ): DescribeTransactionsResponseTransactionState {
   const metadata = store.getNewest(transactionalId) && store.get(transactionalId)?.metadata;
@@ -48,7 +48,7 @@ export interface TransactionFilter {
 
 /** Returns the shard's transactions that pass the filter. */
 export function listTransactions(
-  { store }: TransactionParts,
+  { store }: TransactionDependencies,
   filter: TransactionFilter,
   nowMs: number,
 ): ListTransactionsResponseTransactionState[] {

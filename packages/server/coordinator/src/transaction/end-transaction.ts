@@ -26,20 +26,20 @@ import {
   supportsEpochBump,
   type TransactionMetadata,
 } from './transaction-metadata.ts';
-import type { TransactionParts } from './transaction-parts.ts';
+import type { TransactionDependencies } from './transaction-dependencies.ts';
 import type { EndTransactionCall, ProducerResult } from './transaction-requests.ts';
 
 type EndVerdict = Verdict<ProducerResult, TransactionRecord>;
 /** Decides an EndTxn. */
-export function endTransaction(parts: TransactionParts, call: EndTransactionCall, nowMs: number): EndVerdict {
+export function endTransaction(deps: TransactionDependencies, call: EndTransactionCall, nowMs: number): EndVerdict {
   return supportsEpochBump(call.transactionVersion)
-    ? endWithEpochBump(parts, call, nowMs)
-    : endWithoutEpochBump(parts, call, nowMs);
+    ? endWithEpochBump(deps, call, nowMs)
+    : endWithoutEpochBump(deps, call, nowMs);
 }
 
-function endWithoutEpochBump(parts: TransactionParts, call: EndTransactionCall, nowMs: number): EndVerdict {
+function endWithoutEpochBump(deps: TransactionDependencies, call: EndTransactionCall, nowMs: number): EndVerdict {
   const { transactionalId, producerId, producerEpoch, isCommit } = call;
-  const view = parts.store.get(transactionalId);
+  const view = deps.store.get(transactionalId);
   if (view === undefined || view.metadata.producerId !== producerId)
     return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   const { metadata, isPending } = view;
@@ -48,15 +48,15 @@ function endWithoutEpochBump(parts: TransactionParts, call: EndTransactionCall, 
   if (metadata.state === 'Ongoing') {
     const end = { isCommit, transactionVersion: 0, nextProducerId: NO_PRODUCER_ID, isWithoutPartition: false };
     const after = prepared(metadata, end, nowMs);
-    return decideEnd(parts, transactionalId, after, noProducer(ErrorCode.NONE));
+    return decideEnd(deps, transactionalId, after, noProducer(ErrorCode.NONE));
   }
   if (hasOutcome(metadata, isCommit)) return answered(noProducer(ErrorCode.NONE));
-  return refuseState(parts, call, metadata);
+  return refuseState(deps, call, metadata);
 }
 
-function endWithEpochBump(parts: TransactionParts, call: EndTransactionCall, nowMs: number): EndVerdict {
+function endWithEpochBump(deps: TransactionDependencies, call: EndTransactionCall, nowMs: number): EndVerdict {
   const { transactionalId, producerId, producerEpoch, isCommit } = call;
-  const view = parts.store.get(transactionalId);
+  const view = deps.store.get(transactionalId);
   if (view === undefined) return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   const { metadata, isPending } = view;
   // Checked first, so that a pending change can complete: the producer may have received its new ID before the change is committed.
@@ -70,7 +70,7 @@ function endWithEpochBump(parts: TransactionParts, call: EndTransactionCall, now
   if (metadata.producerId !== producerId && !isRepeatedOverReplacement)
     return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   if (producerEpoch !== metadata.producerEpoch && !(isEnded && isRepeated)) return refused(ErrorCode.PRODUCER_FENCED);
-  if (metadata.state === 'Ongoing') return bumpAndEnd(parts, call, metadata, nowMs);
+  if (metadata.state === 'Ongoing') return bumpAndEnd(deps, call, metadata, nowMs);
   if (isRepeated && hasOutcome(metadata, isCommit)) {
     return answered({
       errorCode: ErrorCode.NONE,
@@ -79,22 +79,22 @@ function endWithEpochBump(parts: TransactionParts, call: EndTransactionCall, now
     });
   }
   // A client that does not know whether its transaction has begun aborts it to be safe.
-  if (!isCommit && !(isEnded && isRepeated)) return bumpAndEnd(parts, call, metadata, nowMs);
-  return refuseState(parts, call, metadata);
+  if (!isCommit && !(isEnded && isRepeated)) return bumpAndEnd(deps, call, metadata, nowMs);
+  return refuseState(deps, call, metadata);
 }
 
 function bumpAndEnd(
-  parts: TransactionParts,
+  deps: TransactionDependencies,
   { transactionalId, isCommit, transactionVersion }: EndTransactionCall,
   metadata: TransactionMetadata,
   nowMs: number,
 ): EndVerdict {
-  const nextProducerId = isEpochExhausted(metadata.producerEpoch) ? parts.takeProducerId() : NO_PRODUCER_ID;
+  const nextProducerId = isEpochExhausted(metadata.producerEpoch) ? deps.takeProducerId() : NO_PRODUCER_ID;
   if (nextProducerId === null) return refused(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
   const isWithoutPartition = metadata.state !== 'Ongoing';
   const after = prepared(metadata, { isCommit, transactionVersion, nextProducerId, isWithoutPartition }, nowMs);
   const { producerId, producerEpoch } = completed(after, nowMs);
-  return decideEnd(parts, transactionalId, after, { errorCode: ErrorCode.NONE, producerId, producerEpoch });
+  return decideEnd(deps, transactionalId, after, { errorCode: ErrorCode.NONE, producerId, producerEpoch });
 }
 
 function hasOutcome(metadata: TransactionMetadata, isCommit: boolean): boolean {
@@ -102,12 +102,12 @@ function hasOutcome(metadata: TransactionMetadata, isCommit: boolean): boolean {
 }
 
 function refuseState(
-  parts: TransactionParts,
+  deps: TransactionDependencies,
   { transactionalId, isCommit }: EndTransactionCall,
   { state }: TransactionMetadata,
 ): EndVerdict {
   const error = ErrorCode.INVALID_TXN_STATE;
-  parts.logger.warn(
+  deps.logger.warn(
     { transactionalId, state, isCommit, error: errorName(error) },
     'cannot end transaction in its current state',
   );

@@ -5,17 +5,17 @@
  */
 import { type Decision, decidedInParts } from '../runtime/decision.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
-import { recordOf, type TransactionParts } from './transaction-parts.ts';
+import { recordOf, type TransactionDependencies } from './transaction-dependencies.ts';
 import { mayExpire } from './transaction-state.ts';
 
 /** Writes tombstones for expired IDs. */
-export function expireIds(parts: TransactionParts, nowMs: number): Decision<null, TransactionRecord> {
-  const latestMs = nowMs - parts.config.idExpirationMs;
+export function expireIds(deps: TransactionDependencies, nowMs: number): Decision<null, TransactionRecord> {
+  const latestMs = nowMs - deps.config.idExpirationMs;
   const records: TransactionRecord[] = [];
-  for (const [transactionalId, { metadata, isPending }] of parts.store.entries()) {
+  for (const [transactionalId, { metadata, isPending }] of deps.store.entries()) {
     if (isPending || !mayExpire(metadata.state) || metadata.lastUpdateTimestampMs > latestMs) continue;
-    records.push(recordOf(parts, transactionalId, null));
+    records.push(recordOf(deps, transactionalId, null));
   }
-  if (records.length > 0) parts.logger.info({ count: records.length }, 'expired transactional IDs');
+  if (records.length > 0) deps.logger.info({ count: records.length }, 'expired transactional IDs');
   return decidedInParts(records);
 }

@@ -17,29 +17,29 @@ import {
   prepared,
   supportsEpochBump,
 } from './transaction-metadata.ts';
-import type { TransactionParts } from './transaction-parts.ts';
+import type { TransactionDependencies } from './transaction-dependencies.ts';
 import type { TransactionView } from './transaction-store.ts';
 
 /** Decides the abort; `response` is sent once it is committed. */
 export function fenceAndAbort<R>(
-  parts: TransactionParts,
+  deps: TransactionDependencies,
   transactionalId: string,
   { metadata, hasFailedFence }: TransactionView,
   response: R,
   nowMs: number,
 ): Decision<R, TransactionRecord> | Refusal {
-  const transactionVersion = parts.transactionVersion();
+  const transactionVersion = deps.transactionVersion();
   const end = { isCommit: false, isWithoutPartition: false };
   if (!supportsEpochBump(transactionVersion)) {
     const isKept = hasFailedFence || metadata.producerEpoch === MAX_PRODUCER_EPOCH;
     const producerEpoch = isKept ? metadata.producerEpoch : metadata.producerEpoch + 1;
     const fenced = { ...metadata, producerEpoch, lastProducerEpoch: NO_PRODUCER_EPOCH };
     const after = prepared(fenced, { ...end, transactionVersion: 0, nextProducerId: NO_PRODUCER_ID }, nowMs);
-    const onFailed = (): void => parts.store.keepFailedFence(transactionalId, producerEpoch);
-    return decideEnd(parts, transactionalId, after, response, onFailed);
+    const onFailed = (): void => deps.store.keepFailedFence(transactionalId, producerEpoch);
+    return decideEnd(deps, transactionalId, after, response, onFailed);
   }
-  const nextProducerId = isEpochExhausted(metadata.producerEpoch) ? parts.takeProducerId() : NO_PRODUCER_ID;
+  const nextProducerId = isEpochExhausted(metadata.producerEpoch) ? deps.takeProducerId() : NO_PRODUCER_ID;
   if (nextProducerId === null) return refused(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
   const after = prepared(metadata, { ...end, transactionVersion, nextProducerId }, nowMs);
-  return decideEnd(parts, transactionalId, after, response);
+  return decideEnd(deps, transactionalId, after, response);
 }

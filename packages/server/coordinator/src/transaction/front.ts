@@ -20,7 +20,7 @@ import { endTransaction } from './end-transaction.ts';
 import { initProducerId, noProducer } from './init-producer-id.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
 import type { TransactionCoordinatorConfig } from './transaction-coordinator-config.ts';
-import type { TransactionParts } from './transaction-parts.ts';
+import type { TransactionDependencies } from './transaction-dependencies.ts';
 import type {
   InitProducerIdCall,
   TransactionRequest,
@@ -66,7 +66,7 @@ export const transactionHandlers: { readonly [K in TransactionRequestKind]: Tran
     failure: (_call, errorCode) => errorCode,
   },
   verifyPartitions: {
-    handle: (exchange, call) => read(exchange, call.transactionalId, (parts) => verifyPartitions(parts, call)),
+    handle: (exchange, call) => read(exchange, call.transactionalId, (deps) => verifyPartitions(deps, call)),
     failure: ({ partitions }, errorCode) => partitions.map(() => errorCode),
   },
   endTransaction: {
@@ -74,7 +74,7 @@ export const transactionHandlers: { readonly [K in TransactionRequestKind]: Tran
     failure: (_call, errorCode) => noProducer(errorCode),
   },
   describeTransaction: {
-    handle: (exchange, id) => read(exchange, id, (parts) => describeTransaction(parts, id)),
+    handle: (exchange, id) => read(exchange, id, (deps) => describeTransaction(deps, id)),
     failure: (transactionalId, errorCode) =>
       newDescribeTransactionsResponseTransactionState({ transactionalId, errorCode }),
   },
@@ -97,13 +97,13 @@ function validateInit(config: TransactionCoordinatorConfig, call: InitProducerId
 function write<Call extends { readonly transactionalId: string }, R>(
   { front, respond, fail, nowMs }: Exchange<R>,
   call: Call,
-  decide: (parts: TransactionParts, call: Call, nowMs: number) => Verdict<R, TransactionRecord>,
+  decide: (deps: TransactionDependencies, call: Call, nowMs: number) => Verdict<R, TransactionRecord>,
 ): void {
   if (call.transactionalId === '') fail(ErrorCode.INVALID_REQUEST);
   else
     front.runtime.write(
       front.partitionFor(call.transactionalId),
-      ({ parts }) => decide(parts, call, nowMs),
+      ({ deps }) => decide(deps, call, nowMs),
       (error, response) => (response === null ? fail(toClient(error)) : respond(response)),
       nowMs,
     );
@@ -112,13 +112,13 @@ function write<Call extends { readonly transactionalId: string }, R>(
 function read<R>(
   { front, respond, fail, nowMs }: Exchange<R>,
   transactionalId: string,
-  decide: (parts: TransactionParts) => R,
+  decide: (deps: TransactionDependencies) => R,
 ): void {
   if (transactionalId === '') fail(ErrorCode.INVALID_REQUEST);
   else
     front.runtime.read(
       front.partitionFor(transactionalId),
-      ({ parts }) => decide(parts),
+      ({ deps }) => decide(deps),
       (error, response) => (response === null ? fail(error) : respond(response)),
       nowMs,
     );
@@ -147,7 +147,7 @@ function list(
   for (const partition of runtime.partitions()) {
     runtime.read(
       partition,
-      ({ parts }) => listTransactions(parts, filter, nowMs),
+      ({ deps }) => listTransactions(deps, filter, nowMs),
       (_error, listed) => response.transactionStates.push(...(listed ?? [])),
       nowMs,
     );

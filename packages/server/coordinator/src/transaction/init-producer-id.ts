@@ -17,7 +17,7 @@ import {
   newTransactionMetadata,
   type TransactionMetadata,
 } from './transaction-metadata.ts';
-import { recordOf, type TransactionParts } from './transaction-parts.ts';
+import { recordOf, type TransactionDependencies } from './transaction-dependencies.ts';
 import type { InitProducerIdCall, ProducerIdAndEpoch, ProducerResult } from './transaction-requests.ts';
 
 /** Returns a result without a producer ID. */
@@ -27,29 +27,29 @@ export function noProducer(errorCode: ErrorCode): ProducerResult {
 
 /** Decides an InitProducerId whose timeout and flags have been validated. */
 export function initProducerId(
-  parts: TransactionParts,
+  deps: TransactionDependencies,
   call: InitProducerIdCall,
   nowMs: number,
 ): Verdict<ProducerResult, TransactionRecord> {
   const { transactionalId, expected } = call;
   const timeoutMs = call.enableTwoPhaseCommit ? NO_TIMEOUT_MS : call.timeoutMs;
-  const known = parts.store.get(transactionalId);
+  const known = deps.store.get(transactionalId);
   if (known?.isPending) return refused(ErrorCode.CONCURRENT_TRANSACTIONS);
-  const metadata = known?.metadata ?? created(parts, timeoutMs, nowMs);
+  const metadata = known?.metadata ?? created(deps, timeoutMs, nowMs);
   if (metadata === null) return refused(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
   if (expected !== null && !isOwnProducer(metadata, expected)) return refused(ErrorCode.PRODUCER_FENCED);
   if (known !== undefined && metadata.state === 'Ongoing')
-    return fenceAndAbort(parts, transactionalId, known, noProducer(ErrorCode.CONCURRENT_TRANSACTIONS), nowMs);
-  const next = nextProducer(parts, metadata, expected);
+    return fenceAndAbort(deps, transactionalId, known, noProducer(ErrorCode.CONCURRENT_TRANSACTIONS), nowMs);
+  const next = nextProducer(deps, metadata, expected);
   if (typeof next === 'number') return refused(next);
   const { producerId, producerEpoch } = next;
   const after = initialized(metadata, { ...next, timeoutMs }, nowMs);
-  parts.logger.info({ transactionalId, producerId, producerEpoch }, 'initialized a transactional producer');
-  return decided([recordOf(parts, transactionalId, after)], { errorCode: ErrorCode.NONE, producerId, producerEpoch });
+  deps.logger.info({ transactionalId, producerId, producerEpoch }, 'initialized a transactional producer');
+  return decided([recordOf(deps, transactionalId, after)], { errorCode: ErrorCode.NONE, producerId, producerEpoch });
 }
 
-function created(parts: TransactionParts, timeoutMs: number, nowMs: number): TransactionMetadata | null {
-  const producerId = parts.takeProducerId();
+function created(deps: TransactionDependencies, timeoutMs: number, nowMs: number): TransactionMetadata | null {
+  const producerId = deps.takeProducerId();
   return producerId === null ? null : newTransactionMetadata(producerId, timeoutMs, nowMs);
 }
 
@@ -66,7 +66,7 @@ type NextProducer = Pick<TransactionMetadata, 'producerId' | 'producerEpoch' | '
 
 /** Returns the ID and epochs that the producer gets, or an error. */
 function nextProducer(
-  parts: TransactionParts,
+  deps: TransactionDependencies,
   metadata: TransactionMetadata,
   expected: ProducerIdAndEpoch | null,
 ): NextProducer | ErrorCode {
@@ -75,7 +75,7 @@ function nextProducer(
   if (isEpochExhausted(producerEpoch)) {
     // Kafka fails its own assertion here: the epochs are exhausted and a different epoch is expected.
     if (expected !== null && !isCurrent) return ErrorCode.UNKNOWN_SERVER_ERROR;
-    const fresh = parts.takeProducerId();
+    const fresh = deps.takeProducerId();
     if (fresh === null) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
     const last = expected === null ? NO_PRODUCER_EPOCH : producerEpoch;
     return { producerId: fresh, producerEpoch: 0, lastProducerEpoch: last };

@@ -93,7 +93,7 @@ export class TransactionCoordinator extends Coordinator<
     const { partition, transactionalId, attempt } = effect;
     this.runtime.submit(
       partition,
-      ({ parts }) => onMarkersWritten(parts, transactionalId, attempt, results, nowMs),
+      ({ deps }) => onMarkersWritten(deps, transactionalId, attempt, results, nowMs),
       nowMs,
     );
   }

@@ -11,7 +11,7 @@ import { expireIds } from './expire-ids.ts';
 import { PendingMarkers } from './pending-markers.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
 import type { WriteMarkersEffect } from './transaction-effects.ts';
-import type { TransactionParts } from './transaction-parts.ts';
+import type { TransactionDependencies } from './transaction-dependencies.ts';
 import { TransactionStore } from './transaction-store.ts';
 
 const ABORT_KEY = 'abort timed-out transactions';
@@ -19,31 +19,31 @@ const EXPIRE_KEY = 'expire transactional IDs';
 
 /** Options shared by all shards of a coordinator. */
 export interface TransactionShardOptions
-  extends Pick<TransactionParts, 'config' | 'takeProducerId' | 'transactionVersion'> {
+  extends Pick<TransactionDependencies, 'config' | 'takeProducerId' | 'transactionVersion'> {
   readonly nextMarkerAttempt: () => number;
   readonly emit: (effect: WriteMarkersEffect) => void;
 }
 
 export class TransactionShard implements CoordinatorShard<TransactionRecord> {
-  readonly parts: TransactionParts;
+  readonly deps: TransactionDependencies;
 
   constructor(environment: ShardEnvironment<TransactionRecord>, options: TransactionShardOptions) {
     const { timeline, timers, logger, partition, leaderEpoch } = environment;
     const { config, takeProducerId, transactionVersion, nextMarkerAttempt: nextAttempt, emit } = options;
     const markers = new PendingMarkers({ partition, leaderEpoch, nextAttempt, emit });
     const store = new TransactionStore(timeline);
-    this.parts = { store, markers, timers, config, takeProducerId, transactionVersion, logger };
+    this.deps = { store, markers, timers, config, takeProducerId, transactionVersion, logger };
   }
 
   replay({ transactionalId, metadata }: TransactionRecord): void {
-    this.parts.store.put(transactionalId, metadata);
+    this.deps.store.put(transactionalId, metadata);
   }
 
   /** Does nothing: the coordinator's topic has no transactional records. */
   replayEndTransactionMarker(): void {}
 
   onLoaded(nowMs: number): void {
-    startAllMarkers(this.parts, nowMs);
+    startAllMarkers(this.deps, nowMs);
     this.#scheduleAborts(nowMs);
     this.#scheduleExpiry(nowMs);
   }
@@ -52,18 +52,18 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
   onUnloaded(): void {}
 
   #scheduleAborts(nowMs: number): void {
-    const intervalMs = this.parts.config.abortTimedOutIntervalMs;
-    this.parts.timers.schedule(ABORT_KEY, nowMs + intervalMs, null, (dueMs) => {
+    const intervalMs = this.deps.config.abortTimedOutIntervalMs;
+    this.deps.timers.schedule(ABORT_KEY, nowMs + intervalMs, null, (dueMs) => {
       this.#scheduleAborts(dueMs);
-      return abortTimedOut(this.parts, dueMs);
+      return abortTimedOut(this.deps, dueMs);
     });
   }
 
   #scheduleExpiry(nowMs: number): void {
-    const intervalMs = this.parts.config.removeExpiredIntervalMs;
-    this.parts.timers.schedule(EXPIRE_KEY, nowMs + intervalMs, null, (dueMs) => {
+    const intervalMs = this.deps.config.removeExpiredIntervalMs;
+    this.deps.timers.schedule(EXPIRE_KEY, nowMs + intervalMs, null, (dueMs) => {
       this.#scheduleExpiry(dueMs);
-      return expireIds(this.parts, dueMs);
+      return expireIds(this.deps, dueMs);
     });
   }
 }

@@ -22,7 +22,7 @@ import { LogSegments } from './segments.ts';
 import { StagedBatches } from './staged-batches.ts';
 import { LogTail } from './tail-cache.ts';
 
-interface LogParts {
+interface LogStateOptions {
   readonly topicPartition: TopicPartition;
   readonly directory: string;
   readonly config: LogConfig;
@@ -106,7 +106,7 @@ export class LogState {
   preparedTruncation: PreparedTruncation | undefined;
   #reportedDamage = '';
 
-  constructor(parts: LogParts, environment: LogEnvironment) {
+  constructor(parts: LogStateOptions, environment: LogEnvironment) {
     this.topicPartition = parts.topicPartition;
     this.name = `${parts.topicPartition.topic}-${parts.topicPartition.partition}`;
     this.directory = parts.directory;

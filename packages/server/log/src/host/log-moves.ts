@@ -34,7 +34,7 @@ const MAX_REMAINING_BYTES = 1 << 20;
 /** How much is copied for each wait for the disk while the log is paused. */
 const CATCH_UP_BYTES = 8 << 20;
 
-interface LogMovesParts {
+interface LogMovesDependencies {
   readonly host: LogHost;
   readonly directories: LogDirectories;
   readonly partitionDirectories: PartitionDirectories;
@@ -48,10 +48,10 @@ interface LogMovesParts {
 type IsAssigned = NonNullable<LogManagerOptions['isAssigned']>;
 
 export class LogMoves {
-  readonly #parts: LogMovesParts;
+  readonly #deps: LogMovesDependencies;
 
-  constructor(parts: LogMovesParts) {
-    this.#parts = parts;
+  constructor(deps: LogMovesDependencies) {
+    this.#deps = deps;
   }
 
   /**
@@ -60,7 +60,7 @@ export class LogMoves {
    * Errors: `StateError`; `StorageError`, including while any log directory is offline, because it may contain another copy.
    */
   begin(topicPartition: TopicPartition, directory: Uuid | string): PartitionLog {
-    const { directories, partitionDirectories, current, future, cleaner } = this.#parts;
+    const { directories, partitionDirectories, current, future, cleaner } = this.#deps;
     const name = logDirectoryName(topicPartition);
     const log = current.get(name);
     const target = directories.find(directory);
@@ -85,12 +85,12 @@ export class LogMoves {
    * Errors: rejects with `StateError`, including for a damaged log, and with `StorageError`.
    */
   copy(topicPartition: TopicPartition, maxBytes: number): Promise<number> {
-    return copyNext(this.#parts.host, this.#copyOf(topicPartition), maxBytes);
+    return copyNext(this.#deps.host, this.#copyOf(topicPartition), maxBytes);
   }
 
   /** Makes the copied records durable and updates the checkpoints. Errors: rejects with `StateError`, `StorageError`. */
   async settle(topicPartition: TopicPartition): Promise<void> {
-    const { host, partitionDirectories, cleaner } = this.#parts;
+    const { host, partitionDirectories, cleaner } = this.#deps;
     const { log, future } = this.#copyOf(topicPartition);
     await host.flushed(future);
     await Promise.all([partitionDirectories.writeCheckpoints(future.logDir), cleaner()?.onCopied(log, future)]);
@@ -104,7 +104,7 @@ export class LogMoves {
    * Errors: rejects with `StateError`, `StorageError`.
    */
   async catchUp(topicPartition: TopicPartition): Promise<void> {
-    const { host } = this.#parts;
+    const { host } = this.#deps;
     const copy = this.#copyOf(topicPartition);
     const { log, future } = copy;
     log.state.isPaused = true;
@@ -116,7 +116,7 @@ export class LogMoves {
   async #copyUpTo(copy: LogCopy, endOffset: number): Promise<void> {
     const { log, future } = copy;
     while (log.future === future && future.stagedEndOffset < Math.min(endOffset, log.stagedEndOffset)) {
-      await copyNext(this.#parts.host, copy, CATCH_UP_BYTES);
+      await copyNext(this.#deps.host, copy, CATCH_UP_BYTES);
     }
   }
 
@@ -127,7 +127,7 @@ export class LogMoves {
    * Call `settle` first. If a crash in between leaves two logs, the next start keeps the more recent one. Errors: `StateError`, `StorageError`.
    */
   maybeReplace(topicPartition: TopicPartition): PartitionLog | null {
-    const { host } = this.#parts;
+    const { host } = this.#deps;
     const copy = this.#copyOf(topicPartition);
     const { log, future } = copy;
     copyRemaining(host, copy, MAX_REMAINING_BYTES);
@@ -144,7 +144,7 @@ export class LogMoves {
 
   /** Removes a copy from the tables, so that its log can be compacted again. */
   forget({ name, topicPartition }: PartitionLog): void {
-    const { current, future, cleaner } = this.#parts;
+    const { current, future, cleaner } = this.#deps;
     future.delete(name);
     const log = current.get(name);
     if (log !== undefined) {
@@ -156,7 +156,7 @@ export class LogMoves {
 
   /** Cancels a move and deletes the copy. Returns whether there was one. Errors: `StorageError`. */
   delete(topicPartition: TopicPartition): boolean {
-    const { future, partitionDirectories, cleaner } = this.#parts;
+    const { future, partitionDirectories, cleaner } = this.#deps;
     const copy = future.get(logDirectoryName(topicPartition));
     if (copy === undefined) return false;
     this.forget(copy);
@@ -168,12 +168,12 @@ export class LogMoves {
   /** Resolves interrupted moves after loading; `duplicates` are logs whose partition also has one in another log directory. Errors: `StateError`. */
   async resolveLoaded(duplicates: readonly PartitionLog[], isAssigned: IsAssigned): Promise<void> {
     for (const log of duplicates) await this.#resolveDuplicate(log, isAssigned);
-    for (const future of [...this.#parts.future.values()]) await this.#resolveFuture(future, isAssigned);
+    for (const future of [...this.#deps.future.values()]) await this.#resolveFuture(future, isAssigned);
   }
 
   /** Keeps the more recent of two logs of a partition. An interrupted move can leave them, and so can a disk that returns. */
   async #resolveDuplicate(log: PartitionLog, isAssigned: IsAssigned): Promise<void> {
-    const { host, directories, current, future } = this.#parts;
+    const { host, directories, current, future } = this.#deps;
     if (!host.isOnline(log.logDir)) return;
     const logs = log.isFuture ? future : current;
     const other = logs.get(log.name);
@@ -203,7 +203,7 @@ export class LogMoves {
    * A copy without a log is complete only if the metadata has the replica in its directory. Else the disk of the log is gone.
    */
   async #resolveFuture(future: PartitionLog, isAssigned: IsAssigned): Promise<void> {
-    const { directories, partitionDirectories, current } = this.#parts;
+    const { directories, partitionDirectories, current } = this.#deps;
     const log = current.get(future.name);
     if (log === undefined && directories.firstOffline() !== undefined) return;
     if (log !== undefined && !areOfSameTopic(log, future)) return;
@@ -229,7 +229,7 @@ export class LogMoves {
   /** Makes a log durable; returns false if its log directory fails. */
   async #isFlushed(log: PartitionLog): Promise<boolean> {
     try {
-      await this.#parts.host.flushed(log);
+      await this.#deps.host.flushed(log);
       return true;
     } catch (error) {
       if (error instanceof StorageError) return false;
@@ -239,7 +239,7 @@ export class LogMoves {
 
   /** Ends the pause of `catchUp`. A log that has been replaced by then publishes nothing. */
   #resume(log: PartitionLog): void {
-    const { host } = this.#parts;
+    const { host } = this.#deps;
     if (!log.state.isPaused) return;
     log.state.isPaused = false;
     host.clock.soon(() => host.writer.publish(log));
@@ -247,15 +247,15 @@ export class LogMoves {
 
   #copyOf(topicPartition: TopicPartition): LogCopy {
     const name = logDirectoryName(topicPartition);
-    const log = this.#parts.current.get(name);
-    const future = this.#parts.future.get(name);
+    const log = this.#deps.current.get(name);
+    const future = this.#deps.future.get(name);
     if (log !== undefined && future !== undefined) return { log, future };
     throw new StateError(`No current and future log for ${name}`);
   }
 
   /** Makes a copy the partition's log. Errors: `StorageError` of its log directory. A failure of the old one only takes that offline. */
   #replace(log: PartitionLog | undefined, future: PartitionLog, isRedundant: boolean): void {
-    const { partitionDirectories, current, cleaner } = this.#parts;
+    const { partitionDirectories, current, cleaner } = this.#deps;
     const { name, topicPartition } = future;
     partitionDirectories.rename(future, name);
     if (log !== undefined) cleaner()?.onMoved(topicPartition, log.logDir, future.logDir);
@@ -266,7 +266,7 @@ export class LogMoves {
 
   /** Deletes or quarantines a log that was replaced. If its log directory fails, the log stays there until the next start. */
   #retire(log: PartitionLog, isRedundant: boolean): void {
-    const { partitionDirectories } = this.#parts;
+    const { partitionDirectories } = this.#deps;
     try {
       if (isRedundant) partitionDirectories.delete(log);
       else partitionDirectories.quarantine(log, 'a more recent log of the partition does not provably contain them');

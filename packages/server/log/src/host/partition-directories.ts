@@ -16,7 +16,7 @@ import { StaleCheckpoints } from './stale-checkpoints.ts';
 
 const FILE_DELETE_DELAY_MS = 60_000;
 
-interface PartitionDirectoriesParts {
+interface PartitionDirectoriesDependencies {
   readonly host: LogHost;
   readonly directories: LogDirectories;
   readonly options: Pick<LogManagerOptions, 'configFor' | 'fileDeleteDelayMs'>;
@@ -25,19 +25,19 @@ interface PartitionDirectoriesParts {
 }
 
 export class PartitionDirectories {
-  readonly #parts: PartitionDirectoriesParts;
+  readonly #deps: PartitionDirectoriesDependencies;
   readonly #stale: StaleCheckpoints;
   /** While logs are being loaded, a failure takes its log directory offline without an error to the caller. */
   isLoading = true;
 
-  constructor(parts: PartitionDirectoriesParts) {
-    this.#parts = parts;
-    this.#stale = new StaleCheckpoints(parts.host);
+  constructor(deps: PartitionDirectoriesDependencies) {
+    this.#deps = deps;
+    this.#stale = new StaleCheckpoints(deps.host);
   }
 
   /** Creates a log in a partition directory of this name. Errors: `StorageError`, including if an offline log directory may contain the log. */
   create(topicPartition: TopicPartition, name: string, options: CreateLogOptions): PartitionLog {
-    const { host, directories, countIn, options: settings } = this.#parts;
+    const { host, directories, countIn, options: settings } = this.#deps;
     const offline = directories.firstOffline();
     if (options.isNew !== true && offline !== undefined) {
       throw new StorageError(
@@ -62,13 +62,13 @@ export class PartitionDirectories {
 
   /** Returns a unique directory name: `<topic>-<partition>.<unique>-<kind>`. */
   transientName(topicPartition: TopicPartition, kind: 'future' | 'stray' | 'delete'): string {
-    return transientDirectoryName(topicPartition, kind, this.#parts.host.random);
+    return transientDirectoryName(topicPartition, kind, this.#deps.host.random);
   }
 
   /** Renames a partition directory within its log directory. Errors: `StorageError`. */
   rename(log: PartitionLog, name: string): void {
     const { logDir, directory } = log;
-    const { host } = this.#parts;
+    const { host } = this.#deps;
     try {
       host.storage.rename(directory, `${logDir}/${name}`);
     } catch (error) {
@@ -81,7 +81,7 @@ export class PartitionDirectories {
 
   /** Closes a log and schedules the deletion of its directory. Errors: `StorageError`. */
   delete(log: PartitionLog): void {
-    const { host } = this.#parts;
+    const { host } = this.#deps;
     if (!host.isOnline(log.logDir)) return;
     this.rename(log, this.transientName(log.topicPartition, 'delete'));
     log.abandon();
@@ -94,7 +94,7 @@ export class PartitionDirectories {
     this.rename(log, this.transientName(log.topicPartition, 'stray'));
     log.abandon();
     this.forget(log);
-    this.#parts.host.onQuarantined(log.name, log.directory, reason);
+    this.#deps.host.onQuarantined(log.name, log.directory, reason);
   }
 
   /** Removes a log from the checkpoints. It must no longer be among the logs of its log directory. */
@@ -115,7 +115,7 @@ export class PartitionDirectories {
 
   /** Deletes a partition directory after `log.segment.delete.delay.ms`, when it is no longer being read. */
   removeLater(directory: string, logDir: string): void {
-    const { host, options } = this.#parts;
+    const { host, options } = this.#deps;
     host.later(options.fileDeleteDelayMs?.() ?? FILE_DELETE_DELAY_MS, () => host.remove([directory], logDir));
   }
 
@@ -128,7 +128,7 @@ export class PartitionDirectories {
   async persistStart(log: PartitionLog): Promise<void> {
     await Promise.all([
       this.#write(log.logDir, (directory) => directory.logStartOffsets.write()),
-      this.#parts.host.persistEpochs(log),
+      this.#deps.host.persistEpochs(log),
     ]);
     await this.#stale.settled(log);
   }
@@ -143,19 +143,19 @@ export class PartitionDirectories {
       return run();
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
-      this.#parts.host.onStorageError(path, error);
+      this.#deps.host.onStorageError(path, error);
       if (!this.isLoading) throw error;
       return undefined;
     }
   }
 
   async #write(logDir: string, write: (directory: LogDirectory) => Promise<void>): Promise<void> {
-    const directory = this.#parts.directories.get(logDir);
+    const directory = this.#deps.directories.get(logDir);
     try {
       if (directory !== undefined) await write(directory);
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
-      this.#parts.host.onStorageError(logDir, error);
+      this.#deps.host.onStorageError(logDir, error);
     }
   }
 }

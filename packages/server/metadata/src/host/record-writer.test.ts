@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { StateError, silentLogger, systemClock } from '@skarab/base';
 import { newNoOpRecord } from '@skarab/protocol';
 import type { MetadataBatch } from '../core/state-machine.ts';
-import { RecordWriter, type RecordWriterParts } from './record-writer.ts';
+import { RecordWriter, type RecordWriterDependencies } from './record-writer.ts';
 
 const records = (count: number) =>
   Array.from({ length: count }, () => ({ type: 'NoOpRecord' as const, version: 0, data: newNoOpRecord() }));
@@ -28,8 +28,8 @@ function writerOf(maxBatches: number): { writer: RecordWriter; sizes: number[] }
     resign: () => {},
   };
   const state = { apply: (batch: MetadataBatch) => void sizes.push(batch.records.length) };
-  const parts = { state, raft, clock: systemClock, logger: silentLogger } as unknown as RecordWriterParts;
-  return { writer: new RecordWriter(parts), sizes };
+  const deps = { state, raft, clock: systemClock, logger: silentLogger } as unknown as RecordWriterDependencies;
+  return { writer: new RecordWriter(deps), sizes };
 }
 
 test('writes few records immediately and thousands in several event-loop turns, during which it is busy', async () => {

@@ -15,7 +15,7 @@ import type { ControllerRaft } from './controller-raft.ts';
 /** Maximum number of records written per event-loop turn, unless they must be one batch. */
 const MAX_RECORDS_PER_TURN = 500;
 
-export interface RecordWriterParts {
+export interface RecordWriterDependencies {
   readonly state: ControllerState;
   readonly raft: ControllerRaft;
   readonly clock: Clock;
@@ -24,12 +24,12 @@ export interface RecordWriterParts {
 
 /** Appends the records of the active controller. */
 export class RecordWriter {
-  readonly #parts: RecordWriterParts;
+  readonly #deps: RecordWriterDependencies;
   /** The current write that takes several turns; resolves even if it fails. */
   #longWrite: Promise<void> | null = null;
 
-  constructor(parts: RecordWriterParts) {
-    this.#parts = parts;
+  constructor(deps: RecordWriterDependencies) {
+    this.#deps = deps;
   }
 
   /** Resolves after the current write that takes several turns. Null if there is none, so that the next decision may be made. */
@@ -52,14 +52,14 @@ export class RecordWriter {
     const values: Uint8Array[] = [];
     for (const record of records) {
       values.push(encodeMetadataRecord(record));
-      if (values.length % MAX_RECORDS_PER_TURN === 0) await nextTurn(this.#parts.clock);
+      if (values.length % MAX_RECORDS_PER_TURN === 0) await nextTurn(this.#deps.clock);
     }
     return this.#append(epoch, records, values);
   }
 
   /** Walk: metadata-record 1 — applies new records to the state of the active controller and appends them as one batch. */
   #append(epoch: number, records: readonly MetadataRecord[], values: readonly Uint8Array[]): number {
-    const { state, raft, logger } = this.#parts;
+    const { state, raft, logger } = this.#deps;
     if (records.length > MAX_RECORDS_PER_BATCH) {
       throw new StateError(
         `Attempted to atomically commit ${records.length} records, but the maximum is ${MAX_RECORDS_PER_BATCH}`,
@@ -97,7 +97,7 @@ export class RecordWriter {
   async #appendInTurns(epoch: number, records: readonly MetadataRecord[]): Promise<number> {
     let lastOffset = -1;
     for (let start = 0; start < records.length; start += MAX_RECORDS_PER_TURN) {
-      if (start > 0) await nextTurn(this.#parts.clock);
+      if (start > 0) await nextTurn(this.#deps.clock);
       lastOffset = this.append(epoch, records.slice(start, start + MAX_RECORDS_PER_TURN));
     }
     return lastOffset;

@@ -11,7 +11,7 @@ import type { LogDelivery } from './log-delivery.ts';
 /** Maximum time that a delivery may block the event loop. */
 const MAX_BLOCKING_MS = 4;
 
-interface ProgressParts {
+interface ProgressDependencies {
   readonly log: RaftLog;
   readonly listener: RaftListener;
   readonly delivery: LogDelivery;
@@ -34,7 +34,7 @@ export class Progress {
   #isCatchingUp = true;
   #isEnded = false;
 
-  constructor({ log, listener, delivery, leaderNotifier, clock, onFailed }: ProgressParts) {
+  constructor({ log, listener, delivery, leaderNotifier, clock, onFailed }: ProgressDependencies) {
     this.#log = log;
     this.#listener = listener;
     this.delivery = delivery;

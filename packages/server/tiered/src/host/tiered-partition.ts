@@ -10,7 +10,7 @@ import type { MetadataTopic } from './metadata-topic.ts';
 import { repeat } from './repeated-task.ts';
 import type { SegmentTransfers } from './segment-transfers.ts';
 
-interface TieredPartitionParts {
+interface TieredPartitionDependencies {
   readonly environment: TieringEnvironment;
   readonly metadata: MetadataTopic;
   readonly transfers: SegmentTransfers;
@@ -32,21 +32,21 @@ export class TieredPartition {
   readonly at: TopicIdPartition;
   /** The finished copies that local retention has found faulty. A leader replaces them. */
   faulty = NO_SEGMENTS;
-  readonly #parts: TieredPartitionParts;
+  readonly #deps: TieredPartitionDependencies;
   #tasks: LeaderTasks | undefined;
   #leaderEpoch: number | undefined;
   /** The jobs that are running. */
   readonly #jobs = new Map<JobName, { readonly stopping: AbortController; hasFailed: boolean }>();
 
-  constructor(replica: TieredReplica, parts: TieredPartitionParts) {
+  constructor(replica: TieredReplica, deps: TieredPartitionDependencies) {
     this.replica = replica;
     this.at = { topic: replica.topic, topicId: replica.topicId, partition: replica.index };
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
   /** The remote part of the log; undefined until the metadata has been read to its end. */
   get remote(): RemoteLog | undefined {
-    const source = this.#parts.metadata.partitionFor(this.at);
+    const source = this.#deps.metadata.partitionFor(this.at);
     return source?.isReady === true ? new RemoteLog(() => source.state.tableOf(this.at), this.replica.log) : undefined;
   }
 
@@ -67,7 +67,7 @@ export class TieredPartition {
     this.#leaderEpoch = leaderEpoch;
     // Looking for the metadata also starts reading it, which a follower needs as well.
     if (this.#tasks === undefined && this.remote !== undefined && isLeader)
-      this.#tasks = new LeaderTasks(this.#parts.environment, this.#parts.transfers, this);
+      this.#tasks = new LeaderTasks(this.#deps.environment, this.#deps.transfers, this);
     this.refresh();
   }
 
@@ -88,11 +88,11 @@ export class TieredPartition {
     const deleted = known === 'unknown' ? -1 : Math.min(known, logStartOffset - 1);
     tier.highestRemoteOffset = remote === undefined ? 'unknown' : Math.max(remote.highestOffset, deleted);
     for (const name of ['repair', 'retention'] as const)
-      if (!this.#jobs.has(name) && this.#parts[name].isNeeded(this)) this.#start(name);
+      if (!this.#jobs.has(name) && this.#deps[name].isNeeded(this)) this.#start(name);
   }
 
   #start(name: JobName): void {
-    const { environment, [name]: worker } = this.#parts;
+    const { environment, [name]: worker } = this.#deps;
     const job = { stopping: new AbortController(), hasFailed: false };
     const { signal } = job.stopping;
     this.#jobs.set(name, job);

@@ -19,7 +19,7 @@ interface Download extends QueuedDownload {
   readonly done: Promise<void>;
 }
 
-interface Parts {
+interface Dependencies {
   readonly cache: PageCache;
   readonly disk: DiskCache | undefined;
   readonly queue: DownloadQueue;
@@ -40,11 +40,11 @@ function* pageStarts({ blockSize }: OpenSegment, start: number, end: number): Ge
 }
 
 export class Downloads {
-  readonly #parts: Parts;
+  readonly #deps: Dependencies;
   readonly #byPage = new Map<string, Download>();
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(deps: Dependencies) {
+    this.#deps = deps;
   }
 
   /** Starts to load the blocks of a range that are missing. No request crosses a multiple of `step`, which is a multiple of the block size. */
@@ -53,17 +53,17 @@ export class Downloads {
     const runs: { readonly start: number; end: number }[] = [];
     for (const page of pageStarts(segment, start, Math.min(end, fileSize))) {
       const [key, block, last] = [keyOf(segment, page), page - (page % blockSize), runs.at(-1)];
-      if (page < (last?.end ?? 0) || this.#byPage.has(key) || this.#parts.cache.get(key) !== undefined) continue;
+      if (page < (last?.end ?? 0) || this.#byPage.has(key) || this.#deps.cache.get(key) !== undefined) continue;
       const blockEnd = Math.min(block + blockSize, fileSize);
       if (last?.end === block && block % step !== 0) last.end = blockEnd;
       else runs.push({ start: block, end: blockEnd });
     }
-    for (const run of runs) this.#parts.queue.add(this.#register(segment, run.start, run.end), isDemanded);
+    for (const run of runs) this.#deps.queue.add(this.#register(segment, run.start, run.end), isDemanded);
   }
 
   /** Fills `target` from `position`. Loads what is missing, and with it what is missing up to `loadEnd`. Writes nothing after it has settled. */
   async read(segment: OpenSegment, position: number, target: Uint8Array, loadEnd: number, step: number): Promise<void> {
-    const { cache, queue, stats } = this.#parts;
+    const { cache, queue, stats } = this.#deps;
     const end = position + target.length;
     const copy = (page: number): boolean => {
       const key = keyOf(segment, page);
@@ -89,8 +89,8 @@ export class Downloads {
 
   /** A download in flight still enters the cache. If it is damaged too, its reader calls this again. */
   forget(id: string): void {
-    this.#parts.cache.clear(`${id}/`);
-    this.#parts.disk?.delete(`${id}/`);
+    this.#deps.cache.clear(`${id}/`);
+    this.#deps.disk?.delete(`${id}/`);
   }
 
   #register(segment: OpenSegment, start: number, end: number): Download {
@@ -101,7 +101,7 @@ export class Downloads {
     const run = async (): Promise<void> => {
       try {
         const pages = await this.#load(segment, start, end, keys);
-        for (const [index, page] of pages.entries()) this.#parts.cache.add(keys[index]!, page);
+        for (const [index, page] of pages.entries()) this.#deps.cache.add(keys[index]!, page);
         for (const deliver of download.deliveries) deliver();
         resolve();
       } catch (error) {
@@ -115,7 +115,7 @@ export class Downloads {
   }
 
   async #load(segment: OpenSegment, start: number, end: number, keys: readonly string[]): Promise<Uint8Array[]> {
-    const { cache, disk, loader } = this.#parts;
+    const { cache, disk, loader } = this.#deps;
     if (disk?.has(keys)) {
       const pages = cache.take(end - start);
       if (await disk.read(keys, pages)) return pages;

@@ -142,7 +142,7 @@ export class ProducerBatch {
    * Divides a batch that is too large for the broker into two halves, which still need sequence numbers. Returns undefined if it has a single record, or
    * if all are tied.
    */
-  split(): BatchParts | undefined {
+  split(): BatchHalves | undefined {
     const middle = this.#recordCount / 2;
     const [, ...starts] = new Set(this.#firstOfTied());
     if (starts.length === 0) return undefined;
@@ -154,7 +154,7 @@ export class ProducerBatch {
    * Divides a batch into the records that may be written and those that the broker has refused, together with the records that are tied to them. `refused`
    * contains indexes of records in this batch. Returns undefined if a part would be empty.
    */
-  without(refused: readonly number[]): BatchParts | undefined {
+  without(refused: readonly number[]): BatchHalves | undefined {
     const firsts = this.#firstOfTied();
     const failed = new Set(refused.map((index) => firsts[index]));
     const isKept = firsts.map((first) => !failed.has(first));
@@ -169,7 +169,7 @@ export class ProducerBatch {
     return firsts;
   }
 
-  #divide(isInFirst: (index: number) => boolean): BatchParts {
+  #divide(isInFirst: (index: number) => boolean): BatchHalves {
     const newPart = (): ProducerBatch =>
       new ProducerBatch(this.#options, SINGLE, Buffer.alloc(this.sizeInBytes), this.createdAtMs, this.order);
     const [first, second] = [newPart(), newPart()];
@@ -182,4 +182,4 @@ export class ProducerBatch {
   }
 }
 
-export type BatchParts = readonly [ProducerBatch, ProducerBatch];
+export type BatchHalves = readonly [ProducerBatch, ProducerBatch];

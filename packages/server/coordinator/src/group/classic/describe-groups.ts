@@ -8,14 +8,14 @@ import {
   newDescribeGroupsResponseDescribedGroup as newDescribedGroup,
 } from '@skarab/protocol';
 import { wrongGroup } from '../refusals.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { ClassicGroup } from './classic-group.ts';
 
 /** From this version on, an unknown group is an error; before, it is a dead group. */
 const GROUP_ID_NOT_FOUND_MIN_VERSION = 6;
 
 export function describeGroup(
-  { registry }: Pick<ShardParts, 'registry'>,
+  { registry }: Pick<ShardDependencies, 'registry'>,
   groupId: string,
   apiVersion: number,
 ): DescribedGroup {

@@ -5,20 +5,20 @@
  */
 import { ErrorCode, type HeartbeatRequest, type HeartbeatResponse, newHeartbeatResponse } from '@skarab/protocol';
 import { answered, refused, type Verdict } from '../../runtime/decision.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { ClassicGroup } from './classic-group.ts';
-import { renewSession, type SessionParts } from './session.ts';
+import { renewSession, type SessionDependencies } from './session.ts';
 
 /** Decides a Heartbeat. It renews the session even if the member must rejoin. */
 export function heartbeat(
-  parts: SessionParts & Pick<ShardParts, 'registry'>,
+  deps: SessionDependencies & Pick<ShardDependencies, 'registry'>,
   request: HeartbeatRequest,
   nowMs: number,
 ): Verdict<HeartbeatResponse, never> {
-  const group = parts.registry.getClassic(request.groupId);
+  const group = deps.registry.getClassic(request.groupId);
   const error = group === undefined ? ErrorCode.UNKNOWN_MEMBER_ID : validate(group, request);
   if (group === undefined || error !== ErrorCode.NONE) return refused(error);
-  renewSession(parts, group, group.member(request.memberId), nowMs);
+  renewSession(deps, group, group.member(request.memberId), nowMs);
   const errorCode = group.isIn('PreparingRebalance') ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
   return answered(newHeartbeatResponse({ errorCode }));
 }

@@ -9,37 +9,37 @@ import { ErrorCode, newJoinGroupResponse } from '@skarab/protocol';
 import { checkpointed, type Decision, nothing } from '../../runtime/decision.ts';
 import { NEW_MEMBER_JOIN_TIMEOUT_MS } from '../group-coordinator-config.ts';
 import { type GroupRecord, newGroupRecord } from '../records/group-record.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { writeErrorToResponse } from '../write-error.ts';
 import type { ClassicGroup } from './classic-group.ts';
 import { ClassicMember } from './classic-member.ts';
 import { type Joining, joinReason, MEMBER_ID_REQUIRED_MIN_VERSION } from './joining.ts';
 import { newMemberId } from './member-id.ts';
 import { copyProtocols } from './member-protocol.ts';
-import { maybePrepareRebalance, type RebalanceParts } from './rebalance.ts';
+import { maybePrepareRebalance, type RebalanceDependencies } from './rebalance.ts';
 import { startSession } from './session.ts';
 import { replaceStaticMember } from './static-member.ts';
 
 /** The parts of a shard that a joining member needs. */
-export type JoinParts = RebalanceParts & Pick<ShardParts, 'random'>;
+export type JoinDependencies = RebalanceDependencies & Pick<ShardDependencies, 'random'>;
 
 /** Decides a JoinGroup for a classic group, for a missing group, or for an empty group of another type. */
-export function joinGroup(parts: JoinParts, joining: Joining): Decision<null, GroupRecord> {
+export function joinGroup(deps: JoinDependencies, joining: Joining): Decision<null, GroupRecord> {
   const { groupId, memberId } = joining.request;
-  const { registry } = parts;
+  const { registry } = deps;
   const existing = registry.getClassic(groupId);
   if (existing === undefined && memberId !== '') return refuse(joining, memberId, ErrorCode.UNKNOWN_MEMBER_ID);
   // An empty group of another type is replaced.
   const tombstones = existing === undefined ? (registry.get(groupId)?.tombstones() ?? []) : [];
   const group = existing ?? registry.create(groupId, joining.nowMs);
-  const decision = joinClassicGroup(parts, group, joining);
+  const decision = joinClassicGroup(deps, group, joining);
   const isNew = existing === undefined && decision === nothing;
-  return isNew ? checkpointNewGroup(parts, group, joining, tombstones) : decision;
+  return isNew ? checkpointNewGroup(deps, group, joining, tombstones) : decision;
 }
 
 /** Appends a record so that the new group exists in the log. If the write fails, the group is removed again. */
 function checkpointNewGroup(
-  { logger }: Pick<ShardParts, 'logger'>,
+  { logger }: Pick<ShardDependencies, 'logger'>,
   { groupId }: ClassicGroup,
   { reply, nowMs }: Joining,
   tombstones: readonly GroupRecord[],
@@ -56,10 +56,10 @@ function refuse({ reply }: Joining, memberId: string, errorCode: ErrorCode): Dec
   return nothing;
 }
 
-function joinClassicGroup(parts: JoinParts, group: ClassicGroup, joining: Joining): Decision<null, GroupRecord> {
+function joinClassicGroup(deps: JoinDependencies, group: ClassicGroup, joining: Joining): Decision<null, GroupRecord> {
   const { request } = joining;
   const { memberId, protocolType } = request;
-  if (!acceptsJoiningMember(group, memberId, parts.config.maxSize)) {
+  if (!acceptsJoiningMember(group, memberId, deps.config.maxSize)) {
     group.remove(memberId);
     return refuse(joining, '', ErrorCode.GROUP_MAX_SIZE_REACHED);
   }
@@ -67,7 +67,7 @@ function joinClassicGroup(parts: JoinParts, group: ClassicGroup, joining: Joinin
   const names = request.protocols.map(({ name }) => name);
   if (!group.supportsProtocols(protocolType, names))
     return refuse(joining, memberId, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-  return memberId === '' ? joinNewMember(parts, group, joining) : joinExistingMember(parts, group, joining);
+  return memberId === '' ? joinNewMember(deps, group, joining) : joinExistingMember(deps, group, joining);
 }
 
 /**
@@ -82,32 +82,32 @@ function acceptsJoiningMember(group: ClassicGroup, memberId: string, maxSize: nu
   return member !== undefined || group.members.size < maxSize;
 }
 
-function joinNewMember(parts: JoinParts, group: ClassicGroup, joining: Joining): Decision<null, GroupRecord> {
+function joinNewMember(deps: JoinDependencies, group: ClassicGroup, joining: Joining): Decision<null, GroupRecord> {
   const { context, request, nowMs } = joining;
   const { groupInstanceId } = request;
-  const memberId = newMemberId(parts.random, context.clientId, groupInstanceId);
+  const memberId = newMemberId(deps.random, context.clientId, groupInstanceId);
   const { groupId, state } = group;
   if (groupInstanceId !== null) {
     const current = group.staticMembers.get(groupInstanceId);
-    parts.logger.info({ groupId, state, groupInstanceId, memberId, replaces: current }, 'static member joins');
+    deps.logger.info({ groupId, state, groupInstanceId, memberId, replaces: current }, 'static member joins');
     return current === undefined
-      ? addMember(parts, group, joining, memberId)
-      : replaceStaticMember(parts, group, joining, current, memberId);
+      ? addMember(deps, group, joining, memberId)
+      : replaceStaticMember(deps, group, joining, current, memberId);
   }
-  if (context.apiVersion < MEMBER_ID_REQUIRED_MIN_VERSION) return addMember(parts, group, joining, memberId);
-  parts.logger.info({ groupId, state, memberId }, 'new dynamic member must rejoin with its assigned ID');
+  if (context.apiVersion < MEMBER_ID_REQUIRED_MIN_VERSION) return addMember(deps, group, joining, memberId);
+  deps.logger.info({ groupId, state, memberId }, 'new dynamic member must rejoin with its assigned ID');
   group.pendingJoinMembers.add(memberId);
-  startSession(parts, group, memberId, request.sessionTimeoutMs, nowMs);
+  startSession(deps, group, memberId, request.sessionTimeoutMs, nowMs);
   return refuse(joining, memberId, ErrorCode.MEMBER_ID_REQUIRED);
 }
 
-function joinExistingMember(parts: JoinParts, group: ClassicGroup, joining: Joining): Decision<null, GroupRecord> {
+function joinExistingMember(deps: JoinDependencies, group: ClassicGroup, joining: Joining): Decision<null, GroupRecord> {
   const { request } = joining;
   const { memberId, groupInstanceId } = request;
   if (group.pendingJoinMembers.has(memberId)) {
     // Only dynamic members are assigned IDs, so a static member with such an ID is a different client.
     if (groupInstanceId !== null) return refuse(joining, '', ErrorCode.UNKNOWN_SERVER_ERROR);
-    return addMember(parts, group, joining, memberId);
+    return addMember(deps, group, joining, memberId);
   }
   const error = group.validateMember(memberId, groupInstanceId);
   if (error !== ErrorCode.NONE) return refuse(joining, memberId, error);
@@ -115,28 +115,28 @@ function joinExistingMember(parts: JoinParts, group: ClassicGroup, joining: Join
   const during = `during ${group.stateName}; client reason: ${joinReason(request)}`;
   switch (group.state) {
     case 'PreparingRebalance':
-      return rejoin(parts, group, joining, `Member ${memberId} is joining group ${during}`);
+      return rejoin(deps, group, joining, `Member ${memberId} is joining group ${during}`);
     case 'CompletingRebalance':
     case 'Stable': {
       // The leader rejoins to have partitions reassigned, which need not show in its metadata.
       if (group.state === 'Stable' && group.isLeader(memberId))
-        return rejoin(parts, group, joining, `Leader ${memberId} re-joining group ${during}`);
+        return rejoin(deps, group, joining, `Leader ${memberId} re-joining group ${during}`);
       if (!member.matches(request.protocols))
-        return rejoin(parts, group, joining, `Updating metadata for member ${memberId} ${during}`);
+        return rejoin(deps, group, joining, `Updating metadata for member ${memberId} ${during}`);
       // The member has not received the response, and requests the current generation again.
       joining.reply.send(group.joinResponse(memberId));
       return nothing;
     }
     case 'Empty':
     case 'Dead':
-      parts.logger.warn({ groupId: group.groupId, memberId, state: group.state }, 'member cannot rejoin in this state');
+      deps.logger.warn({ groupId: group.groupId, memberId, state: group.state }, 'member cannot rejoin in this state');
       return refuse(joining, memberId, ErrorCode.UNKNOWN_MEMBER_ID);
   }
 }
 
 /** Updates a member that has joined again. */
 function rejoin(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   group: ClassicGroup,
   joining: Joining,
   reason: string,
@@ -144,7 +144,7 @@ function rejoin(
   const { request, reply, nowMs } = joining;
   const { memberId, protocols, rebalanceTimeoutMs, sessionTimeoutMs } = request;
   group.update(group.member(memberId), copyProtocols(protocols), rebalanceTimeoutMs, sessionTimeoutMs, reply);
-  return maybePrepareRebalance(parts, group, reason, nowMs);
+  return maybePrepareRebalance(deps, group, reason, nowMs);
 }
 
 /**
@@ -154,7 +154,7 @@ function rejoin(
  * JoinGroup therefore has a long timeout of its own.
  */
 function addMember(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   group: ClassicGroup,
   joining: Joining,
   memberId: string,
@@ -168,7 +168,7 @@ function addMember(
   member.isNew = true;
   if (group.isIn('PreparingRebalance') && group.previousState === 'Empty') group.newMemberAdded = true;
   group.add(member, reply);
-  startSession(parts, group, memberId, NEW_MEMBER_JOIN_TIMEOUT_MS, nowMs);
+  startSession(deps, group, memberId, NEW_MEMBER_JOIN_TIMEOUT_MS, nowMs);
   const reason = `Adding new member ${memberId} with group instance id ${groupInstanceId}; client reason: ${joinReason(request)}`;
-  return maybePrepareRebalance(parts, group, reason, nowMs);
+  return maybePrepareRebalance(deps, group, reason, nowMs);
 }

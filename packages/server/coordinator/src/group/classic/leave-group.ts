@@ -14,32 +14,32 @@ import {
 import { answered, type Decision, nothing, refused, type Verdict } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import type { ClassicGroup } from './classic-group.ts';
-import { maybeCompleteJoin, maybePrepareRebalance, type RebalanceParts } from './rebalance.ts';
+import { maybeCompleteJoin, maybePrepareRebalance, type RebalanceDependencies } from './rebalance.ts';
 import { endSession } from './session.ts';
 
 /** Decides a LeaveGroup with a list of members, the form of version 3 and above. */
 export function leaveGroup(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   request: LeaveGroupRequest,
   nowMs: number,
 ): Verdict<LeaveGroupResponse, GroupRecord> {
-  const group = parts.registry.getClassic(request.groupId);
+  const group = deps.registry.getClassic(request.groupId);
   if (group === undefined) return refused(ErrorCode.UNKNOWN_MEMBER_ID);
   if (group.isIn('Dead')) return answered(newLeaveGroupResponse({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE }));
   const members = request.members.map((identity) => {
     const { memberId, groupInstanceId } = identity;
-    return newMemberResponse({ memberId, groupInstanceId, errorCode: leave(parts, group, identity) });
+    return newMemberResponse({ memberId, groupInstanceId, errorCode: leave(deps, group, identity) });
   });
   const left = members.filter(({ errorCode }) => errorCode === ErrorCode.NONE).map(({ memberId }) => memberId);
-  const decision = left.length === 0 ? nothing : continueWithout(parts, group, left, nowMs);
+  const decision = left.length === 0 ? nothing : continueWithout(deps, group, left, nowMs);
   return { ...decision, response: newLeaveGroupResponse({ members }) };
 }
 
-function leave(parts: RebalanceParts, group: ClassicGroup, identity: MemberIdentity): ErrorCode {
+function leave(deps: RebalanceDependencies, group: ClassicGroup, identity: MemberIdentity): ErrorCode {
   const { memberId, groupInstanceId } = identity;
   if (group.pendingJoinMembers.has(memberId)) {
     group.remove(memberId);
-    endSession(parts, group, memberId);
+    endSession(deps, group, memberId);
     return ErrorCode.NONE;
   }
   const staticId = groupInstanceId === null ? undefined : group.staticMembers.get(groupInstanceId);
@@ -47,20 +47,20 @@ function leave(parts: RebalanceParts, group: ClassicGroup, identity: MemberIdent
   const error = group.validateMember(leavingId, groupInstanceId);
   if (error !== ErrorCode.NONE) return error;
   const reason = identity.reason ?? 'not provided';
-  parts.logger.info({ groupId: group.groupId, memberId: leavingId, reason }, 'member left the group');
-  endSession(parts, group, leavingId);
+  deps.logger.info({ groupId: group.groupId, memberId: leavingId, reason }, 'member left the group');
+  endSession(deps, group, leavingId);
   group.remove(leavingId);
   return ErrorCode.NONE;
 }
 
 function continueWithout(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   group: ClassicGroup,
   memberIds: readonly string[],
   nowMs: number,
 ): Decision<null, GroupRecord> {
-  if (group.isIn('PreparingRebalance')) return maybeCompleteJoin(parts, group, nowMs);
+  if (group.isIn('PreparingRebalance')) return maybeCompleteJoin(deps, group, nowMs);
   if (!group.isIn('Stable', 'CompletingRebalance')) return nothing;
   const reason = `explicit \`LeaveGroup\` request for (${memberIds.join(', ')}) members.`;
-  return maybePrepareRebalance(parts, group, reason, nowMs);
+  return maybePrepareRebalance(deps, group, reason, nowMs);
 }

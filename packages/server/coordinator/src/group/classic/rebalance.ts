@@ -7,12 +7,12 @@
 import { EMPTY_BYTES, ErrorCode, errorName, newSyncGroupResponse } from '@skarab/protocol';
 import { checkpointed, type Decision, nothing } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { ClassicGroup } from './classic-group.ts';
-import { endSession, renewSession, type SessionParts } from './session.ts';
+import { endSession, renewSession, type SessionDependencies } from './session.ts';
 
 /** The parts of a shard that a rebalance needs. */
-export type RebalanceParts = SessionParts & Pick<ShardParts, 'registry' | 'config' | 'logger'>;
+export type RebalanceDependencies = SessionDependencies & Pick<ShardDependencies, 'registry' | 'config' | 'logger'>;
 
 function joinKey(groupId: string): string {
   return `join-${groupId}`;
@@ -24,72 +24,72 @@ function syncKey(groupId: string): string {
 
 /** Starts a rebalance, or ends the first phase of the current one if all members have joined. */
 export function maybePrepareRebalance(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   group: ClassicGroup,
   reason: string,
   nowMs: number,
 ): Decision<null, GroupRecord> {
-  return group.canRebalance ? prepareRebalance(parts, group, reason, nowMs) : maybeCompleteJoin(parts, group, nowMs);
+  return group.canRebalance ? prepareRebalance(deps, group, reason, nowMs) : maybeCompleteJoin(deps, group, nowMs);
 }
 
 /** Starts a rebalance. Members that are waiting for their assignment must rejoin. */
 export function prepareRebalance(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   group: ClassicGroup,
   reason: string,
   nowMs: number,
 ): Decision<null, GroupRecord> {
   const { groupId, state, generationId } = group;
-  if (state === 'CompletingRebalance') propagateError(parts, group, ErrorCode.REBALANCE_IN_PROGRESS, nowMs);
+  if (state === 'CompletingRebalance') propagateError(deps, group, ErrorCode.REBALANCE_IN_PROGRESS, nowMs);
   group.pendingSyncMembers.clear();
-  parts.timers.cancel(syncKey(groupId));
+  deps.timers.cancel(syncKey(groupId));
   const isInitial = group.isEmpty;
   group.transitionTo('PreparingRebalance', nowMs);
-  parts.logger.info({ groupId, state, generationId, reason }, 'preparing to rebalance');
+  deps.logger.info({ groupId, state, generationId, reason }, 'preparing to rebalance');
   if (isInitial) {
-    const { initialRebalanceDelayMs } = parts.config;
+    const { initialRebalanceDelayMs } = deps.config;
     const remainingMs = Math.max(group.rebalanceTimeoutMs - initialRebalanceDelayMs, 0);
-    awaitFirstMembers(parts, groupId, initialRebalanceDelayMs, remainingMs, nowMs);
+    awaitFirstMembers(deps, groupId, initialRebalanceDelayMs, remainingMs, nowMs);
     return nothing;
   }
-  if (group.hasAllMembersJoined) return completeJoinPhase(parts, group, nowMs);
-  scheduleJoinPhaseEnd(parts, group, nowMs);
+  if (group.hasAllMembersJoined) return completeJoinPhase(deps, group, nowMs);
+  scheduleJoinPhaseEnd(deps, group, nowMs);
   return nothing;
 }
 
 /** Ends the first phase if all members have joined. An initial rebalance waits for its delay in any case. */
 export function maybeCompleteJoin(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   group: ClassicGroup,
   nowMs: number,
 ): Decision<null, GroupRecord> {
   const isWaitingForMembers = group.isIn('PreparingRebalance') && group.previousState !== 'Empty';
-  return isWaitingForMembers && group.hasAllMembersJoined ? completeJoinPhase(parts, group, nowMs) : nothing;
+  return isWaitingForMembers && group.hasAllMembersJoined ? completeJoinPhase(deps, group, nowMs) : nothing;
 }
 
-function scheduleJoinPhaseEnd(parts: RebalanceParts, group: ClassicGroup, nowMs: number): void {
+function scheduleJoinPhaseEnd(deps: RebalanceDependencies, group: ClassicGroup, nowMs: number): void {
   const { groupId } = group;
-  parts.timers.schedule(joinKey(groupId), nowMs + group.rebalanceTimeoutMs, null, (dueMs) => {
-    const due = parts.registry.getClassic(groupId);
-    return due === undefined ? nothing : completeJoinPhase(parts, due, dueMs);
+  deps.timers.schedule(joinKey(groupId), nowMs + group.rebalanceTimeoutMs, null, (dueMs) => {
+    const due = deps.registry.getClassic(groupId);
+    return due === undefined ? nothing : completeJoinPhase(deps, due, dueMs);
   });
 }
 
 /** Gives more members of a new group time to join. The delay repeats while members join, up to the rebalance timeout. */
 function awaitFirstMembers(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   groupId: string,
   delayMs: number,
   remainingMs: number,
   nowMs: number,
 ): void {
-  parts.timers.schedule(joinKey(groupId), nowMs + delayMs, null, (dueMs) => {
-    const group = parts.registry.getClassic(groupId);
+  deps.timers.schedule(joinKey(groupId), nowMs + delayMs, null, (dueMs) => {
+    const group = deps.registry.getClassic(groupId);
     if (group === undefined) return nothing;
-    if (!group.newMemberAdded || remainingMs === 0) return completeJoinPhase(parts, group, dueMs);
+    if (!group.newMemberAdded || remainingMs === 0) return completeJoinPhase(deps, group, dueMs);
     group.newMemberAdded = false;
-    const nextDelayMs = Math.min(parts.config.initialRebalanceDelayMs, remainingMs);
-    awaitFirstMembers(parts, groupId, nextDelayMs, Math.max(remainingMs - delayMs, 0), dueMs);
+    const nextDelayMs = Math.min(deps.config.initialRebalanceDelayMs, remainingMs);
+    awaitFirstMembers(deps, groupId, nextDelayMs, Math.max(remainingMs - delayMs, 0), dueMs);
     return nothing;
   });
 }
@@ -101,92 +101,92 @@ function awaitFirstMembers(
  * timeout. The generation of an empty group is checkpointed immediately.
  */
 export function completeJoinPhase(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   group: ClassicGroup,
   nowMs: number,
 ): Decision<null, GroupRecord> {
   const { groupId } = group;
   // The timer may belong to an earlier group with this ID, which a failed write has removed.
   if (!group.isIn('PreparingRebalance')) return nothing;
-  parts.timers.cancel(joinKey(groupId));
-  removeAbsentDynamicMembers(parts, group);
+  deps.timers.cancel(joinKey(groupId));
+  removeAbsentDynamicMembers(deps, group);
   if (!group.maybeElectNewJoinedLeader() && group.members.size > 0) {
-    parts.logger.error({ groupId }, 'rebalance could not complete because no members rejoined');
-    scheduleJoinPhaseEnd(parts, group, nowMs);
+    deps.logger.error({ groupId }, 'rebalance could not complete because no members rejoined');
+    scheduleJoinPhaseEnd(deps, group, nowMs);
     return nothing;
   }
   group.initNextGeneration(nowMs);
   const { generationId } = group;
   if (group.isEmpty) {
-    parts.logger.info({ groupId, generationId }, 'group is now empty');
+    deps.logger.info({ groupId, generationId }, 'group is now empty');
     return checkpointed([group.toRecord()], null, (error) => {
       // Without the record, the previous generation would return after a failover, and time out.
       if (error !== ErrorCode.NONE)
-        parts.logger.warn({ groupId, error: errorName(error) }, 'failed to write empty metadata of group');
+        deps.logger.warn({ groupId, error: errorName(error) }, 'failed to write empty metadata of group');
     });
   }
-  parts.logger.info({ groupId, generationId, memberCount: group.members.size }, 'stabilized group');
+  deps.logger.info({ groupId, generationId, memberCount: group.members.size }, 'stabilized group');
   for (const member of group.members.values()) {
     group.completeJoin(member, group.joinResponse(member.memberId));
-    renewSession(parts, group, member, nowMs);
+    renewSession(deps, group, member, nowMs);
     member.isNew = false;
     group.pendingSyncMembers.add(member.memberId);
   }
-  parts.timers.schedule(syncKey(groupId), nowMs + group.rebalanceTimeoutMs, null, (dueMs) =>
-    expirePendingSync(parts, groupId, generationId, dueMs),
+  deps.timers.schedule(syncKey(groupId), nowMs + group.rebalanceTimeoutMs, null, (dueMs) =>
+    expirePendingSync(deps, groupId, generationId, dueMs),
   );
   return nothing;
 }
 
-function removeAbsentDynamicMembers(parts: RebalanceParts, group: ClassicGroup): void {
+function removeAbsentDynamicMembers(deps: RebalanceDependencies, group: ClassicGroup): void {
   const absent = [...group.members.values()].filter(
     (member) => member.awaitingJoin === null && member.groupInstanceId === null,
   );
   for (const { memberId } of absent) {
     group.remove(memberId);
-    endSession(parts, group, memberId);
+    endSession(deps, group, memberId);
   }
   if (absent.length === 0) return;
   const memberIds = absent.map(({ memberId }) => memberId);
-  parts.logger.info({ groupId: group.groupId, memberIds }, 'removed dynamic members that have not joined');
+  deps.logger.info({ groupId: group.groupId, memberIds }, 'removed dynamic members that have not joined');
 }
 
 /** Removes members that have joined the generation but not fetched their assignment. */
 function expirePendingSync(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   groupId: string,
   generationId: number,
   nowMs: number,
 ): Decision<null, GroupRecord> {
-  const group = parts.registry.getClassic(groupId);
+  const group = deps.registry.getClassic(groupId);
   if (group === undefined || group.generationId !== generationId) return nothing;
   if (!group.isIn('CompletingRebalance', 'Stable') || group.pendingSyncMembers.size === 0) return nothing;
   const memberIds = [...group.pendingSyncMembers];
   for (const memberId of memberIds) {
     group.remove(memberId);
-    endSession(parts, group, memberId);
+    endSession(deps, group, memberId);
   }
   const reason = `Removing [${memberIds.join(', ')}] on pending sync request expiration`;
-  return prepareRebalance(parts, group, reason, nowMs);
+  return prepareRebalance(deps, group, reason, nowMs);
 }
 
 /** Notes that a member has fetched its assignment; the last one stops the timer. */
-export function removePendingSync({ timers }: Pick<ShardParts, 'timers'>, group: ClassicGroup, memberId: string): void {
+export function removePendingSync({ timers }: Pick<ShardDependencies, 'timers'>, group: ClassicGroup, memberId: string): void {
   group.pendingSyncMembers.delete(memberId);
   if (group.pendingSyncMembers.size === 0) timers.cancel(syncKey(group.groupId));
 }
 
 /** Clears all assignments, and fails all parked SyncGroup requests. */
-export function propagateError(parts: SessionParts, group: ClassicGroup, errorCode: ErrorCode, nowMs: number): void {
+export function propagateError(deps: SessionDependencies, group: ClassicGroup, errorCode: ErrorCode, nowMs: number): void {
   for (const member of group.members.values()) {
     member.assignment = EMPTY_BYTES;
-    if (group.completeSync(member, newSyncGroupResponse({ errorCode }))) renewSession(parts, group, member, nowMs);
+    if (group.completeSync(member, newSyncGroupResponse({ errorCode }))) renewSession(deps, group, member, nowMs);
   }
 }
 
 /** Sets the assignments of all members, and completes all parked SyncGroup requests. */
 export function propagateAssignment(
-  parts: SessionParts,
+  deps: SessionDependencies,
   group: ClassicGroup,
   assignments: ReadonlyMap<string, Uint8Array>,
   nowMs: number,
@@ -196,6 +196,6 @@ export function propagateAssignment(
     member.assignment = assignments.get(member.memberId) ?? EMPTY_BYTES;
     const { assignment } = member;
     if (group.completeSync(member, newSyncGroupResponse({ protocolType, protocolName, assignment })))
-      renewSession(parts, group, member, nowMs);
+      renewSession(deps, group, member, nowMs);
   }
 }

@@ -6,33 +6,33 @@
 import { type Decision, nothing } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import type { ClassicGroup } from './classic-group.ts';
-import { completeJoinPhase, maybePrepareRebalance, type RebalanceParts } from './rebalance.ts';
+import { completeJoinPhase, maybePrepareRebalance, type RebalanceDependencies } from './rebalance.ts';
 
 /** Ends the expired session of a member, or of an assigned ID that has not joined. */
 export function expireSession(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   groupId: string,
   memberId: string,
   nowMs: number,
 ): Decision<null, GroupRecord> {
-  const group = parts.registry.getClassic(groupId);
+  const group = deps.registry.getClassic(groupId);
   if (group === undefined || group.isIn('Dead')) return nothing;
   if (group.pendingJoinMembers.has(memberId)) {
-    parts.logger.info({ groupId, memberId }, 'removing member ID that was not used to join in time');
+    deps.logger.info({ groupId, memberId }, 'removing member ID that was not used to join in time');
     group.remove(memberId);
-    return completeIfAllJoined(parts, group, nowMs);
+    return completeIfAllJoined(deps, group, nowMs);
   }
   const member = group.members.get(memberId);
   if (member === undefined || member.hasSatisfiedHeartbeat) return nothing;
-  parts.logger.info({ groupId, memberId }, 'removing member whose session expired');
+  deps.logger.info({ groupId, memberId }, 'removing member whose session expired');
   group.remove(memberId);
   return group.isIn('Stable', 'CompletingRebalance')
-    ? maybePrepareRebalance(parts, group, `removing member ${memberId} on heartbeat expiration.`, nowMs)
-    : completeIfAllJoined(parts, group, nowMs);
+    ? maybePrepareRebalance(deps, group, `removing member ${memberId} on heartbeat expiration.`, nowMs)
+    : completeIfAllJoined(deps, group, nowMs);
 }
 
 /** Unlike a member that leaves, an expired session can end an initial rebalance before its delay. */
-function completeIfAllJoined(parts: RebalanceParts, group: ClassicGroup, nowMs: number): Decision<null, GroupRecord> {
+function completeIfAllJoined(deps: RebalanceDependencies, group: ClassicGroup, nowMs: number): Decision<null, GroupRecord> {
   const isComplete = group.isIn('PreparingRebalance') && group.hasAllMembersJoined;
-  return isComplete ? completeJoinPhase(parts, group, nowMs) : nothing;
+  return isComplete ? completeJoinPhase(deps, group, nowMs) : nothing;
 }

@@ -15,7 +15,7 @@ import type { ClassicGroup } from './classic-group.ts';
 import type { ClassicMember } from './classic-member.ts';
 import { type Joining, joinReason } from './joining.ts';
 import { copyProtocols } from './member-protocol.ts';
-import { maybeCompleteJoin, maybePrepareRebalance, prepareRebalance, type RebalanceParts } from './rebalance.ts';
+import { maybeCompleteJoin, maybePrepareRebalance, prepareRebalance, type RebalanceDependencies } from './rebalance.ts';
 import { renewSession } from './session.ts';
 
 /** From this version on, the response can tell a leader to skip the assignment. */
@@ -23,7 +23,7 @@ const SKIP_ASSIGNMENT_MIN_VERSION = 9;
 
 /** Replaces `oldMemberId` by the joining static member. */
 export function replaceStaticMember(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   group: ClassicGroup,
   joining: Joining,
   oldMemberId: string,
@@ -35,25 +35,25 @@ export function replaceStaticMember(
   const oldLeaderId = group.leaderId;
   const member = group.replaceStaticMember(groupInstanceId, oldMemberId, newMemberId);
   // The session timer of the old ID will find no member.
-  renewSession(parts, group, member, nowMs);
+  renewSession(deps, group, member, nowMs);
   const { protocols, rebalanceTimeoutMs, sessionTimeoutMs } = member;
   const before: MemberBefore = { oldMemberId, oldLeaderId, protocols, rebalanceTimeoutMs, sessionTimeoutMs };
   group.update(member, copyProtocols(request.protocols), request.rebalanceTimeoutMs, request.sessionTimeoutMs, reply);
   const clientReason = `client reason: ${joinReason(request)}`;
   switch (group.state) {
     case 'Stable': {
-      if (group.selectProtocol() === group.protocolName) return keepGeneration(parts, group, joining, member, before);
+      if (group.selectProtocol() === group.protocolName) return keepGeneration(deps, group, joining, member, before);
       const reason = `Group's selectedProtocol will change because static member ${newMemberId} with instance id ${groupInstanceId} joined with change of protocol; ${clientReason}`;
-      return maybePrepareRebalance(parts, group, reason, nowMs);
+      return maybePrepareRebalance(deps, group, reason, nowMs);
     }
     case 'CompletingRebalance': {
       // The leader may be assigning partitions to the old ID at this moment.
       const reason = `Updating metadata for static member ${newMemberId} with instance id ${groupInstanceId}; ${clientReason}`;
-      return prepareRebalance(parts, group, reason, nowMs);
+      return prepareRebalance(deps, group, reason, nowMs);
     }
     default:
       assert(group.state === 'PreparingRebalance', `static member rejoins group in state ${group.state}`);
-      return maybeCompleteJoin(parts, group, nowMs);
+      return maybeCompleteJoin(deps, group, nowMs);
   }
 }
 
@@ -71,7 +71,7 @@ interface MemberBefore {
  * then knows the new ID, which therefore stays.
  */
 function keepGeneration(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   group: ClassicGroup,
   { context, reply }: Joining,
   member: ClassicMember,
@@ -80,7 +80,7 @@ function keepGeneration(
   const { memberId } = member;
   return checkpointed([group.toRecord()], null, (error, nowMs) => {
     if (member.awaitingJoin !== reply) return;
-    if (error !== ErrorCode.NONE) revert(parts, group, member, before, error, nowMs);
+    if (error !== ErrorCode.NONE) revert(deps, group, member, before, error, nowMs);
     else if (group.isIn('Stable')) {
       const canSkip = context.apiVersion >= SKIP_ASSIGNMENT_MIN_VERSION;
       const response = group.joinResponse(memberId);
@@ -93,7 +93,7 @@ function keepGeneration(
 }
 
 function revert(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   group: ClassicGroup,
   member: ClassicMember,
   before: MemberBefore,
@@ -103,10 +103,10 @@ function revert(
   const { memberId, groupInstanceId } = member;
   const { oldMemberId, oldLeaderId, protocols, rebalanceTimeoutMs, sessionTimeoutMs } = before;
   const { groupId } = group;
-  parts.logger.warn({ groupId, memberId, oldMemberId, error }, 'failed to write a static member; restoring its old ID');
+  deps.logger.warn({ groupId, memberId, oldMemberId, error }, 'failed to write a static member; restoring its old ID');
   assert(groupInstanceId !== null, 'a static member has an instance id');
   const errorCode = writeErrorToResponse(error);
   group.completeJoin(member, { ...group.joinResponse(''), leader: oldLeaderId ?? '', errorCode });
   group.update(member, protocols, rebalanceTimeoutMs, sessionTimeoutMs, null);
-  renewSession(parts, group, group.replaceStaticMember(groupInstanceId, memberId, oldMemberId), nowMs);
+  renewSession(deps, group, group.replaceStaticMember(groupInstanceId, memberId, oldMemberId), nowMs);
 }

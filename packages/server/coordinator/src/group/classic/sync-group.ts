@@ -20,23 +20,23 @@ import {
   maybePrepareRebalance,
   propagateAssignment,
   propagateError,
-  type RebalanceParts,
+  type RebalanceDependencies,
   removePendingSync,
 } from './rebalance.ts';
 
 export function syncGroup(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   request: SyncGroupRequest,
   reply: Reply<SyncGroupResponse>,
 ): Decision<null, GroupRecord> {
-  const group = parts.registry.getClassic(request.groupId);
+  const group = deps.registry.getClassic(request.groupId);
   const error = group === undefined || group.isEmpty ? ErrorCode.UNKNOWN_MEMBER_ID : validate(group, request);
   if (group === undefined || error !== ErrorCode.NONE) {
     reply.send(newSyncGroupResponse({ errorCode: error }));
     return nothing;
   }
   const { memberId } = request;
-  removePendingSync(parts, group, memberId);
+  removePendingSync(deps, group, memberId);
   if (group.isIn('Stable')) {
     const { protocolType, protocolName } = group;
     const { assignment } = group.member(memberId);
@@ -44,7 +44,7 @@ export function syncGroup(
     return nothing;
   }
   group.parkSync(group.member(memberId), reply);
-  return group.isLeader(memberId) ? checkpointAssignment(parts, group, request) : nothing;
+  return group.isLeader(memberId) ? checkpointAssignment(deps, group, request) : nothing;
 }
 
 function validate(group: ClassicGroup, request: SyncGroupRequest): ErrorCode {
@@ -63,7 +63,7 @@ function differs(requested: string | null, actual: string | null): boolean {
 
 /** Appends the leader's assignment. Once it is committed, the waiting members receive it; if the write fails, they must rejoin. */
 function checkpointAssignment(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   group: ClassicGroup,
   request: SyncGroupRequest,
 ): Decision<null, GroupRecord> {
@@ -72,18 +72,18 @@ function checkpointAssignment(
   const assigned = new Map(request.assignments.map((entry) => [entry.memberId, Uint8Array.from(entry.assignment)]));
   const assignments = new Map<string, Uint8Array>();
   for (const id of group.members.keys()) assignments.set(id, assigned.get(id) ?? EMPTY_BYTES);
-  parts.logger.info({ groupId, generationId, memberId }, 'assignment received from leader');
+  deps.logger.info({ groupId, generationId, memberId }, 'assignment received from leader');
   return checkpointed([group.toRecord(assignments)], null, (error, nowMs) => {
     // A rebalance that has started since then invalidates the assignment.
     if (!group.isIn('CompletingRebalance') || group.generationId !== generationId) return;
     if (error === ErrorCode.NONE) {
-      propagateAssignment(parts, group, assignments, nowMs);
+      propagateAssignment(deps, group, assignments, nowMs);
       group.transitionTo('Stable', nowMs);
       return;
     }
     const errorCode = writeErrorToResponse(error);
-    propagateError(parts, group, errorCode, nowMs);
+    propagateError(deps, group, errorCode, nowMs);
     const reason = `Error ${errorName(errorCode)} when storing group assignment during SyncGroup (member: ${memberId}).`;
-    maybePrepareRebalance(parts, group, reason, nowMs);
+    maybePrepareRebalance(deps, group, reason, nowMs);
   });
 }

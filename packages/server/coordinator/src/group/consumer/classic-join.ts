@@ -30,26 +30,26 @@ import { type ConsumerMember, isSameMember, isSameSet } from './consumer-member.
 import { canDowngradeReplacing, downgradeReplacing } from './downgrade.ts';
 import { readSubscription, withTopicIds } from './embedded-protocol.ts';
 import { refuseFull } from './group-to-join.ts';
-import type { HeartbeatParts } from './heartbeat.ts';
+import type { HeartbeatDependencies } from './heartbeat.ts';
 import { isMigrationDisabled } from './migration-policy.ts';
 import { maybeReconcile } from './reconcile.ts';
 import { maybeUpdateRegexes } from './regular-expressions.ts';
-import { awaitSync, endJoin, type MemberTimerParts, renewConsumerSession } from './sessions.ts';
+import { awaitSync, endJoin, type MemberTimerDependencies, renewConsumerSession } from './sessions.ts';
 import { subscribeMember } from './subscribe-member.ts';
 import { maybeUpdateSubscriptionMetadata } from './subscription-metadata.ts';
 import { type MemberTarget, maybeUpdateTargetAssignment } from './target-assignment.ts';
 
 /** Decides a JoinGroup for a consumer group that has members. */
 export function joinConsumerGroup(
-  parts: HeartbeatParts,
+  deps: HeartbeatDependencies,
   group: ConsumerGroup,
   joining: Joining,
 ): Verdict<null, GroupRecord> {
   const { request, context, reply } = joining;
-  if (isMigrationDisabled(parts.config.consumerMigrationPolicy)) return refused(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+  if (isMigrationDisabled(deps.config.consumerMigrationPolicy)) return refused(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   const isNew = request.memberId === '';
-  const memberId = isNew ? randomUuid((length) => parts.random.bytes(length)) : request.memberId;
-  const full = refuseFull(parts, group, memberId);
+  const memberId = isNew ? randomUuid((length) => deps.random.bytes(length)) : request.memberId;
+  const full = refuseFull(deps, group, memberId);
   if (full !== null) return full;
   const names = request.protocols.map(({ name }) => name);
   if (!group.supportsClassicProtocols(request.protocolType, names))
@@ -58,11 +58,11 @@ export function joinConsumerGroup(
     reply.send(newJoinGroupResponse({ memberId, errorCode: ErrorCode.MEMBER_ID_REQUIRED }));
     return nothing;
   }
-  return joinWithId(parts, group, joining, memberId);
+  return joinWithId(deps, group, joining, memberId);
 }
 
 function joinWithId(
-  parts: HeartbeatParts,
+  deps: HeartbeatDependencies,
   group: ConsumerGroup,
   joining: Joining,
   memberId: string,
@@ -74,34 +74,34 @@ function joinWithId(
   const before = subscribeMember(group, { memberId, instanceId, isJoining, claim: null }, records);
   if ('kind' in before) return before;
   const existing = group.staticMember(instanceId);
-  const replaced = existing !== undefined && canDowngradeReplacing(parts, group, existing) ? existing : null;
+  const replaced = existing !== undefined && canDowngradeReplacing(deps, group, existing) ? existing : null;
   const subscription = readSubscription(request.protocols[0]!.metadata);
   if (subscription === null) return refused(ErrorCode.UNKNOWN_SERVER_ERROR);
 
   const after = memberAfter(before, joining, subscription);
   if (!isSameMember(after, before)) records.push(memberRecord(group.groupId, after));
   const haveNamesChanged = !isSameSet(after.subscribedTopicNames, before.subscribedTopicNames);
-  const regexChange = maybeUpdateRegexes(parts, group, before, after, context.mayDescribe, records, nowMs);
+  const regexChange = maybeUpdateRegexes(deps, group, before, after, context.mayDescribe, records, nowMs);
   if (typeof regexChange !== 'string') return regexChange;
   const isBumped = haveNamesChanged || regexChange !== 'none';
-  const update = maybeUpdateSubscriptionMetadata(parts, group, isBumped, before, after, records);
+  const update = maybeUpdateSubscriptionMetadata(deps, group, isBumped, before, after, records);
 
-  const owned = withTopicIds(subscription.ownedPartitions, parts.topics.image);
+  const owned = withTopicIds(subscription.ownedPartitions, deps.topics.image);
   const reconcile = (target: MemberTarget) =>
-    maybeReconcile(parts, group, { member: after, target, hasSubscriptionChanged: isBumped, owned }, records, nowMs);
+    maybeReconcile(deps, group, { member: after, target, hasSubscriptionChanged: isBumped, owned }, records, nowMs);
   if (replaced !== null) {
     // If the target assignment is outdated, all members must rejoin anyway.
     const { epoch } = group.target;
     const isStale = epoch < update.groupEpoch;
     const next = isStale ? after : reconcile({ kind: 'target', epoch, assignment: group.targetOf(after) });
     if ('kind' in next) return next;
-    const refusal = downgradeReplacing(parts, group, replaced, next, isStale, records, nowMs);
-    return refusal ?? checkpointed(records, null, whenJoined(parts, joining, next, true));
+    const refusal = downgradeReplacing(deps, group, replaced, next, isStale, records, nowMs);
+    return refusal ?? checkpointed(records, null, whenJoined(deps, joining, next, true));
   }
-  const target = maybeUpdateTargetAssignment(parts, { group, ...update, before, after }, records, nowMs);
+  const target = maybeUpdateTargetAssignment(deps, { group, ...update, before, after }, records, nowMs);
   if (target.kind === 'refusal') return target;
   const next = reconcile(target);
-  return 'kind' in next ? next : decidedWith(records, null, whenJoined(parts, joining, next, false));
+  return 'kind' in next ? next : decidedWith(records, null, whenJoined(deps, joining, next, false));
 }
 
 /** Applies the request to the member. */
@@ -130,7 +130,7 @@ function memberAfter(
 
 /** Responds once the member is committed, then waits for its heartbeats and its SyncGroup. */
 function whenJoined(
-  parts: MemberTimerParts,
+  deps: MemberTimerDependencies,
   { request, reply }: Joining,
   { memberId, memberEpoch, classic }: ConsumerMember,
   isDowngrade: boolean,
@@ -144,10 +144,10 @@ function whenJoined(
   });
   return (error, nowMs) => {
     if (error !== ErrorCode.NONE) return;
-    endJoin(parts, groupId, memberId);
+    endJoin(deps, groupId, memberId);
     if (!isDowngrade) {
-      renewConsumerSession(parts, groupId, memberId, sessionTimeoutMs, nowMs);
-      awaitSync(parts, groupId, memberId, rebalanceTimeoutMs, nowMs);
+      renewConsumerSession(deps, groupId, memberId, sessionTimeoutMs, nowMs);
+      awaitSync(deps, groupId, memberId, rebalanceTimeoutMs, nowMs);
     }
     reply.send(response);
   };

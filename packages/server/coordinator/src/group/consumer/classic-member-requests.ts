@@ -21,13 +21,13 @@ import { answered, checkpointed, type Refusal, refused, type Verdict } from '../
 import { CONSUMER_PROTOCOL_TYPE } from '../classic/subscribed-topics.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import type { Reply } from '../reply.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { assignmentOf, topicPartitionsOf } from './assignment.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { type ClassicMemberMetadata, type ConsumerMember, MemberState } from './consumer-member.ts';
 import { embeddedVersion, writeAssignment } from './embedded-protocol.ts';
-import { type FencingParts, fenceMembers } from './fence-members.ts';
-import { awaitJoin, endSync, type MemberTimerParts, renewConsumerSession } from './sessions.ts';
+import { type FencingDependencies, fenceMembers } from './fence-members.ts';
+import { awaitJoin, endSync, type MemberTimerDependencies, renewConsumerSession } from './sessions.ts';
 
 /** A member that uses the classic protocol. */
 interface ClassicConsumerMember extends ConsumerMember {
@@ -51,7 +51,7 @@ function findMember(
 
 /** Decides a SyncGroup; the member's assignment is already known. */
 export function syncConsumerGroup(
-  parts: MemberTimerParts & Pick<ShardParts, 'topics'>,
+  deps: MemberTimerDependencies & Pick<ShardDependencies, 'topics'>,
   group: ConsumerGroup,
   request: SyncGroupRequest,
   reply: Reply<SyncGroupResponse>,
@@ -66,26 +66,26 @@ export function syncConsumerGroup(
   if (protocolName !== null && protocolName !== protocol?.name) return refused(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   // A member that still has to revoke partitions gets its assignment first, even if that is outdated.
   if (group.target.epoch > member.memberEpoch && member.state !== MemberState.UNREVOKED_PARTITIONS) {
-    awaitJoin(parts, groupId, member, nowMs);
+    awaitJoin(deps, groupId, member, nowMs);
     return refused(ErrorCode.REBALANCE_IN_PROGRESS);
   }
   return checkpointed([], null, (error, endMs) => {
     if (error !== ErrorCode.NONE) return;
-    endSync(parts, groupId, memberId);
-    renewConsumerSession(parts, groupId, memberId, member.classic.sessionTimeoutMs, endMs);
+    endSync(deps, groupId, memberId);
+    renewConsumerSession(deps, groupId, memberId, member.classic.sessionTimeoutMs, endMs);
     const version = embeddedVersion(protocol?.metadata ?? new Uint8Array());
     const assigned = assignmentOf(topicPartitionsOf(member.assignedPartitions));
     const response: Partial<SyncGroupResponse> =
       version === null
         ? { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }
-        : { protocolType, protocolName, assignment: writeAssignment(assigned, parts.topics.image, version) };
+        : { protocolType, protocolName, assignment: writeAssignment(assigned, deps.topics.image, version) };
     reply.send(newSyncGroupResponse(response));
   });
 }
 
 /** Decides a Heartbeat; the member must rejoin to fetch a new assignment or to confirm a revocation. */
 export function heartbeatToConsumerGroup(
-  parts: MemberTimerParts,
+  deps: MemberTimerDependencies,
   group: ConsumerGroup,
   request: HeartbeatRequest,
   nowMs: number,
@@ -93,9 +93,9 @@ export function heartbeatToConsumerGroup(
   const { groupId, memberId } = request;
   const member = findMember(group, memberId, request.groupInstanceId, request.generationId);
   if ('kind' in member) return member;
-  renewConsumerSession(parts, groupId, memberId, member.classic.sessionTimeoutMs, nowMs);
+  renewConsumerSession(deps, groupId, memberId, member.classic.sessionTimeoutMs, nowMs);
   if (!mustRejoin(group, member)) return answered(newHeartbeatResponse());
-  awaitJoin(parts, groupId, member, nowMs);
+  awaitJoin(deps, groupId, member, nowMs);
   return answered(newHeartbeatResponse({ errorCode: ErrorCode.REBALANCE_IN_PROGRESS }));
 }
 
@@ -115,7 +115,7 @@ function isWaiting(group: ConsumerGroup, { memberId, assignedPartitions }: Consu
 
 /** Decides a LeaveGroup with a list of members, which may also name members of the consumer protocol. */
 export function leaveConsumerGroupAsClassic(
-  parts: FencingParts,
+  deps: FencingDependencies,
   group: ConsumerGroup,
   request: LeaveGroupRequest,
   nowMs: number,
@@ -128,7 +128,7 @@ export function leaveConsumerGroupAsClassic(
     leaving.set(member.memberId, member);
     return newMemberResponse({ memberId, groupInstanceId });
   });
-  return fenceMembers(parts, group, [...leaving.values()], newLeaveGroupResponse({ members }), nowMs);
+  return fenceMembers(deps, group, [...leaving.values()], newLeaveGroupResponse({ members }), nowMs);
 }
 
 /** Administrators identify static members by their instance ID alone. */

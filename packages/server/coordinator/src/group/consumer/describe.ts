@@ -15,7 +15,7 @@ import {
 } from '@skarab/protocol';
 import type { ClusterImage } from '../metadata/cluster-image.ts';
 import { wrongGroup } from '../refusals.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { Assignment } from './assignment.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import type { ConsumerMember } from './consumer-member.ts';
@@ -25,7 +25,7 @@ const CLASSIC_MEMBER = 0;
 const CONSUMER_MEMBER = 1;
 
 export function describeConsumerGroup(
-  { registry, topics, assignors }: Pick<ShardParts, 'registry' | 'topics' | 'assignors'>,
+  { registry, topics, assignors }: Pick<ShardDependencies, 'registry' | 'topics' | 'assignors'>,
   groupId: string,
 ): DescribedGroup {
   const group = registry.getCommitted(groupId);

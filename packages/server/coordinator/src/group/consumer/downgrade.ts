@@ -11,12 +11,12 @@ import { ErrorCode } from '@skarab/protocol';
 import { checkpointed, type Decision, type Refusal, refused } from '../../runtime/decision.ts';
 import { ClassicGroup } from '../classic/classic-group.ts';
 import { ClassicMember } from '../classic/classic-member.ts';
-import { prepareRebalance, type RebalanceParts } from '../classic/rebalance.ts';
+import { prepareRebalance, type RebalanceDependencies } from '../classic/rebalance.ts';
 import { renewSession } from '../classic/session.ts';
 import { CONSUMER_PROTOCOL_TYPE } from '../classic/subscribed-topics.ts';
 import { consumerGroupTombstones } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { NO_PARTITIONS } from './assignment.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import type { ConsumerMember } from './consumer-member.ts';
@@ -24,10 +24,10 @@ import { embeddedVersion, writeAssignment } from './embedded-protocol.ts';
 import { isDowngradeEnabled } from './migration-policy.ts';
 
 /** The parts of a shard that the conversion to a classic group needs. */
-export type DowngradeParts = RebalanceParts & Pick<ShardParts, 'topics'>;
+export type DowngradeDependencies = RebalanceDependencies & Pick<ShardDependencies, 'topics'>;
 /** Whether the group becomes a classic group when these members leave. */
 export function canDowngradeWithout(
-  { config }: Pick<ShardParts, 'config'>,
+  { config }: Pick<ShardDependencies, 'config'>,
   group: ConsumerGroup,
   leaving: readonly ConsumerMember[],
 ): boolean {
@@ -39,7 +39,7 @@ export function canDowngradeWithout(
 
 /** Whether the group becomes a classic group when a classic member replaces this one. */
 export function canDowngradeReplacing(
-  { config }: Pick<ShardParts, 'config'>,
+  { config }: Pick<ShardDependencies, 'config'>,
   group: ConsumerGroup,
   replaced: ConsumerMember,
 ): boolean {
@@ -50,7 +50,7 @@ export function canDowngradeReplacing(
 
 /** Converts the group without the leaving members; the others must rejoin. */
 export function downgradeWithout<R>(
-  parts: DowngradeParts,
+  deps: DowngradeDependencies,
   group: ConsumerGroup,
   leaving: readonly ConsumerMember[],
   response: R,
@@ -58,18 +58,18 @@ export function downgradeWithout<R>(
 ): Decision<R, GroupRecord> {
   const gone = new Set(leaving.map(({ memberId }) => memberId));
   const members = group.orderedMembers().filter(({ memberId }) => !gone.has(memberId));
-  const classic = convert(parts, group, members, (memberId) => memberId, nowMs);
+  const classic = convert(deps, group, members, (memberId) => memberId, nowMs);
   // The metadata of classic members was readable when they joined.
   assert(classic instanceof ClassicGroup, `group ${group.groupId} cannot become a classic group`);
   const records = [...group.tombstones(), classic.toRecord()];
   const reason = `Downgrade group ${group.groupId} from consumer to classic for member leaving.`;
-  replaceGroup(parts, classic, reason, nowMs);
+  replaceGroup(deps, classic, reason, nowMs);
   return checkpointed(records, response, null);
 }
 
 /** Converts the group with a classic member in place of a static one; adds the records to `records`. If `isStale`, all members must rejoin. */
 export function downgradeReplacing(
-  parts: DowngradeParts,
+  deps: DowngradeDependencies,
   group: ConsumerGroup,
   replaced: ConsumerMember,
   joining: ConsumerMember,
@@ -81,17 +81,17 @@ export function downgradeReplacing(
   const newIdOf = (memberId: string): string => (memberId === replaced.memberId ? joining.memberId : memberId);
   const members = group.orderedMembers().filter(({ memberId }) => memberId !== replaced.memberId);
   const targetOwner = (memberId: string): string => (memberId === joining.memberId ? replaced.memberId : memberId);
-  const classic = convert(parts, group, [...members, joining], targetOwner, nowMs);
+  const classic = convert(deps, group, [...members, joining], targetOwner, nowMs);
   if (!(classic instanceof ClassicGroup)) return classic;
   const ids = [...group.members.keys()].map(newIdOf);
   records.push(...consumerGroupTombstones(groupId, ids, [...group.resolvedRegexes.keys()]), classic.toRecord());
   const reason = `Downgrade group ${groupId} from consumer to classic with stale assignment.`;
-  replaceGroup(parts, classic, isStale ? reason : null, nowMs);
+  replaceGroup(deps, classic, isStale ? reason : null, nowMs);
   return null;
 }
 
 function convert(
-  { topics }: Pick<ShardParts, 'topics'>,
+  { topics }: Pick<ShardDependencies, 'topics'>,
   group: ConsumerGroup,
   members: readonly ConsumerMember[],
   targetOwner: (memberId: string) => string,
@@ -127,14 +127,14 @@ function classicMemberOf(member: ConsumerMember): ClassicMember {
 }
 
 function replaceGroup(
-  parts: RebalanceParts,
+  deps: RebalanceDependencies,
   classic: ClassicGroup,
   rebalanceReason: string | null,
   nowMs: number,
 ): void {
-  parts.registry.put(classic);
+  deps.registry.put(classic);
   for (const memberId of inHashOrder([...classic.members.keys()]))
-    renewSession(parts, classic, classic.member(memberId), nowMs);
-  if (rebalanceReason !== null) prepareRebalance(parts, classic, rebalanceReason, nowMs);
-  parts.logger.info({ groupId: classic.groupId }, 'converted the consumer group to a classic group');
+    renewSession(deps, classic, classic.member(memberId), nowMs);
+  if (rebalanceReason !== null) prepareRebalance(deps, classic, rebalanceReason, nowMs);
+  deps.logger.info({ groupId: classic.groupId }, 'converted the consumer group to a classic group');
 }

@@ -8,32 +8,32 @@ import { groupEpochRecord, memberTombstones, regexTombstone } from '../records/c
 import type { GroupRecord } from '../records/group-record.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import { type ConsumerMember, subscribedRegexOf } from './consumer-member.ts';
-import { canDowngradeWithout, type DowngradeParts, downgradeWithout } from './downgrade.ts';
-import { endTimers, type MemberTimerParts } from './sessions.ts';
+import { canDowngradeWithout, type DowngradeDependencies, downgradeWithout } from './downgrade.ts';
+import { endTimers, type MemberTimerDependencies } from './sessions.ts';
 import { increment, type TopicSubscriptions } from './subscription-counts.ts';
 
 /** The parts of a shard that the removal of members needs. */
-export type FencingParts = DowngradeParts & MemberTimerParts;
+export type FencingDependencies = DowngradeDependencies & MemberTimerDependencies;
 
 /** Removes distinct members, and responds with `response`. */
 export function fenceMembers<R>(
-  parts: FencingParts,
+  deps: FencingDependencies,
   group: ConsumerGroup,
   members: readonly ConsumerMember[],
   response: R,
   nowMs: number,
 ): Decision<R, GroupRecord> {
   if (members.length === 0) return decided([], response);
-  if (canDowngradeWithout(parts, group, members)) return downgradeWithout(parts, group, members, response, nowMs);
+  if (canDowngradeWithout(deps, group, members)) return downgradeWithout(deps, group, members, response, nowMs);
   const { groupId } = group;
   const records: GroupRecord[] = members.flatMap(({ memberId }) => memberTombstones(groupId, memberId));
   const regexes = abandonedRegexes(group, members);
   for (const regex of regexes) records.push(regexTombstone(groupId, regex));
-  const metadataHash = parts.topics.hashOf(subscriptionsWithout(group, members, regexes).topics());
+  const metadataHash = deps.topics.hashOf(subscriptionsWithout(group, members, regexes).topics());
   const groupEpoch = group.groupEpoch + 1;
   records.push(groupEpochRecord(groupId, groupEpoch, metadataHash));
-  parts.logger.info({ groupId, groupEpoch }, 'bumped group epoch after members were removed');
-  for (const { memberId } of members) endTimers(parts, groupId, memberId);
+  deps.logger.info({ groupId, groupEpoch }, 'bumped group epoch after members were removed');
+  for (const { memberId } of members) endTimers(deps, groupId, memberId);
   return decided(records, response);
 }
 
@@ -60,16 +60,16 @@ function subscriptionsWithout(
 
 /** Fences a member whose timer has expired, if it still exists and `isStillDue` returns true. */
 export function fenceOverdueMember(
-  parts: FencingParts,
+  deps: FencingDependencies,
   groupId: string,
   memberId: string,
   reason: string,
   isStillDue: (member: ConsumerMember) => boolean,
   nowMs: number,
 ): Decision<null, GroupRecord> {
-  const group = parts.registry.get(groupId);
+  const group = deps.registry.get(groupId);
   const member = group instanceof ConsumerGroup ? group.members.get(memberId) : undefined;
   if (!(group instanceof ConsumerGroup) || member === undefined || !isStillDue(member)) return nothing;
-  parts.logger.info({ groupId, memberId, reason }, 'fencing member of the consumer group');
-  return fenceMembers(parts, group, [member], null, nowMs);
+  deps.logger.info({ groupId, memberId, reason }, 'fencing member of the consumer group');
+  return fenceMembers(deps, group, [member], null, nowMs);
 }

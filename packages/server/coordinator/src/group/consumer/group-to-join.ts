@@ -8,34 +8,34 @@ import { type Refusal, refused } from '../../runtime/decision.ts';
 import { ClassicGroup } from '../classic/classic-group.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { fullGroup, wrongGroup } from '../refusals.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import { newConsumerGroup } from './new-consumer-group.ts';
-import { type UpgradeParts, upgradeClassicGroup } from './upgrade.ts';
+import { type UpgradeDependencies, upgradeClassicGroup } from './upgrade.ts';
 
 /** Returns the group. If it is new or was a classic group, the result is temporary, and the replay of `records` creates the group in the shard. */
 export function consumerGroupToJoin(
-  parts: UpgradeParts & Pick<ShardParts, 'registry'>,
+  deps: UpgradeDependencies & Pick<ShardDependencies, 'registry'>,
   groupId: string,
   isJoining: boolean,
   records: GroupRecord[],
   nowMs: number,
 ): ConsumerGroup | Refusal {
-  const group = parts.registry.get(groupId);
+  const group = deps.registry.get(groupId);
   if (group instanceof ConsumerGroup) return group;
   if (group === undefined)
     return isJoining
       ? newConsumerGroup(groupId)
       : refused(ErrorCode.GROUP_ID_NOT_FOUND, `Consumer group ${groupId} not found.`);
   if (!isJoining || !(group instanceof ClassicGroup)) return wrongGroup(group, groupId, 'consumer');
-  if (!group.isEmpty) return upgradeClassicGroup(parts, group, records, nowMs);
-  parts.logger.info({ groupId }, 'converted an empty classic group to a consumer group');
+  if (!group.isEmpty) return upgradeClassicGroup(deps, group, records, nowMs);
+  deps.logger.info({ groupId }, 'converted an empty classic group to a consumer group');
   records.push(...group.tombstones());
   return newConsumerGroup(groupId);
 }
 
 export function existingConsumerGroup(
-  { registry }: Pick<ShardParts, 'registry'>,
+  { registry }: Pick<ShardDependencies, 'registry'>,
   groupId: string,
 ): ConsumerGroup | Refusal {
   const group = registry.get(groupId);
@@ -44,7 +44,7 @@ export function existingConsumerGroup(
 
 /** Refuses a new member if the group is full. */
 export function refuseFull(
-  { config }: Pick<ShardParts, 'config'>,
+  { config }: Pick<ShardDependencies, 'config'>,
   group: ConsumerGroup,
   memberId: string,
 ): Refusal | null {

@@ -16,10 +16,10 @@ import { decided, type Verdict } from '../../runtime/decision.ts';
 import type { GroupRequestContext } from '../group-requests.ts';
 import { memberRecord } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { isSameEpochAssignment, topicPartitionsOf } from './assignment.ts';
 import { type ConsumerMember, isSameMember, isSameSet } from './consumer-member.ts';
-import type { FencingParts } from './fence-members.ts';
+import type { FencingDependencies } from './fence-members.ts';
 import { consumerGroupToJoin, refuseFull } from './group-to-join.ts';
 import { leaveConsumerGroup } from './leave.ts';
 import { maybeReconcile } from './reconcile.ts';
@@ -27,28 +27,28 @@ import { maybeUpdateRegexes } from './regular-expressions.ts';
 import { renewConsumerSession } from './sessions.ts';
 import { subscribeMember } from './subscribe-member.ts';
 import { maybeUpdateSubscriptionMetadata } from './subscription-metadata.ts';
-import { maybeUpdateTargetAssignment, type TargetParts } from './target-assignment.ts';
+import { maybeUpdateTargetAssignment, type TargetDependencies } from './target-assignment.ts';
 
 /** The parts of a shard that members of a consumer group need. */
-export type HeartbeatParts = FencingParts & TargetParts & Pick<ShardParts, 'random'>;
+export type HeartbeatDependencies = FencingDependencies & TargetDependencies & Pick<ShardDependencies, 'random'>;
 
 /**
  * Decides a heartbeat that has passed the validation of its fields.
  * Walk: group-heartbeat 5 — decides: updates the member, and the target assignment if the subscription has changed.
  */
 export function consumerGroupHeartbeat(
-  parts: HeartbeatParts,
+  deps: HeartbeatDependencies,
   context: GroupRequestContext,
   request: ConsumerGroupHeartbeatRequest,
   nowMs: number,
 ): Verdict<ConsumerGroupHeartbeatResponse, GroupRecord> {
   return request.memberEpoch < 0
-    ? leaveConsumerGroup(parts, request, nowMs)
-    : stayInGroup(parts, context, request, nowMs);
+    ? leaveConsumerGroup(deps, request, nowMs)
+    : stayInGroup(deps, context, request, nowMs);
 }
 
 function stayInGroup(
-  parts: HeartbeatParts,
+  deps: HeartbeatDependencies,
   context: GroupRequestContext,
   request: ConsumerGroupHeartbeatRequest,
   nowMs: number,
@@ -56,11 +56,11 @@ function stayInGroup(
   const { groupId, memberEpoch, instanceId, topicPartitions: owned } = request;
   const records: GroupRecord[] = [];
   const isJoining = memberEpoch === 0;
-  const group = consumerGroupToJoin(parts, groupId, isJoining, records, nowMs);
+  const group = consumerGroupToJoin(deps, groupId, isJoining, records, nowMs);
   if ('kind' in group) return group;
-  const full = refuseFull(parts, group, request.memberId);
+  const full = refuseFull(deps, group, request.memberId);
   if (full !== null) return full;
-  const memberId = request.memberId === '' ? randomUuid((length) => parts.random.bytes(length)) : request.memberId;
+  const memberId = request.memberId === '' ? randomUuid((length) => deps.random.bytes(length)) : request.memberId;
   const before = subscribeMember(group, { memberId, instanceId, isJoining, claim: { memberEpoch, owned } }, records);
   if ('kind' in before) return before;
 
@@ -68,19 +68,19 @@ function stayInGroup(
   if (!isSameMember(after, before)) records.push(memberRecord(groupId, after));
   const haveNamesChanged = !isSameSet(after.subscribedTopicNames, before.subscribedTopicNames);
   const mayDescribe = context.mayDescribe;
-  const regexChange = maybeUpdateRegexes(parts, group, before, after, mayDescribe, records, nowMs);
+  const regexChange = maybeUpdateRegexes(deps, group, before, after, mayDescribe, records, nowMs);
   if (typeof regexChange !== 'string') return regexChange;
   // An unresolved expression bumps the epoch later, once it is resolved.
   const isBumped = haveNamesChanged || regexChange === 'resolved';
-  const update = maybeUpdateSubscriptionMetadata(parts, group, isBumped, before, after, records);
+  const update = maybeUpdateSubscriptionMetadata(deps, group, isBumped, before, after, records);
 
-  const target = maybeUpdateTargetAssignment(parts, { group, ...update, before, after }, records, nowMs);
+  const target = maybeUpdateTargetAssignment(deps, { group, ...update, before, after }, records, nowMs);
   if (target.kind === 'refusal') return target;
   const hasSubscriptionChanged = haveNamesChanged || regexChange !== 'none';
-  const next = maybeReconcile(parts, group, { member: after, target, hasSubscriptionChanged, owned }, records, nowMs);
+  const next = maybeReconcile(deps, group, { member: after, target, hasSubscriptionChanged, owned }, records, nowMs);
   if ('kind' in next) return next;
-  const { sessionTimeoutMs, heartbeatIntervalMs } = parts.groupConfigs.consumer(groupId);
-  renewConsumerSession(parts, groupId, memberId, sessionTimeoutMs, nowMs);
+  const { sessionTimeoutMs, heartbeatIntervalMs } = deps.groupConfigs.consumer(groupId);
+  renewConsumerSession(deps, groupId, memberId, sessionTimeoutMs, nowMs);
   return decided(records, responseOf(request, before, next, heartbeatIntervalMs));
 }
 

@@ -16,26 +16,26 @@ import { unknownMember } from '../refusals.ts';
 import { NO_PARTITIONS, withEpoch } from './assignment.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import type { ConsumerMember } from './consumer-member.ts';
-import { type FencingParts, fenceMembers } from './fence-members.ts';
+import { type FencingDependencies, fenceMembers } from './fence-members.ts';
 import { existingConsumerGroup } from './group-to-join.ts';
 import { refuseFenced, unknownInstance } from './subscribe-member.ts';
 
 /** Decides a heartbeat with `LEAVE_EPOCH` or `STATIC_LEAVE_EPOCH`. */
 export function leaveConsumerGroup(
-  parts: FencingParts,
+  deps: FencingDependencies,
   request: ConsumerGroupHeartbeatRequest,
   nowMs: number,
 ): Verdict<ConsumerGroupHeartbeatResponse, GroupRecord> {
   const { groupId, memberId, memberEpoch, instanceId } = request;
-  const group = existingConsumerGroup(parts, groupId);
+  const group = existingConsumerGroup(deps, groupId);
   if ('kind' in group) return group;
   const member = instanceId === null ? group.members.get(memberId) : group.staticMember(instanceId);
   if (member === undefined) return instanceId === null ? unknownMember(groupId, memberId) : unknownInstance(instanceId);
   const fenced = instanceId === null ? null : refuseFenced(member, memberId, instanceId);
   if (fenced !== null) return fenced;
-  parts.logger.info({ groupId, memberId, instanceId, memberEpoch }, 'member left the consumer group');
+  deps.logger.info({ groupId, memberId, instanceId, memberEpoch }, 'member left the consumer group');
   if (instanceId !== null && memberEpoch === STATIC_LEAVE_EPOCH) return leaveForAWhile(group, member);
-  return fenceMembers(parts, group, [member], newConsumerGroupHeartbeatResponse({ memberId, memberEpoch }), nowMs);
+  return fenceMembers(deps, group, [member], newConsumerGroupHeartbeatResponse({ memberId, memberEpoch }), nowMs);
 }
 
 /** Keeps the member and its partitions. Their epoch becomes 0, as if the next member with the instance ID had always owned them. */

@@ -7,12 +7,12 @@ import type { Refusal } from '../../runtime/decision.ts';
 import { SubscribedTopicIds } from '../assignor/subscribed-topic-ids.ts';
 import { currentAssignmentRecord } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { TopicPartitionList } from './assignment.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { type ConsumerMember, isReconciledTo, isSameMember, MemberState } from './consumer-member.ts';
 import { nextAssignment } from './current-assignment.ts';
-import { awaitRevocation, endRevocation, type MemberTimerParts } from './sessions.ts';
+import { awaitRevocation, endRevocation, type MemberTimerDependencies } from './sessions.ts';
 import { type MemberTarget, subscribedNames } from './target-assignment.ts';
 
 /** A member, its target assignment, and what its request reports. */
@@ -25,7 +25,7 @@ interface Reconciling {
 
 /** Returns the member after the step; adds a record to `records` if the member has changed. */
 export function maybeReconcile(
-  parts: MemberTimerParts & Pick<ShardParts, 'topics'>,
+  deps: MemberTimerDependencies & Pick<ShardDependencies, 'topics'>,
   group: ConsumerGroup,
   { member, target, hasSubscriptionChanged, owned }: Reconciling,
   records: GroupRecord[],
@@ -37,7 +37,7 @@ export function maybeReconcile(
     targetEpoch: target.epoch,
     target: target.assignment,
     hasSubscriptionChanged,
-    subscribed: new SubscribedTopicIds(subscribedNames(group, member), parts.topics.image),
+    subscribed: new SubscribedTopicIds(subscribedNames(group, member), deps.topics.image),
     owned,
     partitionEpoch: (topicId, partition) => group.partitionEpochs.get(topicId, partition),
   });
@@ -46,7 +46,7 @@ export function maybeReconcile(
   records.push(currentAssignmentRecord(groupId, next));
   // Members of the classic protocol have join and sync timers instead.
   if (next.classic !== null) return next;
-  if (next.state === MemberState.UNREVOKED_PARTITIONS) awaitRevocation(parts, groupId, next, nowMs);
-  else endRevocation(parts, groupId, next.memberId);
+  if (next.state === MemberState.UNREVOKED_PARTITIONS) awaitRevocation(deps, groupId, next, nowMs);
+  else endRevocation(deps, groupId, next.memberId);
   return next;
 }

@@ -10,7 +10,7 @@ import type { ClusterImage } from '../metadata/cluster-image.ts';
 import { groupEpochRecord, regexRecord } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import type { DeferredTopicPermission } from '../request/topics-view.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import { isSameSet } from './consumer-member.ts';
 import { compileTopicRegex, type TopicRegex } from './topic-regex.ts';
@@ -41,20 +41,20 @@ interface Scan {
 }
 
 /** The parts of a shard that a resolution needs. */
-export type ResolutionParts = Pick<ShardParts, 'timers' | 'registry' | 'topics' | 'logger'>;
+export type ResolutionDependencies = Pick<ShardDependencies, 'timers' | 'registry' | 'topics' | 'logger'>;
 
 function keyOf(groupId: string): string {
   return `${groupId}-regex`;
 }
 
 /** Whether the regular expressions of a group are being resolved. */
-export function isResolving({ timers }: Pick<ShardParts, 'timers'>, groupId: string): boolean {
+export function isResolving({ timers }: Pick<ShardDependencies, 'timers'>, groupId: string): boolean {
   return timers.isScheduled(keyOf(groupId));
 }
 
 /** Starts a resolution. It finds only topics that `mayDescribe` allows, on behalf of the member that has caused it. */
 export function startResolving(
-  parts: ResolutionParts,
+  deps: ResolutionDependencies,
   groupId: string,
   regexes: readonly string[],
   mayDescribe: DeferredTopicPermission,
@@ -65,29 +65,29 @@ export function startResolving(
     const result = compileTopicRegex(regex);
     // The expressions of members have been compiled before; one from the log may have the syntax of a later version.
     if (typeof result === 'string')
-      parts.logger.error({ groupId, regex, problem: result }, 'cannot compile regular expression');
+      deps.logger.error({ groupId, regex, problem: result }, 'cannot compile regular expression');
     else compiled.set(regex, result);
   }
   const found = new Map(regexes.map((regex): [string, string[]] => [regex, []]));
-  continueLater(parts, { groupId, regexes: compiled, found, mayDescribe, scan: null }, nowMs);
+  continueLater(deps, { groupId, regexes: compiled, found, mayDescribe, scan: null }, nowMs);
 }
 
-function continueLater(parts: ResolutionParts, resolution: Resolution, atMs: number): void {
-  parts.timers.schedule(keyOf(resolution.groupId), atMs, null, (dueMs) => step(parts, resolution, dueMs));
+function continueLater(deps: ResolutionDependencies, resolution: Resolution, atMs: number): void {
+  deps.timers.schedule(keyOf(resolution.groupId), atMs, null, (dueMs) => step(deps, resolution, dueMs));
 }
 
 /** Matches the next slice of topics, and appends the result after the last one. */
-function step(parts: ResolutionParts, resolution: Resolution, nowMs: number): Decision<null, GroupRecord> {
+function step(deps: ResolutionDependencies, resolution: Resolution, nowMs: number): Decision<null, GroupRecord> {
   const { regexes, found, mayDescribe } = resolution;
-  const scan = resolution.scan ?? beginScan(parts, nowMs);
+  const scan = resolution.scan ?? beginScan(deps, nowMs);
   resolution.scan = scan;
   for (let cost = 0; cost < COST_PER_SLICE; cost++) {
     const { done, value: topic } = scan.names.next();
     if (done === true) {
-      if (scan.undecided.length === 0) return finish(parts, resolution, scan);
+      if (scan.undecided.length === 0) return finish(deps, resolution, scan);
       scan.names = scan.undecided[Symbol.iterator]();
       scan.undecided = [];
-      continueLater(parts, resolution, nowMs + DECISION_INTERVAL_MS);
+      continueLater(deps, resolution, nowMs + DECISION_INTERVAL_MS);
       return nothing;
     }
     let isAllowed: boolean | undefined;
@@ -102,24 +102,24 @@ function step(parts: ResolutionParts, resolution: Resolution, nowMs: number): De
       if (isAllowed) found.get(regex)!.push(topic);
     }
   }
-  continueLater(parts, resolution, nowMs + 1);
+  continueLater(deps, resolution, nowMs + 1);
   return nothing;
 }
 
-function beginScan({ topics: { image } }: Pick<ShardParts, 'topics'>, startedMs: number): Scan {
+function beginScan({ topics: { image } }: Pick<ShardDependencies, 'topics'>, startedMs: number): Scan {
   return { startedMs, image, names: image.topicNames()[Symbol.iterator](), undecided: [] };
 }
 
 function finish(
-  parts: ResolutionParts,
+  deps: ResolutionDependencies,
   { groupId, found, regexes }: Resolution,
   { image, startedMs }: Scan,
 ): Decision<null, GroupRecord> {
   for (const [regex, { isGivenUp }] of regexes) {
     if (isGivenUp)
-      parts.logger.warn({ groupId, length: regex.length }, 'stopped matching a regular expression that takes too long');
+      deps.logger.warn({ groupId, length: regex.length }, 'stopped matching a regular expression that takes too long');
   }
-  const group = parts.registry.get(groupId);
+  const group = deps.registry.get(groupId);
   if (!(group instanceof ConsumerGroup)) return nothing;
   const records: GroupRecord[] = [];
   const subscriptions = group.subscriptions.copy();
@@ -134,11 +134,11 @@ function finish(
     }
     records.push(regexRecord(groupId, regex, topics, image.version, startedMs));
   }
-  const metadataHash = parts.topics.hashOf(subscriptions.topics());
+  const metadataHash = deps.topics.hashOf(subscriptions.topics());
   if (isBumped || metadataHash !== group.metadataHash) {
     const groupEpoch = group.groupEpoch + 1;
     records.push(groupEpochRecord(groupId, groupEpoch, metadataHash));
-    parts.logger.info({ groupId, groupEpoch }, 'bumped group epoch because regular expressions match other topics');
+    deps.logger.info({ groupId, groupEpoch }, 'bumped group epoch because regular expressions match other topics');
     group.onMetadataRefreshed(groupEpoch);
   }
   return decided(records, null);

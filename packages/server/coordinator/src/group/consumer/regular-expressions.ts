@@ -8,10 +8,10 @@ import { type Refusal, refused } from '../../runtime/decision.ts';
 import { regexTombstone } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import type { DeferredTopicPermission } from '../request/topics-view.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { type ConsumerMember, subscribedRegexOf } from './consumer-member.ts';
-import { isResolving, type ResolutionParts, startResolving } from './regex-resolution.ts';
+import { isResolving, type ResolutionDependencies, startResolving } from './regex-resolution.ts';
 import { decrement, increment } from './subscription-counts.ts';
 import { compileTopicRegex } from './topic-regex.ts';
 
@@ -23,7 +23,7 @@ type RegexChange = 'none' | 'changed' | 'resolved';
 
 /** Records a changed expression, and starts a resolution if one is due. Refuses an invalid expression. */
 export function maybeUpdateRegexes(
-  parts: ResolutionParts & Pick<ShardParts, 'config'>,
+  deps: ResolutionDependencies & Pick<ShardDependencies, 'config'>,
   group: ConsumerGroup,
   before: ConsumerMember,
   after: ConsumerMember,
@@ -43,7 +43,7 @@ export function maybeUpdateRegexes(
     if (refusal !== null) return refusal;
   }
   const isKnown = newRegex === null ? oldRegex !== null : !isNew && group.resolvedRegexes.has(newRegex);
-  maybeResolve(parts, group, before, after, isNew, mayDescribe, nowMs);
+  maybeResolve(deps, group, before, after, isNew, mayDescribe, nowMs);
   if (!isChanged) return 'none';
   return isKnown ? 'resolved' : 'changed';
 }
@@ -58,7 +58,7 @@ function refuseInvalid(regex: string): Refusal | null {
 }
 
 function maybeResolve(
-  parts: ResolutionParts & Pick<ShardParts, 'config'>,
+  deps: ResolutionDependencies & Pick<ShardDependencies, 'config'>,
   group: ConsumerGroup,
   before: ConsumerMember,
   after: ConsumerMember,
@@ -67,7 +67,7 @@ function maybeResolve(
   nowMs: number,
 ): void {
   if (!isNew && group.regexCounts.size === 0) return;
-  if (isResolving(parts, group.groupId)) return;
+  if (isResolving(deps, group.groupId)) return;
   const [last] = group.resolvedRegexes.values();
   const lastRefreshMs = last?.timestampMs ?? Number.NEGATIVE_INFINITY;
   if (nowMs <= lastRefreshMs + MIN_REFRESH_INTERVAL_MS) return;
@@ -80,7 +80,7 @@ function maybeResolve(
   const isDue =
     isNew ||
     counts.size !== group.resolvedRegexes.size ||
-    (last?.version ?? 0) < parts.topics.lastVersionWithNewTopics ||
-    nowMs > lastRefreshMs + parts.config.consumerRegexRefreshIntervalMs;
-  if (isDue && counts.size > 0) startResolving(parts, group.groupId, [...counts.keys()], mayDescribe, nowMs);
+    (last?.version ?? 0) < deps.topics.lastVersionWithNewTopics ||
+    nowMs > lastRefreshMs + deps.config.consumerRegexRefreshIntervalMs;
+  if (isDue && counts.size > 0) startResolving(deps, group.groupId, [...counts.keys()], mayDescribe, nowMs);
 }

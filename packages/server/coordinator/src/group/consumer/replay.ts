@@ -8,7 +8,7 @@ import { stringSetOrder } from '@skarab/base/java';
 import { LEAVE_EPOCH } from '../member-epoch.ts';
 import type { ConsumerGroupRecord } from '../records/consumer-group-records.ts';
 import type { RecordOf } from '../records/group-record.ts';
-import { type ReplayParts, removeGroup, replayedGroup } from '../replayed-group.ts';
+import { type ReplayDependencies, removeGroup, replayedGroup } from '../replayed-group.ts';
 import { targetMetadataOf } from '../target-metadata.ts';
 import { assignmentOf, NO_PARTITIONS } from './assignment.ts';
 import { ConsumerGroup } from './consumer-group.ts';
@@ -18,18 +18,18 @@ import { newConsumerMember, withCurrentAssignment, withMetadata } from './consum
  * Applies one record.
  * Walk: group-heartbeat 6 — applies the records to the state, as after loading.
  */
-export function replayConsumerGroupRecord(parts: ReplayParts, record: ConsumerGroupRecord): void {
-  const group = replayedGroup(parts, ConsumerGroup, record);
+export function replayConsumerGroupRecord(deps: ReplayDependencies, record: ConsumerGroupRecord): void {
+  const group = replayedGroup(deps, ConsumerGroup, record);
   if (group === null) return;
   switch (record.type) {
     case 'consumerGroupMetadata':
-      replayEpoch(parts, group, record);
+      replayEpoch(deps, group, record);
       break;
     case 'consumerGroupPartitionMetadata':
       group.hasSubscriptionMetadataRecord.set(record.value !== null);
       break;
     case 'consumerGroupMemberMetadata':
-      parts.topics.trackChange(group, () => replayMember(group, record));
+      deps.topics.trackChange(group, () => replayMember(group, record));
       break;
     case 'consumerGroupTargetAssignmentMetadata':
       group.setTarget(targetMetadataOf(record.value));
@@ -41,17 +41,17 @@ export function replayConsumerGroupRecord(parts: ReplayParts, record: ConsumerGr
       replayCurrentAssignment(group, record);
       break;
     case 'consumerGroupRegularExpression':
-      parts.topics.trackChange(group, () => replayRegex(group, record));
+      deps.topics.trackChange(group, () => replayRegex(group, record));
       break;
   }
 }
 
-function replayEpoch(parts: ReplayParts, group: ConsumerGroup, { value }: RecordOf<'consumerGroupMetadata'>): void {
+function replayEpoch(deps: ReplayDependencies, group: ConsumerGroup, { value }: RecordOf<'consumerGroupMetadata'>): void {
   if (value !== null) {
     group.setEpoch(value.epoch, value.metadataHash);
     return;
   }
-  removeGroup(parts, group.groupId);
+  removeGroup(deps, group.groupId);
 }
 
 function replayMember(group: ConsumerGroup, { key, value }: RecordOf<'consumerGroupMemberMetadata'>): void {

@@ -5,11 +5,11 @@
  * scheduleConsumerGroupRebalanceTimeout, scheduleConsumerGroupJoinTimeoutIfAbsent, scheduleConsumerGroupSyncTimeout).
  */
 import { TIMER_RETRY_BACKOFF_MS } from '../group-coordinator-config.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { ConsumerMember } from './consumer-member.ts';
 
 /** The parts of a shard that the timers of members need. */
-export type MemberTimerParts = Pick<ShardParts, 'timers' | 'onConsumerMemberOverdue'>;
+export type MemberTimerDependencies = Pick<ShardDependencies, 'timers' | 'onConsumerMemberOverdue'>;
 
 type MemberTimer = 'session-timeout' | 'rebalance-timeout' | 'consumer-group-join' | 'consumer-group-sync';
 
@@ -18,7 +18,7 @@ function keyOf(timer: MemberTimer, groupId: string, memberId: string): string {
 }
 
 function schedule(
-  parts: MemberTimerParts,
+  deps: MemberTimerDependencies,
   timer: MemberTimer,
   groupId: string,
   memberId: string,
@@ -27,65 +27,65 @@ function schedule(
   isStillDue: (member: ConsumerMember) => boolean = () => true,
 ): void {
   const deadlineMs = timing.nowMs + timing.timeoutMs;
-  parts.timers.schedule(keyOf(timer, groupId, memberId), deadlineMs, TIMER_RETRY_BACKOFF_MS, (dueMs) =>
-    parts.onConsumerMemberOverdue(groupId, memberId, reason, isStillDue, dueMs),
+  deps.timers.schedule(keyOf(timer, groupId, memberId), deadlineMs, TIMER_RETRY_BACKOFF_MS, (dueMs) =>
+    deps.onConsumerMemberOverdue(groupId, memberId, reason, isStillDue, dueMs),
   );
 }
 
 export function renewConsumerSession(
-  parts: MemberTimerParts,
+  deps: MemberTimerDependencies,
   groupId: string,
   memberId: string,
   timeoutMs: number,
   nowMs: number,
 ): void {
-  schedule(parts, 'session-timeout', groupId, memberId, { nowMs, timeoutMs }, 'the member session expired');
+  schedule(deps, 'session-timeout', groupId, memberId, { nowMs, timeoutMs }, 'the member session expired');
 }
 
 /** Limits how long a member may take to revoke partitions, without which it cannot leave its epoch. */
-export function awaitRevocation(parts: MemberTimerParts, groupId: string, member: ConsumerMember, nowMs: number): void {
+export function awaitRevocation(deps: MemberTimerDependencies, groupId: string, member: ConsumerMember, nowMs: number): void {
   const { memberId, memberEpoch, rebalanceTimeoutMs } = member;
   const reason = `it failed to transition from epoch ${memberEpoch} within ${rebalanceTimeoutMs}ms`;
   const timing = { nowMs, timeoutMs: rebalanceTimeoutMs };
-  schedule(parts, 'rebalance-timeout', groupId, memberId, timing, reason, (due) => due.memberEpoch === memberEpoch);
+  schedule(deps, 'rebalance-timeout', groupId, memberId, timing, reason, (due) => due.memberEpoch === memberEpoch);
 }
 
-export function endRevocation({ timers }: Pick<ShardParts, 'timers'>, groupId: string, memberId: string): void {
+export function endRevocation({ timers }: Pick<ShardDependencies, 'timers'>, groupId: string, memberId: string): void {
   timers.cancel(keyOf('rebalance-timeout', groupId, memberId));
 }
 
 /** Limits how long a classic member may take to join again. Another call does not extend the time. */
-export function awaitJoin(parts: MemberTimerParts, groupId: string, member: ConsumerMember, nowMs: number): void {
+export function awaitJoin(deps: MemberTimerDependencies, groupId: string, member: ConsumerMember, nowMs: number): void {
   const { memberId, rebalanceTimeoutMs: timeoutMs } = member;
-  if (parts.timers.isScheduled(keyOf('consumer-group-join', groupId, memberId))) return;
+  if (deps.timers.isScheduled(keyOf('consumer-group-join', groupId, memberId))) return;
   const reason = 'the classic member failed to join within the rebalance timeout';
-  schedule(parts, 'consumer-group-join', groupId, memberId, { nowMs, timeoutMs }, reason);
+  schedule(deps, 'consumer-group-join', groupId, memberId, { nowMs, timeoutMs }, reason);
 }
 
-export function endJoin({ timers }: Pick<ShardParts, 'timers'>, groupId: string, memberId: string): void {
+export function endJoin({ timers }: Pick<ShardDependencies, 'timers'>, groupId: string, memberId: string): void {
   timers.cancel(keyOf('consumer-group-join', groupId, memberId));
 }
 
 /** Limits how long a classic member may take to fetch its assignment after it has joined. */
 export function awaitSync(
-  parts: MemberTimerParts,
+  deps: MemberTimerDependencies,
   groupId: string,
   memberId: string,
   timeoutMs: number,
   nowMs: number,
 ): void {
   const reason = 'the member failed to sync within timeout';
-  schedule(parts, 'consumer-group-sync', groupId, memberId, { nowMs, timeoutMs }, reason);
+  schedule(deps, 'consumer-group-sync', groupId, memberId, { nowMs, timeoutMs }, reason);
 }
 
-export function endSync({ timers }: Pick<ShardParts, 'timers'>, groupId: string, memberId: string): void {
+export function endSync({ timers }: Pick<ShardDependencies, 'timers'>, groupId: string, memberId: string): void {
   timers.cancel(keyOf('consumer-group-sync', groupId, memberId));
 }
 
 /** Cancels all timers of a member. */
-export function endTimers(parts: Pick<ShardParts, 'timers'>, groupId: string, memberId: string): void {
-  parts.timers.cancel(keyOf('session-timeout', groupId, memberId));
-  endRevocation(parts, groupId, memberId);
-  endJoin(parts, groupId, memberId);
-  endSync(parts, groupId, memberId);
+export function endTimers(deps: Pick<ShardDependencies, 'timers'>, groupId: string, memberId: string): void {
+  deps.timers.cancel(keyOf('session-timeout', groupId, memberId));
+  endRevocation(deps, groupId, memberId);
+  endJoin(deps, groupId, memberId);
+  endSync(deps, groupId, memberId);
 }

@@ -5,7 +5,7 @@
  */
 import { groupEpochRecord, partitionMetadataTombstone } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { type ConsumerMember, subscribedRegexOf } from './consumer-member.ts';
 import { decrement, increment, type TopicSubscriptions } from './subscription-counts.ts';
@@ -19,7 +19,7 @@ interface GroupUpdate {
 
 /** Returns the group after a member's change; adds a record to `records` if the epoch is new. `isBumped` demands a new epoch. */
 export function maybeUpdateSubscriptionMetadata(
-  { topics, logger }: Pick<ShardParts, 'topics' | 'logger'>,
+  { topics, logger }: Pick<ShardDependencies, 'topics' | 'logger'>,
   group: ConsumerGroup,
   isBumped: boolean,
   before: ConsumerMember,

@@ -11,7 +11,7 @@ import type { GroupSpec, MemberSpec } from '../assignor/assignor.ts';
 import { SubscribedTopicIds, unionInOrder } from '../assignor/subscribed-topic-ids.ts';
 import { targetEpochRecord, targetRecord } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { isNextTargetDue } from '../target-metadata.ts';
 import { type Assignment, isSameAssignment, NO_PARTITIONS } from './assignment.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
@@ -36,26 +36,26 @@ interface GroupChange {
 }
 
 /** The parts of a shard that target assignments need. */
-export type TargetParts = Pick<ShardParts, 'groupConfigs' | 'assignors' | 'topics' | 'logger'>;
+export type TargetDependencies = Pick<ShardDependencies, 'groupConfigs' | 'assignors' | 'topics' | 'logger'>;
 /** Returns the member's target after the change; adds the records of a new target assignment to `records`. */
 export function maybeUpdateTargetAssignment(
-  parts: TargetParts,
+  deps: TargetDependencies,
   change: GroupChange,
   records: GroupRecord[],
   nowMs: number,
 ): MemberTarget | Refusal {
   const { group, groupEpoch, before, after } = change;
   const { epoch } = group.target;
-  const { assignmentIntervalMs } = parts.groupConfigs.consumer(group.groupId);
+  const { assignmentIntervalMs } = deps.groupConfigs.consumer(group.groupId);
   if (epoch >= groupEpoch || !isNextTargetDue(group.target, assignmentIntervalMs, nowMs))
     return { kind: 'target', epoch, assignment: group.targetOf(after) };
-  const [defaultAssignor] = parts.assignors.values();
-  const assignor = parts.assignors.get(preferredAssignor(group, before, after) ?? '') ?? defaultAssignor!;
-  const spec = groupSpecOf(parts, change);
+  const [defaultAssignor] = deps.assignors.values();
+  const assignor = deps.assignors.get(preferredAssignor(group, before, after) ?? '') ?? defaultAssignor!;
+  const spec = groupSpecOf(deps, change);
   const assigned = assignor.assign(spec);
   if (assigned === null) return refused(ErrorCode.UNKNOWN_SERVER_ERROR);
   const { groupId } = group;
-  parts.logger.info({ groupId, groupEpoch, assignor: assignor.name }, 'computed a new target assignment');
+  deps.logger.info({ groupId, groupEpoch, assignor: assignor.name }, 'computed a new target assignment');
   for (const { memberId } of spec.members) {
     const old = group.targets.get(memberId);
     const target = assigned.get(memberId) ?? NO_PARTITIONS;
@@ -66,7 +66,7 @@ export function maybeUpdateTargetAssignment(
 }
 
 /** Describes the members after the change, with their current target assignments. A static member takes over the one of its predecessor. */
-function groupSpecOf({ topics }: TargetParts, { group, subscriptionType, after }: GroupChange): GroupSpec {
+function groupSpecOf({ topics }: TargetDependencies, { group, subscriptionType, after }: GroupChange): GroupSpec {
   const { image } = topics;
   const topicIds = new Map<readonly string[], SubscribedTopicIds>();
   const specOf = (member: ConsumerMember, assignment: Assignment): MemberSpec => {

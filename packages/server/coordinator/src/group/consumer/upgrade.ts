@@ -19,46 +19,46 @@ import {
   targetRecord,
 } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { type Assignment, NO_PARTITIONS, withEpoch } from './assignment.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { type ConsumerMember, newConsumerMember } from './consumer-member.ts';
 import { assignmentByIds, readAssignment, readSubscription } from './embedded-protocol.ts';
 import { isUpgradeEnabled } from './migration-policy.ts';
 import { newConsumerGroup } from './new-consumer-group.ts';
-import { endTimers, type MemberTimerParts, renewConsumerSession } from './sessions.ts';
+import { endTimers, type MemberTimerDependencies, renewConsumerSession } from './sessions.ts';
 
 /** The parts of a shard that the conversion of a classic group needs. */
-export type UpgradeParts = MemberTimerParts & Pick<ShardParts, 'config' | 'topics' | 'logger'>;
+export type UpgradeDependencies = MemberTimerDependencies & Pick<ShardDependencies, 'config' | 'topics' | 'logger'>;
 
 /** Returns the converted group, which is temporary: the replay of `records` creates it in the shard. Parked requests fail and must be repeated. */
 export function upgradeClassicGroup(
-  parts: UpgradeParts,
+  deps: UpgradeDependencies,
   classic: ClassicGroup,
   records: GroupRecord[],
   nowMs: number,
 ): ConsumerGroup | Refusal {
   const { groupId } = classic;
-  const obstacle = obstacleToUpgrade(parts, classic);
+  const obstacle = obstacleToUpgrade(deps, classic);
   if (obstacle !== null) return cannotUpgrade(groupId, obstacle);
   const errorCode = ErrorCode.REBALANCE_IN_PROGRESS;
   for (const member of classic.members.values()) {
     classic.completeJoin(member, newJoinGroupResponse({ memberId: member.memberId, errorCode }));
     classic.completeSync(member, newSyncGroupResponse({ errorCode }));
   }
-  const group = convert(parts, classic);
+  const group = convert(deps, classic);
   if ('kind' in group) return group;
   records.push(...classic.tombstones(), ...recordsOf(group));
   for (const { memberId, classic: metadata } of group.orderedMembers()) {
     // A downgrade leaves the timers running, because a failed write restores the consumer group.
-    endTimers(parts, groupId, memberId);
-    renewConsumerSession(parts, groupId, memberId, metadata!.sessionTimeoutMs, nowMs);
+    endTimers(deps, groupId, memberId);
+    renewConsumerSession(deps, groupId, memberId, metadata!.sessionTimeoutMs, nowMs);
   }
-  parts.logger.info({ groupId }, 'converted the classic group to a consumer group');
+  deps.logger.info({ groupId }, 'converted the classic group to a consumer group');
   return group;
 }
 
-function obstacleToUpgrade({ config }: Pick<ShardParts, 'config'>, classic: ClassicGroup): string | null {
+function obstacleToUpgrade({ config }: Pick<ShardDependencies, 'config'>, classic: ClassicGroup): string | null {
   if (!isUpgradeEnabled(config.consumerMigrationPolicy)) return 'online upgrade is disabled.';
   if (!classic.usesConsumerProtocol) return 'the group does not use the consumer embedded protocol.';
   if (classic.members.size > config.consumerMaxSize) return 'the group size exceeds the consumer group maximum size.';
@@ -72,7 +72,7 @@ function cannotUpgrade(groupId: string, why: string): Refusal {
   );
 }
 
-function convert({ topics }: Pick<ShardParts, 'topics'>, classic: ClassicGroup): ConsumerGroup | Refusal {
+function convert({ topics }: Pick<ShardDependencies, 'topics'>, classic: ClassicGroup): ConsumerGroup | Refusal {
   const { groupId, generationId, protocolName } = classic;
   const group = newConsumerGroup(groupId);
   group.setTarget({ epoch: generationId, timestampMs: 0 });

@@ -36,7 +36,7 @@ export function consumerGroupHeartbeat(front: Front, call: Call<'consumerGroupHe
   }
   front.runtime.write(
     front.partitionFor(request.groupId),
-    ({ parts }) => decideHeartbeat(parts, context, request, nowMs),
+    ({ deps }) => decideHeartbeat(deps, context, request, nowMs),
     whenWritten(reply, refuse),
     nowMs,
   );

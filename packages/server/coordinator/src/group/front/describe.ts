@@ -2,7 +2,7 @@
  * Describes groups, each on the shard that coordinates it.
  */
 import { ErrorCode } from '@skarab/protocol';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { writeErrorToResponse } from '../write-error.ts';
 import type { Front } from './call.ts';
 
@@ -14,13 +14,13 @@ export function describeOne<D>(
   front: Front,
   groupId: string,
   newDescription: NewDescription<D>,
-  describe: (parts: ShardParts, groupId: string) => D,
+  describe: (deps: ShardDependencies, groupId: string) => D,
   nowMs: number,
 ): D {
   let description: D | null = null;
   front.runtime.read(
     front.partitionFor(groupId),
-    ({ parts }) => describe(parts, groupId),
+    ({ deps }) => describe(deps, groupId),
     (error, response) => {
       description = response ?? newDescription({ groupId, errorCode: writeErrorToResponse(error) });
     },
@@ -34,7 +34,7 @@ export function describeEach<D>(
   front: Front,
   groupIds: readonly string[],
   newDescription: NewDescription<D>,
-  describe: (parts: ShardParts, groupId: string) => D,
+  describe: (deps: ShardDependencies, groupId: string) => D,
   nowMs: number,
 ): D[] {
   return groupIds.map((groupId) =>

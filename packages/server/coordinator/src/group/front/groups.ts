@@ -21,7 +21,7 @@ import { describeOne } from './describe.ts';
 export function describeGroups(front: Front, { context, request, reply, nowMs }: Call<'describeGroups'>): void {
   const newDescription = newDescribeGroupsResponseDescribedGroup;
   const groups = request.groups.map((groupId) =>
-    describeOne(front, groupId, newDescription, (parts) => describeGroup(parts, groupId, context.apiVersion), nowMs),
+    describeOne(front, groupId, newDescription, (deps) => describeGroup(deps, groupId, context.apiVersion), nowMs),
   );
   reply.send(newDescribeGroupsResponse({ groups }));
 }
@@ -34,7 +34,7 @@ export function listGroups(front: Front, { request, reply, nowMs }: Call<'listGr
   for (const partition of front.runtime.partitions()) {
     front.runtime.read(
       partition,
-      ({ parts }) => listGroupsOfShard(parts, filter),
+      ({ deps }) => listGroupsOfShard(deps, filter),
       (error, listed) => {
         if (error !== ErrorCode.NONE && error !== ErrorCode.NOT_COORDINATOR) errorCode = writeErrorToResponse(error);
         for (const group of listed ?? []) groups.push(group);

@@ -51,7 +51,7 @@ export function joinGroup(front: Front, call: Call<'joinGroup'>): void {
   const joining = { context, request: { ...request, rebalanceTimeoutMs }, reply, nowMs };
   front.runtime.write(
     front.partitionFor(groupId),
-    ({ parts }) => decideJoinGroup(parts, joining),
+    ({ deps }) => decideJoinGroup(deps, joining),
     (error) => {
       if (error !== ErrorCode.NONE) reply.send(newJoinGroupResponse({ errorCode: writeErrorToResponse(error) }));
     },
@@ -73,7 +73,7 @@ export function syncGroup(front: Front, { context, request, reply, nowMs }: Call
   }
   front.runtime.write(
     front.partitionFor(groupId),
-    ({ parts }) => decideSyncGroup(parts, request, reply, nowMs),
+    ({ deps }) => decideSyncGroup(deps, request, reply, nowMs),
     (error) => {
       if (error !== ErrorCode.NONE) refuse(writeErrorToResponse(error));
     },
@@ -91,7 +91,7 @@ export function heartbeat(front: Front, { request, reply, nowMs }: Call<'heartbe
   }
   front.runtime.write(
     front.partitionFor(groupId),
-    ({ parts }) => decideHeartbeat(parts, request, nowMs),
+    ({ deps }) => decideHeartbeat(deps, request, nowMs),
     either(
       (response) => reply.send(response),
       (error) =>
@@ -114,7 +114,7 @@ export function leaveGroup(front: Front, { context, request, reply, nowMs }: Cal
   const batch: LeaveGroupRequest = { ...request, members };
   front.runtime.write(
     front.partitionFor(groupId),
-    ({ parts }) => decideLeaveGroup(parts, batch, nowMs),
+    ({ deps }) => decideLeaveGroup(deps, batch, nowMs),
     either(respond, (error) => respond(leaveError(batch, writeErrorToResponse(error)))),
     nowMs,
   );

@@ -16,7 +16,7 @@ export function offsetCommit(front: Front, { context, request, reply, nowMs }: C
   const { apiVersion } = context;
   front.runtime.write(
     front.partitionFor(request.groupId),
-    ({ parts }) => commitOffsets(parts, request, apiVersion, nowMs),
+    ({ deps }) => commitOffsets(deps, request, apiVersion, nowMs),
     either(
       (response) => reply.send(response),
       (error) => reply.send(errorResponse('offsetCommit', request, writeErrorToResponse(error), apiVersion)),
@@ -33,7 +33,7 @@ export function offsetFetch(front: Front, { context, request, reply, nowMs }: Ca
   if (request.requireStable) {
     front.runtime.write(
       partition,
-      ({ parts }) => fetchOffsets(parts, request),
+      ({ deps }) => fetchOffsets(deps, request),
       either(
         (response) => reply.send(response),
         (error) => refuse(fetchError(error)),
@@ -44,7 +44,7 @@ export function offsetFetch(front: Front, { context, request, reply, nowMs }: Ca
   }
   front.runtime.read(
     partition,
-    ({ parts }) => fetchOffsets(parts, request),
+    ({ deps }) => fetchOffsets(deps, request),
     either((verdict) => (verdict.kind === 'refusal' ? refuse(verdict.error) : reply.send(verdict.response)), refuse),
     nowMs,
   );
@@ -66,7 +66,7 @@ export function offsetDelete(front: Front, { request, reply, nowMs }: Call<'offs
   }
   front.runtime.write(
     front.partitionFor(groupId),
-    ({ parts }) => deleteOffsets(parts, request),
+    ({ deps }) => deleteOffsets(deps, request),
     whenWritten(reply, refuse),
     nowMs,
   );

@@ -34,7 +34,7 @@ export function shareGroupHeartbeat(
   }
   front.runtime.write(
     front.partitionFor(request.groupId),
-    ({ parts }) => decideHeartbeat(parts, context, request, nowMs),
+    ({ deps }) => decideHeartbeat(deps, context, request, nowMs),
     either(
       ({ response, toInitialize }) => {
         reply.send(response);
@@ -67,7 +67,7 @@ type StatesReply = (states: StatesToDelete) => void;
 export function shareGroupStates(front: Front, groupId: string, reply: StatesReply, nowMs: number): void {
   front.runtime.read(
     front.partitionFor(groupId),
-    ({ parts }) => initializedStates(parts, groupId),
+    ({ deps }) => initializedStates(deps, groupId),
     (error, states) => reply({ errorCode: writeErrorToResponse(error), states: states ?? [] }),
     nowMs,
   );
@@ -77,7 +77,7 @@ export function shareGroupStates(front: Front, groupId: string, reply: StatesRep
 export function deleteShareGroupStates(front: Front, groupId: string, reply: StatesReply, nowMs: number): void {
   front.runtime.write(
     front.partitionFor(groupId),
-    ({ parts }) => beginStateDeletion(parts, groupId),
+    ({ deps }) => beginStateDeletion(deps, groupId),
     either(reply, (error) => reply({ errorCode: writeErrorToResponse(error), states: [] })),
     nowMs,
   );
@@ -92,7 +92,7 @@ export function statesInitialized(
 ): void {
   front.runtime.submit(
     front.partitionFor(groupId),
-    ({ parts }) => onStatesInitialized(parts, groupId, topics, isDone),
+    ({ deps }) => onStatesInitialized(deps, groupId, topics, isDone),
     nowMs,
   );
 }

@@ -28,7 +28,7 @@ export function alterShareGroupOffsets(
   else
     front.runtime.write(
       front.partitionFor(request.groupId),
-      ({ parts }) => alterShareOffsets(parts, request),
+      ({ deps }) => alterShareOffsets(deps, request),
       either(reply, (error, message) => refuse(writeErrorToResponse(error), message)),
       nowMs,
     );
@@ -47,7 +47,7 @@ export function beginShareOffsetsDeletion(
   else
     front.runtime.write(
       front.partitionFor(request.groupId),
-      ({ parts }) => beginOffsetsDeletion(parts, request),
+      ({ deps }) => beginOffsetsDeletion(deps, request),
       either(reply, (error, message) => refuse(writeErrorToResponse(error), message)),
       nowMs,
     );
@@ -62,7 +62,7 @@ export function endShareOffsetsDeletion(
 ): void {
   front.runtime.write(
     front.partitionFor(forgotten.groupId),
-    ({ parts }) => endOffsetsDeletion(parts, forgotten),
+    ({ deps }) => endOffsetsDeletion(deps, forgotten),
     (error) => reply(writeErrorToResponse(error)),
     nowMs,
   );

@@ -29,7 +29,7 @@ export function streamsGroupHeartbeat(front: Front, call: Call<'streamsGroupHear
   }
   front.runtime.write(
     front.partitionFor(request.groupId),
-    ({ parts }) => decideHeartbeat(parts, context, request, nowMs),
+    ({ deps }) => decideHeartbeat(deps, context, request, nowMs),
     whenWritten(reply, refuse),
     nowMs,
   );

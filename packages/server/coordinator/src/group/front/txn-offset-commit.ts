@@ -19,7 +19,7 @@ export function txnOffsetCommit(front: Front, { context, request, reply, nowMs }
   }
   front.runtime.write(
     front.partitionFor(commit.groupId),
-    ({ parts }) => commitTransactionalOffsets(parts, commit, context.apiVersion, nowMs),
+    ({ deps }) => commitTransactionalOffsets(deps, commit, context.apiVersion, nowMs),
     whenWritten(reply, refuse),
     nowMs,
     { producerId: Number(commit.producerId), producerEpoch: commit.producerEpoch, verificationGuard },

@@ -11,10 +11,10 @@ import {
   type OffsetCommitResponse,
 } from '@skarab/protocol';
 import { decided, refused, type Verdict } from '../../runtime/decision.ts';
-import { renewSessionOnCommit, type SessionParts } from '../classic/session.ts';
+import { renewSessionOnCommit, type SessionDependencies } from '../classic/session.ts';
 import type { CommitOrigin } from '../group.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { CommitRecords } from './commit-records.ts';
 import { offsetFromRequest } from './offset-and-metadata.ts';
 
@@ -23,12 +23,12 @@ const GROUP_ID_NOT_FOUND_MIN_VERSION = 9;
 
 /** Decides an OffsetCommit. A commit without membership creates its group. */
 export function commitOffsets(
-  parts: SessionParts & Pick<ShardParts, 'registry' | 'config'>,
+  deps: SessionDependencies & Pick<ShardDependencies, 'registry' | 'config'>,
   request: OffsetCommitRequest,
   apiVersion: number,
   nowMs: number,
 ): Verdict<OffsetCommitResponse, GroupRecord> {
-  const { registry, config } = parts;
+  const { registry, config } = deps;
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch, retentionTimeMs } = request;
   if (registry.get(groupId) === undefined && generationIdOrMemberEpoch >= 0)
     return refused(
@@ -39,7 +39,7 @@ export function commitOffsets(
   const origin: CommitOrigin = { ...identity, isTransactional: false, apiVersion };
   const error = group.validateOffsetCommit(origin);
   if (error !== ErrorCode.NONE) return refused(error);
-  renewSessionOnCommit(parts, group, memberId, nowMs);
+  renewSessionOnCommit(deps, group, memberId, nowMs);
 
   const expireTimestampMs = retentionTimeMs === -1n ? null : BigInt.asIntN(64, BigInt(nowMs) + retentionTimeMs);
   const commit = new CommitRecords(group, origin, config.offsetMetadataMaxBytes);

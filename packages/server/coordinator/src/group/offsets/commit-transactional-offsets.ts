@@ -15,13 +15,13 @@ import {
 import { decided, refused, type Verdict } from '../../runtime/decision.ts';
 import type { CommitOrigin } from '../group.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { CommitRecords } from './commit-records.ts';
 import { offsetFromRequest } from './offset-and-metadata.ts';
 
 /** Decides a TxnOffsetCommit, whose records belong to the producer's transaction. A commit without membership creates its group. */
 export function commitTransactionalOffsets(
-  { registry, config, topics: { image } }: Pick<ShardParts, 'registry' | 'config' | 'topics'>,
+  { registry, config, topics: { image } }: Pick<ShardDependencies, 'registry' | 'config' | 'topics'>,
   request: TxnOffsetCommitRequest,
   apiVersion: number,
   nowMs: number,

@@ -13,7 +13,7 @@ import {
 } from '@skarab/protocol';
 import { decided, refused, type Verdict } from '../../runtime/decision.ts';
 import { type GroupRecord, offsetCommitTombstone } from '../records/group-record.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { OffsetStore } from './offset-store.ts';
 
 /** A deleted topic; the ID distinguishes it from a later topic with the same name. */
@@ -24,7 +24,7 @@ export interface DeletedTopic {
 
 /** Decides an OffsetDelete, which keeps the offsets of topics that the group subscribes to. */
 export function deleteOffsets(
-  { registry, offsets }: Pick<ShardParts, 'registry' | 'offsets'>,
+  { registry, offsets }: Pick<ShardDependencies, 'registry' | 'offsets'>,
   request: OffsetDeleteRequest,
 ): Verdict<OffsetDeleteResponse, GroupRecord> {
   const { groupId } = request;

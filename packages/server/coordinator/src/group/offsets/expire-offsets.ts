@@ -6,7 +6,7 @@
  */
 import type { Group, RetentionBase } from '../group.ts';
 import { type GroupRecord, offsetCommitTombstone } from '../records/group-record.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { OffsetAndMetadata } from './offset-and-metadata.ts';
 
 /** The tombstones of expired offsets, and whether the group has other offsets. */
@@ -16,7 +16,7 @@ interface Expiry {
 }
 
 export function expireOffsets(
-  { offsets, config }: Pick<ShardParts, 'offsets' | 'config'>,
+  { offsets, config }: Pick<ShardDependencies, 'offsets' | 'config'>,
   group: Group,
   nowMs: number,
 ): Expiry {

@@ -17,7 +17,7 @@ import {
 } from '@skarab/protocol';
 import { answered, refused, type Verdict } from '../../runtime/decision.ts';
 import type { GroupOffsetFetch } from '../group-requests.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { OffsetAndMetadata } from './offset-and-metadata.ts';
 import type { OffsetStore } from './offset-store.ts';
 import type { ByTopic } from './partition-table.ts';
@@ -26,7 +26,7 @@ type GroupOffsets = ByTopic<OffsetAndMetadata> | undefined;
 
 /** Returns the offsets, or refuses a member that is unknown or has another epoch. */
 export function fetchOffsets(
-  { registry, offsets: store }: Pick<ShardParts, 'registry' | 'offsets'>,
+  { registry, offsets: store }: Pick<ShardDependencies, 'registry' | 'offsets'>,
   fetch: GroupOffsetFetch,
 ): Verdict<OffsetFetchResponseGroup, never> {
   const { group: request, requireStable } = fetch;

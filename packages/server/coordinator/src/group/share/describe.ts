@@ -11,14 +11,14 @@ import {
 } from '@skarab/protocol';
 import type { ClusterImage } from '../metadata/cluster-image.ts';
 import { wrongGroup } from '../refusals.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { ShareGroup } from './share-group.ts';
 import type { ShareMember } from './share-member.ts';
 
 const ASSIGNOR = 'simple';
 
 export function describeShareGroup(
-  { registry, topics }: Pick<ShardParts, 'registry' | 'topics'>,
+  { registry, topics }: Pick<ShardDependencies, 'registry' | 'topics'>,
   groupId: string,
 ): DescribedGroup {
   const group = registry.getCommitted(groupId);

@@ -23,16 +23,16 @@ import {
   shareStatePartitionsRecord,
 } from '../records/share-group-records.ts';
 import { fencedEpoch, fullGroup, unknownMember, wrongGroup } from '../refusals.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { fenceShareMember } from './leave.ts';
-import { renewShareSession, type ShareSessionParts } from './sessions.ts';
+import { renewShareSession, type ShareSessionDependencies } from './sessions.ts';
 import { ShareGroup } from './share-group.ts';
 import { areSameNames, hasSameAssignment, hasSameMetadata, newShareMember, type ShareMember } from './share-member.ts';
 import { missingStates, withInitializing } from './state-partitions.ts';
 import { maybeUpdateShareTarget } from './target-assignment.ts';
 
 /** The parts of a shard that members of a share group need. */
-type ShareHeartbeatParts = ShareSessionParts & Pick<ShardParts, 'timeline' | 'config' | 'initializationsSinceMs'>;
+type ShareHeartbeatDependencies = ShareSessionDependencies & Pick<ShardDependencies, 'timeline' | 'config' | 'initializationsSinceMs'>;
 
 /** States that the share coordinator has initialized, or failed to initialize. */
 export interface ShareStates {
@@ -63,40 +63,40 @@ interface ShareHeartbeatOutcome {
 
 /** Decides a heartbeat that has passed the validation of its fields. */
 export function shareGroupHeartbeat(
-  parts: ShareHeartbeatParts,
+  deps: ShareHeartbeatDependencies,
   context: GroupRequestContext,
   request: ShareGroupHeartbeatRequest,
   nowMs: number,
 ): Verdict<ShareHeartbeatOutcome, GroupRecord> {
-  return request.memberEpoch === LEAVE_EPOCH ? leave(parts, request) : stay(parts, context, request, nowMs);
+  return request.memberEpoch === LEAVE_EPOCH ? leave(deps, request) : stay(deps, context, request, nowMs);
 }
 
 function leave(
-  parts: ShareSessionParts,
+  deps: ShareSessionDependencies,
   { groupId, memberId, memberEpoch }: ShareGroupHeartbeatRequest,
 ): Verdict<ShareHeartbeatOutcome, GroupRecord> {
-  const group = parts.registry.get(groupId);
+  const group = deps.registry.get(groupId);
   if (!(group instanceof ShareGroup)) return wrongGroup(group, groupId, 'share');
   const member = group.members.get(memberId);
   if (member === undefined) return unknownMember(groupId, memberId);
   const response = newShareGroupHeartbeatResponse({ memberId, memberEpoch });
-  return fenceShareMember(parts, group, member, { response, toInitialize: null });
+  return fenceShareMember(deps, group, member, { response, toInitialize: null });
 }
 
 function stay(
-  parts: ShareHeartbeatParts,
+  deps: ShareHeartbeatDependencies,
   context: GroupRequestContext,
   request: ShareGroupHeartbeatRequest,
   nowMs: number,
 ): Verdict<ShareHeartbeatOutcome, GroupRecord> {
   const { groupId, memberId, memberEpoch } = request;
   const isJoining = memberEpoch === 0;
-  const existing = parts.registry.get(groupId);
+  const existing = deps.registry.get(groupId);
   if (existing === undefined && !isJoining)
     return refused(ErrorCode.GROUP_ID_NOT_FOUND, `Share group ${groupId} not found.`);
-  const group = existing ?? new ShareGroup(groupId, parts.timeline);
+  const group = existing ?? new ShareGroup(groupId, deps.timeline);
   if (!(group instanceof ShareGroup)) return wrongGroup(group, groupId, 'share');
-  const before = memberBefore(parts, group, request);
+  const before = memberBefore(deps, group, request);
   if ('kind' in before) return before;
   const records: GroupRecord[] = [];
   const after = memberAfter(before, context, request);
@@ -106,18 +106,18 @@ function stay(
   const subscriptions = group.subscriptions.copy();
   subscriptions.removeNames(before.subscribedTopicNames);
   subscriptions.addNames(after.subscribedTopicNames);
-  const { groupEpoch, isBumped } = groupEpochAfter(parts, group, haveNamesChanged || isPending, subscriptions, records);
-  const target = maybeUpdateShareTarget(parts, group, groupEpoch, after, records, nowMs);
-  const next = reconciled(parts, after, target, isBumped);
+  const { groupEpoch, isBumped } = groupEpochAfter(deps, group, haveNamesChanged || isPending, subscriptions, records);
+  const target = maybeUpdateShareTarget(deps, group, groupEpoch, after, records, nowMs);
+  const next = reconciled(deps, after, target, isBumped);
   if (!hasSameAssignment(after, next)) records.push(shareCurrentAssignmentRecord(groupId, next));
-  renewShareSession(parts, groupId, memberId, nowMs);
-  const toInitialize = statesToInitialize(parts, group, groupEpoch, subscriptions.topics(), records, nowMs);
-  return decided(records, { response: responseOf(parts, request, before, next), toInitialize });
+  renewShareSession(deps, groupId, memberId, nowMs);
+  const toInitialize = statesToInitialize(deps, group, groupEpoch, subscriptions.topics(), records, nowMs);
+  return decided(records, { response: responseOf(deps, request, before, next), toInitialize });
 }
 
 /** Returns the member, or a new one if it joins. Refuses an unknown member or epoch. */
 function memberBefore(
-  { config }: Pick<ShardParts, 'config'>,
+  { config }: Pick<ShardDependencies, 'config'>,
   group: ShareGroup,
   { groupId, memberId, memberEpoch }: ShareGroupHeartbeatRequest,
 ): ShareMember | Refusal {
@@ -166,7 +166,7 @@ function hasUnassignedStates(group: ShareGroup): boolean {
 
 /** Returns the group epoch after a change; adds a record to `records` if it is new. */
 function groupEpochAfter(
-  { topics }: Pick<ShardParts, 'topics'>,
+  { topics }: Pick<ShardDependencies, 'topics'>,
   group: ShareGroup,
   hasChanged: boolean,
   subscriptions: { topics(): Iterable<string> },
@@ -184,7 +184,7 @@ function groupEpochAfter(
 
 /** Gives the member its target assignment, without topics that it no longer subscribes to. */
 function reconciled(
-  { topics }: Pick<ShardParts, 'topics'>,
+  { topics }: Pick<ShardDependencies, 'topics'>,
   member: ShareMember,
   { epoch, assignment }: { epoch: number; assignment: Assignment },
   hasSubscriptionChanged: boolean,
@@ -199,7 +199,7 @@ function reconciled(
 
 /** Returns the missing states that the share coordinator must initialize, or null. Adds a record to `records` that marks them as initializing. */
 function statesToInitialize(
-  { topics, config, initializationsSinceMs }: ShareHeartbeatParts,
+  { topics, config, initializationsSinceMs }: ShareHeartbeatDependencies,
   group: ShareGroup,
   stateEpoch: number,
   names: Iterable<string>,
@@ -224,7 +224,7 @@ function statesToInitialize(
 }
 
 function responseOf(
-  { groupConfigs }: Pick<ShardParts, 'groupConfigs'>,
+  { groupConfigs }: Pick<ShardDependencies, 'groupConfigs'>,
   { groupId, memberEpoch, subscribedTopicNames }: ShareGroupHeartbeatRequest,
   before: ShareMember,
   after: ShareMember,

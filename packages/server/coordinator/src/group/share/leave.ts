@@ -6,7 +6,7 @@
 import { type Decision, decided } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { shareGroupEpochRecord, shareMemberTombstones } from '../records/share-group-records.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { ShareGroup } from './share-group.ts';
 import type { ShareMember } from './share-member.ts';
 
@@ -16,7 +16,7 @@ export function shareSessionKey(groupId: string, memberId: string): string {
 
 /** Removes a member if it exists, and responds with `response`. */
 export function fenceShareMember<R>(
-  { topics, timers, logger }: Pick<ShardParts, 'topics' | 'timers' | 'logger'>,
+  { topics, timers, logger }: Pick<ShardDependencies, 'topics' | 'timers' | 'logger'>,
   group: ShareGroup | null,
   member: ShareMember | undefined,
   response: R,

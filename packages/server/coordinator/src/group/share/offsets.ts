@@ -21,7 +21,7 @@ import type { TopicMetadata } from '../metadata/cluster-image.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { shareStatePartitionsRecord } from '../records/share-group-records.ts';
 import { wrongGroup } from '../refusals.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { ShareGroup } from './share-group.ts';
 import { NO_STATES, type StatePartitions, withInitializing } from './state-partitions.ts';
 import type { StateList } from './states.ts';
@@ -46,7 +46,7 @@ export interface AlteredOffsets {
 
 /** Sets the start offsets of an empty group; creates the group if it is missing. */
 export function alterShareOffsets(
-  { registry, timeline, topics: { image } }: Pick<ShardParts, 'registry' | 'timeline' | 'topics'>,
+  { registry, timeline, topics: { image } }: Pick<ShardDependencies, 'registry' | 'timeline' | 'topics'>,
   { groupId, topics }: AlterShareGroupOffsetsRequest,
 ): Verdict<AlteredOffsets, GroupRecord> {
   const group = registry.get(groupId) ?? new ShareGroup(groupId, timeline);
@@ -94,7 +94,7 @@ export interface OffsetsToDelete {
 
 /** Starts to delete the offsets of an empty group for some topics. */
 export function beginOffsetsDeletion(
-  { registry, topics: { image } }: Pick<ShardParts, 'registry' | 'topics'>,
+  { registry, topics: { image } }: Pick<ShardDependencies, 'registry' | 'topics'>,
   { groupId, topics }: DeleteShareGroupOffsetsRequest,
 ): Verdict<OffsetsToDelete, GroupRecord> {
   const group = registry.get(groupId);
@@ -137,7 +137,7 @@ export interface ForgottenTopics {
 
 /** Completes the deletion of offsets. */
 export function endOffsetsDeletion(
-  { registry, topics }: Pick<ShardParts, 'registry' | 'topics'>,
+  { registry, topics }: Pick<ShardDependencies, 'registry' | 'topics'>,
   { groupId, topicIds }: ForgottenTopics,
 ): Decision<null, GroupRecord> {
   const group = registry.get(groupId);
@@ -149,7 +149,7 @@ export function endOffsetsDeletion(
 
 /** Returns records that remove deleted topics from the states of all share groups. */
 export function withoutDeletedTopics(
-  { registry, topics }: Pick<ShardParts, 'registry' | 'topics'>,
+  { registry, topics }: Pick<ShardDependencies, 'registry' | 'topics'>,
   topicIds: ReadonlySet<Uuid>,
 ): GroupRecord[] {
   const records: GroupRecord[] = [];

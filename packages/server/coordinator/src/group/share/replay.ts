@@ -7,24 +7,24 @@ import type { ShareGroupStatePartitionMetadataValue, TopicPartitionsInfo } from 
 import { assignmentOf, NO_PARTITIONS } from '../consumer/assignment.ts';
 import { LEAVE_EPOCH } from '../member-epoch.ts';
 import type { ShareGroupRecord } from '../records/share-group-records.ts';
-import { type ReplayParts, removeGroup, replayedGroup } from '../replayed-group.ts';
+import { type ReplayDependencies, removeGroup, replayedGroup } from '../replayed-group.ts';
 import { targetMetadataOf } from '../target-metadata.ts';
 import { ShareGroup } from './share-group.ts';
 import { newShareMember } from './share-member.ts';
 import type { ShareStatePartitions, StatePartitions } from './state-partitions.ts';
 
 /** Applies one record. */
-export function replayShareGroupRecord(parts: ReplayParts, record: ShareGroupRecord): void {
+export function replayShareGroupRecord(deps: ReplayDependencies, record: ShareGroupRecord): void {
   const { groupId } = record.key;
-  const group = replayedGroup(parts, ShareGroup, record);
+  const group = replayedGroup(deps, ShareGroup, record);
   if (group === null) return;
   switch (record.type) {
     case 'shareGroupMetadata':
-      if (record.value === null) removeGroup(parts, groupId);
+      if (record.value === null) removeGroup(deps, groupId);
       else group.epoch.set({ groupEpoch: record.value.epoch, metadataHash: record.value.metadataHash });
       break;
     case 'shareGroupMemberMetadata':
-      parts.topics.trackChange(group, () => {
+      deps.topics.trackChange(group, () => {
         const { memberId } = record.key;
         if (record.value === null) group.removeMember(memberId);
         else {

@@ -4,18 +4,18 @@
  * Source: GroupMetadataManager.scheduleShareGroupSessionTimeout.
  */
 import { TIMER_RETRY_BACKOFF_MS } from '../group-coordinator-config.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { fenceShareMember, shareSessionKey } from './leave.ts';
 import { ShareGroup } from './share-group.ts';
 
 /** The parts of a shard that sessions of share group members need. */
-export type ShareSessionParts = Pick<ShardParts, 'registry' | 'timers' | 'topics' | 'groupConfigs' | 'logger'>;
+export type ShareSessionDependencies = Pick<ShardDependencies, 'registry' | 'timers' | 'topics' | 'groupConfigs' | 'logger'>;
 
-export function renewShareSession(parts: ShareSessionParts, groupId: string, memberId: string, nowMs: number): void {
-  const { sessionTimeoutMs } = parts.groupConfigs.share(groupId);
-  parts.timers.schedule(shareSessionKey(groupId, memberId), nowMs + sessionTimeoutMs, TIMER_RETRY_BACKOFF_MS, () => {
-    const group = parts.registry.get(groupId);
+export function renewShareSession(deps: ShareSessionDependencies, groupId: string, memberId: string, nowMs: number): void {
+  const { sessionTimeoutMs } = deps.groupConfigs.share(groupId);
+  deps.timers.schedule(shareSessionKey(groupId, memberId), nowMs + sessionTimeoutMs, TIMER_RETRY_BACKOFF_MS, () => {
+    const group = deps.registry.get(groupId);
     const member = group instanceof ShareGroup ? group.members.get(memberId) : undefined;
-    return fenceShareMember(parts, group instanceof ShareGroup ? group : null, member, null);
+    return fenceShareMember(deps, group instanceof ShareGroup ? group : null, member, null);
   });
 }

@@ -9,7 +9,7 @@ import { ErrorCode } from '@skarab/protocol';
 import { type Decision, decided } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { shareStatePartitionsRecord } from '../records/share-group-records.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { ShareGroup } from './share-group.ts';
 import { combined, NO_STATES, type TopicPartitions, withInitialized, withoutInitializing } from './state-partitions.ts';
 
@@ -22,7 +22,7 @@ export function onStatesInitialized(
     registry,
     topics: { image },
     initializationsSinceMs,
-  }: Pick<ShardParts, 'registry' | 'topics' | 'initializationsSinceMs'>,
+  }: Pick<ShardDependencies, 'registry' | 'topics' | 'initializationsSinceMs'>,
   groupId: string,
   list: StateList,
   isDone: boolean,
@@ -38,7 +38,7 @@ export function onStatesInitialized(
 }
 
 /** Lists the partitions that have a state, as of the last commit. */
-export function initializedStates({ registry }: Pick<ShardParts, 'registry'>, groupId: string): StateList {
+export function initializedStates({ registry }: Pick<ShardDependencies, 'registry'>, groupId: string): StateList {
   const group = registry.getCommitted(groupId);
   if (!(group instanceof ShareGroup)) return [];
   const { initialized } = group.states.getCommitted() ?? NO_STATES;
@@ -53,7 +53,7 @@ export interface StatesToDelete {
 
 /** Starts to delete the states of a share group; groups of other types have none. */
 export function beginStateDeletion(
-  { registry, topics: { image } }: Pick<ShardParts, 'registry' | 'topics'>,
+  { registry, topics: { image } }: Pick<ShardDependencies, 'registry' | 'topics'>,
   groupId: string,
 ): Decision<StatesToDelete, GroupRecord> {
   const group = registry.get(groupId);

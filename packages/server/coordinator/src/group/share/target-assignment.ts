@@ -7,14 +7,14 @@ import { simpleAssignor } from '../assignor/simple-assignor.ts';
 import { type Assignment, isSameAssignment, NO_PARTITIONS } from '../consumer/assignment.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { shareTargetEpochRecord, shareTargetRecord } from '../records/share-group-records.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { isNextTargetDue } from '../target-metadata.ts';
 import type { ShareGroup } from './share-group.ts';
 import type { ShareMember } from './share-member.ts';
 
 /** Returns the target of the changed member; adds the records of a new target assignment to `records`. */
 export function maybeUpdateShareTarget(
-  parts: Pick<ShardParts, 'groupConfigs' | 'topics' | 'logger'>,
+  deps: Pick<ShardDependencies, 'groupConfigs' | 'topics' | 'logger'>,
   group: ShareGroup,
   groupEpoch: number,
   changed: ShareMember,
@@ -23,12 +23,12 @@ export function maybeUpdateShareTarget(
 ): { epoch: number; assignment: Assignment } {
   const { groupId } = group;
   const last = group.target.get();
-  const { assignmentIntervalMs } = parts.groupConfigs.share(groupId);
+  const { assignmentIntervalMs } = deps.groupConfigs.share(groupId);
   if (last.epoch >= groupEpoch || !isNextTargetDue(last, assignmentIntervalMs, nowMs))
     return { epoch: last.epoch, assignment: group.targetOf(changed.memberId) };
   const members = new Map(group.members);
   members.set(changed.memberId, changed);
-  const { image } = parts.topics;
+  const { image } = deps.topics;
   const specs = [...members.values()].map(({ memberId, subscribedTopicNames }) => ({
     memberId,
     topicIds: subscribedTopicNames.flatMap((name) => image.topicByName(name)?.id ?? []),
@@ -42,6 +42,6 @@ export function maybeUpdateShareTarget(
     if (old === undefined || !isSameAssignment(old, target)) records.push(shareTargetRecord(groupId, memberId, target));
   }
   records.push(shareTargetEpochRecord(groupId, groupEpoch, nowMs));
-  parts.logger.info({ groupId, groupEpoch }, 'computed a new target assignment');
+  deps.logger.info({ groupId, groupEpoch }, 'computed a new target assignment');
   return { epoch: groupEpoch, assignment: assigned.get(changed.memberId) ?? NO_PARTITIONS };
 }

@@ -20,14 +20,14 @@ import {
   newStreamsGroupDescribeResponseTopology as newTopology,
 } from '@skarab/protocol';
 import { wrongGroup } from '../refusals.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { ConfiguredSubtopology } from './configured-topology.ts';
 import { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
 import { sortedTaskIds, type TaskSet, type Tasks, withoutEpochs } from './tasks.ts';
 import type { Subtopology, TopicInfo, Topology } from './topology.ts';
 
-export function describeStreamsGroup({ registry }: Pick<ShardParts, 'registry'>, groupId: string): DescribedGroup {
+export function describeStreamsGroup({ registry }: Pick<ShardDependencies, 'registry'>, groupId: string): DescribedGroup {
   const group = registry.getCommitted(groupId);
   if (!(group instanceof StreamsGroup)) {
     const { error: errorCode, message: errorMessage } = wrongGroup(group, groupId, 'streams');

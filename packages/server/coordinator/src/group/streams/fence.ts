@@ -6,7 +6,7 @@
 import { type Decision, decided, nothing } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { streamsEpochRecord, streamsMemberTombstones } from '../records/streams-group-records.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
 
@@ -20,7 +20,7 @@ export function rebalanceKey(groupId: string, memberId: string): string {
 
 /** Removes a member, and responds with `response`. */
 export function fenceStreamsMember<R>(
-  { timers, logger }: Pick<ShardParts, 'timers' | 'logger'>,
+  { timers, logger }: Pick<ShardDependencies, 'timers' | 'logger'>,
   group: StreamsGroup,
   { memberId }: StreamsMember,
   response: R,
@@ -37,13 +37,13 @@ export function fenceStreamsMember<R>(
 
 /** Fences a member whose timer has expired, if it still exists and `isStillDue` returns true. */
 export function fenceOverdueStreamsMember(
-  parts: Pick<ShardParts, 'registry' | 'timers' | 'logger'>,
+  deps: Pick<ShardDependencies, 'registry' | 'timers' | 'logger'>,
   groupId: string,
   memberId: string,
   isStillDue: (member: StreamsMember) => boolean,
 ): Decision<null, GroupRecord> {
-  const group = parts.registry.get(groupId);
+  const group = deps.registry.get(groupId);
   const member = group instanceof StreamsGroup ? group.members.get(memberId) : undefined;
   if (!(group instanceof StreamsGroup) || member === undefined || !isStillDue(member)) return nothing;
-  return fenceStreamsMember(parts, group, member, null);
+  return fenceStreamsMember(deps, group, member, null);
 }

@@ -14,14 +14,14 @@ import { Timeline } from '../../runtime/timeline.ts';
 import { ClassicGroup } from '../classic/classic-group.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { fencedEpoch, fullGroup, unknownMember, wrongGroup } from '../refusals.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { StreamsGroup } from './streams-group.ts';
 import { newStreamsMember, type StreamsMember } from './streams-member.ts';
 import { type TaskSet, withoutEpochs } from './tasks.ts';
 
 /** Returns the group. If it is new or was a classic group, the result is temporary, and the replay of `records` creates the group in the shard. */
 export function streamsGroupToJoin(
-  { registry, config, logger }: Pick<ShardParts, 'registry' | 'config' | 'logger'>,
+  { registry, config, logger }: Pick<ShardDependencies, 'registry' | 'config' | 'logger'>,
   groupId: string,
   isJoining: boolean,
   records: GroupRecord[],

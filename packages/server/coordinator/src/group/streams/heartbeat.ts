@@ -15,12 +15,12 @@ import type { GroupRequestContext, StreamsHeartbeatResult } from '../group-reque
 import type { GroupRecord } from '../records/group-record.ts';
 import { streamsCurrentRecord, streamsMemberRecord } from '../records/streams-group-records.ts';
 import { unknownMember, wrongGroup } from '../refusals.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { nextTasks } from './current-tasks.ts';
 import { partitionsByEndpoint } from './endpoints.ts';
 import { fenceStreamsMember } from './fence.ts';
 import { streamsGroupToJoin, streamsMemberOf } from './group-to-join.ts';
-import { awaitTaskRevocation, endTaskRevocation, renewStreamsSession, type StreamsSessionParts } from './sessions.ts';
+import { awaitTaskRevocation, endTaskRevocation, renewStreamsSession, type StreamsSessionDependencies } from './sessions.ts';
 import { StreamsStatus, type TopologyStatus } from './status.ts';
 import { StreamsGroup } from './streams-group.ts';
 import {
@@ -34,39 +34,39 @@ import { hashOrderedTaskIds, isSameEpochTasks, type Tasks, taskSetOf, withoutEpo
 import { updateTopology } from './update-topology.ts';
 
 /** The parts of a shard that members of a streams group need. */
-type StreamsHeartbeatParts = StreamsSessionParts & Pick<ShardParts, 'config' | 'topics'>;
+type StreamsHeartbeatDependencies = StreamsSessionDependencies & Pick<ShardDependencies, 'config' | 'topics'>;
 /** Decides a heartbeat that has passed the validation of its fields. */
 export function streamsGroupHeartbeat(
-  parts: StreamsHeartbeatParts,
+  deps: StreamsHeartbeatDependencies,
   context: GroupRequestContext,
   request: StreamsGroupHeartbeatRequest,
   nowMs: number,
 ): Verdict<StreamsHeartbeatResult, GroupRecord> {
-  return request.memberEpoch < 0 ? leaveGroup(parts, request) : stayInGroup(parts, context, request, nowMs);
+  return request.memberEpoch < 0 ? leaveGroup(deps, request) : stayInGroup(deps, context, request, nowMs);
 }
 
 function leaveGroup(
-  parts: StreamsSessionParts,
+  deps: StreamsSessionDependencies,
   { groupId, memberId, memberEpoch, shutdownApplication }: StreamsGroupHeartbeatRequest,
 ): Verdict<StreamsHeartbeatResult, GroupRecord> {
-  const group = parts.registry.get(groupId);
+  const group = deps.registry.get(groupId);
   if (!(group instanceof StreamsGroup)) return wrongGroup(group, groupId, 'streams');
   if (shutdownApplication) group.requestShutdown(memberId);
   const member = group.members.get(memberId);
   if (member === undefined) return unknownMember(groupId, memberId);
   const response = newStreamsGroupHeartbeatResponse({ memberId, memberEpoch, status: [] });
-  return fenceStreamsMember(parts, group, member, { response, topicsToCreate: [] });
+  return fenceStreamsMember(deps, group, member, { response, topicsToCreate: [] });
 }
 
 function stayInGroup(
-  parts: StreamsHeartbeatParts,
+  deps: StreamsHeartbeatDependencies,
   context: GroupRequestContext,
   request: StreamsGroupHeartbeatRequest,
   nowMs: number,
 ): Verdict<StreamsHeartbeatResult, GroupRecord> {
   const { groupId, memberEpoch, memberId } = request;
   const records: GroupRecord[] = [];
-  const group = streamsGroupToJoin(parts, groupId, memberEpoch === 0, records);
+  const group = streamsGroupToJoin(deps, groupId, memberEpoch === 0, records);
   if ('kind' in group) return group;
   const before = streamsMemberOf(group, request);
   if ('kind' in before) return before;
@@ -75,22 +75,22 @@ function stayInGroup(
   if (hasChanged) records.push(streamsMemberRecord(groupId, after));
 
   const status: TopologyStatus[] = [];
-  const update = updateTopology(parts, { group, member: after, hasChanged, request }, records, status);
+  const update = updateTopology(deps, { group, member: after, hasChanged, request }, records, status);
   if ('kind' in update) return update;
   const { topology, groupEpoch, standbyCount } = update;
-  awaitInitialMembers(parts, group, nowMs);
+  awaitInitialMembers(deps, group, nowMs);
   const change = { group, groupEpoch, member: after, topology, standbyCount };
-  const target = maybeUpdateTargetTasks(parts, change, records, status, nowMs);
-  const next = reconcile(parts, group, after, target, ownedOf(request), records, nowMs);
+  const target = maybeUpdateTargetTasks(deps, change, records, status, nowMs);
+  const next = reconcile(deps, group, after, target, ownedOf(request), records, nowMs);
   if ('kind' in next) return next;
-  renewStreamsSession(parts, groupId, memberId, nowMs);
+  renewStreamsSession(deps, groupId, memberId, nowMs);
   if (request.shutdownApplication) group.requestShutdown(memberId);
 
   const { problem, topicsToCreate } = topology;
   const hasNewTasks = memberEpoch === 0 || !isSameEpochTasks(before.assigned, next.assigned);
   if (hasNewTasks && next.userEndpoint !== null) group.endpointEpoch++;
   const needsEndpoints = group.endpointEpoch !== request.endpointInformationEpoch;
-  const endpoints = needsEndpoints ? partitionsByEndpoint(group, next, topology, parts.topics.image) : [];
+  const endpoints = needsEndpoints ? partitionsByEndpoint(group, next, topology, deps.topics.image) : [];
   if (endpoints === null) return refused(ErrorCode.UNKNOWN_SERVER_ERROR);
   if (problem !== null) status.push(problem);
   if (group.shutdownRequester !== null)
@@ -101,12 +101,12 @@ function stayInGroup(
   const response = newStreamsGroupHeartbeatResponse({
     memberId,
     memberEpoch: next.memberEpoch,
-    heartbeatIntervalMs: parts.groupConfigs.streams(groupId).heartbeatIntervalMs,
+    heartbeatIntervalMs: deps.groupConfigs.streams(groupId).heartbeatIntervalMs,
     status: status.map(({ code, detail }) => ({ statusCode: code, statusDetail: detail })),
     ...(hasNewTasks ? taskFieldsOf(next) : {}),
     partitionsByUserEndpoint: needsEndpoints ? endpoints : null,
     // Replay will replace a new group by one with endpoint epoch 0.
-    endpointInformationEpoch: parts.registry.get(groupId) === undefined ? 0 : group.endpointEpoch,
+    endpointInformationEpoch: deps.registry.get(groupId) === undefined ? 0 : group.endpointEpoch,
   });
   return decided(records, { response, topicsToCreate });
 }
@@ -137,7 +137,7 @@ function ownedOf({ activeTasks, standbyTasks, warmupTasks }: StreamsGroupHeartbe
 }
 
 function reconcile(
-  parts: StreamsSessionParts,
+  deps: StreamsSessionDependencies,
   group: StreamsGroup,
   member: StreamsMember,
   { epoch: targetEpoch, tasks: target }: TasksTarget,
@@ -150,8 +150,8 @@ function reconcile(
   if ('kind' in next || isSameStreamsMember(next, member)) return next;
   const { groupId } = group;
   records.push(streamsCurrentRecord(groupId, next));
-  if (next.state === StreamsMemberState.UNREVOKED_TASKS) awaitTaskRevocation(parts, groupId, next, nowMs);
-  else endTaskRevocation(parts, groupId, next.memberId);
+  if (next.state === StreamsMemberState.UNREVOKED_TASKS) awaitTaskRevocation(deps, groupId, next, nowMs);
+  else endTaskRevocation(deps, groupId, next.memberId);
   return next;
 }
 

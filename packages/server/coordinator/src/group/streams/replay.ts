@@ -7,7 +7,7 @@
 import { LEAVE_EPOCH } from '../member-epoch.ts';
 import type { RecordOf } from '../records/group-record.ts';
 import type { StreamsGroupRecord } from '../records/streams-group-records.ts';
-import { type ReplayParts, removeGroup, replayedGroup } from '../replayed-group.ts';
+import { type ReplayDependencies, removeGroup, replayedGroup } from '../replayed-group.ts';
 import { targetMetadataOf } from '../target-metadata.ts';
 import { StreamsGroup } from './streams-group.ts';
 import { newStreamsMember, withCurrentTasks, withStreamsMetadata } from './streams-member.ts';
@@ -15,15 +15,15 @@ import { NO_EPOCH_TASKS, taskSetOf } from './tasks.ts';
 import { type Topology, topologyOf } from './topology.ts';
 
 /** Applies one record. */
-export function replayStreamsGroupRecord(parts: ReplayParts, record: StreamsGroupRecord): void {
-  const group = replayedGroup(parts, StreamsGroup, record);
+export function replayStreamsGroupRecord(deps: ReplayDependencies, record: StreamsGroupRecord): void {
+  const group = replayedGroup(deps, StreamsGroup, record);
   if (group === null) return;
   switch (record.type) {
     case 'streamsGroupMetadata':
-      replayEpoch(parts, group, record);
+      replayEpoch(deps, group, record);
       break;
     case 'streamsGroupTopology':
-      replayTopology(parts, group, record.value === null ? null : topologyOf(record.value));
+      replayTopology(deps, group, record.value === null ? null : topologyOf(record.value));
       break;
     case 'streamsGroupMemberMetadata':
       replayMember(group, record);
@@ -48,17 +48,17 @@ export function replayStreamsGroupRecord(parts: ReplayParts, record: StreamsGrou
   }
 }
 
-function replayEpoch(parts: ReplayParts, group: StreamsGroup, { value }: RecordOf<'streamsGroupMetadata'>): void {
+function replayEpoch(deps: ReplayDependencies, group: StreamsGroup, { value }: RecordOf<'streamsGroupMetadata'>): void {
   if (value !== null) {
     const { epoch, metadataHash, validatedTopologyEpoch, lastAssignmentConfigs } = value;
     const assignmentConfigs = new Map((lastAssignmentConfigs ?? []).map((config) => [config.key, config.value]));
     group.epoch.set({ epoch, metadataHash, validatedTopologyEpoch, assignmentConfigs });
     return;
   }
-  removeGroup(parts, group.groupId);
+  removeGroup(deps, group.groupId);
 }
 
-function replayTopology({ topics }: ReplayParts, group: StreamsGroup, topology: Topology | null): void {
+function replayTopology({ topics }: ReplayDependencies, group: StreamsGroup, topology: Topology | null): void {
   const before = new Set(group.watchedTopics());
   group.topology.set(topology);
   topics.onSubscriptionChanged(group.groupId, before, new Set(group.watchedTopics()));

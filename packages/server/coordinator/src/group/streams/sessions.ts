@@ -4,48 +4,48 @@
  * Source: GroupMetadataManager (scheduleStreamsGroupSessionTimeout, scheduleStreamsGroupRebalanceTimeout).
  */
 import { TIMER_RETRY_BACKOFF_MS } from '../group-coordinator-config.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { fenceOverdueStreamsMember, rebalanceKey, sessionKey } from './fence.ts';
 import type { StreamsGroup } from './streams-group.ts';
 import { type StreamsMember, StreamsMemberState } from './streams-member.ts';
 
 /** The parts of a shard that the timers of members need. */
-export type StreamsSessionParts = Pick<ShardParts, 'registry' | 'timers' | 'groupConfigs' | 'logger'>;
+export type StreamsSessionDependencies = Pick<ShardDependencies, 'registry' | 'timers' | 'groupConfigs' | 'logger'>;
 
 export function renewStreamsSession(
-  parts: StreamsSessionParts,
+  deps: StreamsSessionDependencies,
   groupId: string,
   memberId: string,
   nowMs: number,
 ): void {
-  const { sessionTimeoutMs } = parts.groupConfigs.streams(groupId);
-  parts.timers.schedule(sessionKey(groupId, memberId), nowMs + sessionTimeoutMs, TIMER_RETRY_BACKOFF_MS, () =>
-    fenceOverdueStreamsMember(parts, groupId, memberId, () => true),
+  const { sessionTimeoutMs } = deps.groupConfigs.streams(groupId);
+  deps.timers.schedule(sessionKey(groupId, memberId), nowMs + sessionTimeoutMs, TIMER_RETRY_BACKOFF_MS, () =>
+    fenceOverdueStreamsMember(deps, groupId, memberId, () => true),
   );
 }
 
 /** Limits how long a member may take to revoke tasks, without which it cannot leave its epoch. */
 export function awaitTaskRevocation(
-  parts: Pick<ShardParts, 'registry' | 'timers' | 'logger'>,
+  deps: Pick<ShardDependencies, 'registry' | 'timers' | 'logger'>,
   groupId: string,
   member: StreamsMember,
   nowMs: number,
 ): void {
   const { memberId, memberEpoch, rebalanceTimeoutMs } = member;
-  parts.timers.schedule(rebalanceKey(groupId, memberId), nowMs + rebalanceTimeoutMs, TIMER_RETRY_BACKOFF_MS, () =>
-    fenceOverdueStreamsMember(parts, groupId, memberId, (due) => due.memberEpoch === memberEpoch),
+  deps.timers.schedule(rebalanceKey(groupId, memberId), nowMs + rebalanceTimeoutMs, TIMER_RETRY_BACKOFF_MS, () =>
+    fenceOverdueStreamsMember(deps, groupId, memberId, (due) => due.memberEpoch === memberEpoch),
   );
 }
 
-export function endTaskRevocation({ timers }: Pick<ShardParts, 'timers'>, groupId: string, memberId: string): void {
+export function endTaskRevocation({ timers }: Pick<ShardDependencies, 'timers'>, groupId: string, memberId: string): void {
   timers.cancel(rebalanceKey(groupId, memberId));
 }
 
 /** Starts the timers of all members after the group was loaded. */
-export function resumeStreamsGroup(parts: StreamsSessionParts, group: StreamsGroup, nowMs: number): void {
+export function resumeStreamsGroup(deps: StreamsSessionDependencies, group: StreamsGroup, nowMs: number): void {
   const { groupId } = group;
   for (const member of group.orderedMembers()) {
-    renewStreamsSession(parts, groupId, member.memberId, nowMs);
-    if (member.state === StreamsMemberState.UNREVOKED_TASKS) awaitTaskRevocation(parts, groupId, member, nowMs);
+    renewStreamsSession(deps, groupId, member.memberId, nowMs);
+    if (member.state === StreamsMemberState.UNREVOKED_TASKS) awaitTaskRevocation(deps, groupId, member, nowMs);
   }
 }

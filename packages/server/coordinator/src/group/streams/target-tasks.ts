@@ -9,10 +9,10 @@ import { JavaHashMap, javaHashCode } from '@skarab/base/java';
 import { type Decision, decided, nothing } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { streamsTargetEpochRecord, streamsTargetRecord } from '../records/streams-group-records.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { isNextTargetDue } from '../target-metadata.ts';
 import type { ConfiguredTopology } from './configured-topology.ts';
-import type { StreamsSessionParts } from './sessions.ts';
+import type { StreamsSessionDependencies } from './sessions.ts';
 import { StreamsStatus, type TopologyStatus } from './status.ts';
 import { assignTasks } from './sticky-assignor.ts';
 import { StreamsGroup } from './streams-group.ts';
@@ -44,7 +44,7 @@ function initialRebalanceKey(groupId: string): string {
 
 /** Returns the member's target. Adds the records of a new target assignment to `records`, or the reason for a delay to `status`. */
 export function maybeUpdateTargetTasks(
-  parts: StreamsSessionParts,
+  deps: StreamsSessionDependencies,
   change: StreamsChange,
   records: GroupRecord[],
   status: TopologyStatus[],
@@ -59,13 +59,13 @@ export function maybeUpdateTargetTasks(
       detail: `Assignment delayed due to the configured ${reason}.`,
     });
   const { epoch } = last;
-  if (parts.timers.isScheduled(initialRebalanceKey(groupId))) {
+  if (deps.timers.isScheduled(initialRebalanceKey(groupId))) {
     delayed('initial rebalance delay');
     return { epoch, tasks: NO_TASKS };
   }
   const current = { epoch, tasks: member === null ? NO_TASKS : group.targetOf(member.memberId) };
   if (epoch >= groupEpoch) return current;
-  if (!isNextTargetDue(last, parts.groupConfigs.streams(groupId).assignmentIntervalMs, nowMs)) {
+  if (!isNextTargetDue(last, deps.groupConfigs.streams(groupId).assignmentIntervalMs, nowMs)) {
     delayed('assignment interval');
     return current;
   }
@@ -75,7 +75,7 @@ export function maybeUpdateTargetTasks(
     if (old === undefined || !isSameTasks(old, tasks)) records.push(streamsTargetRecord(groupId, memberId, tasks));
   }
   records.push(streamsTargetEpochRecord(groupId, groupEpoch, nowMs));
-  parts.logger.info({ groupId, groupEpoch }, 'computed a new target assignment');
+  deps.logger.info({ groupId, groupEpoch }, 'computed a new target assignment');
   return { epoch: groupEpoch, tasks: (member === null ? undefined : targets.get(member.memberId)) ?? NO_TASKS };
 }
 
@@ -102,28 +102,28 @@ function newTargets({ group, member, topology, standbyCount }: StreamsChange): M
 }
 
 /** Lets a new group wait for more members before it assigns tasks. */
-export function awaitInitialMembers(parts: StreamsSessionParts, group: StreamsGroup, nowMs: number): void {
+export function awaitInitialMembers(deps: StreamsSessionDependencies, group: StreamsGroup, nowMs: number): void {
   const { groupId } = group;
   const key = initialRebalanceKey(groupId);
-  const { initialRebalanceDelayMs: delayMs } = parts.groupConfigs.streams(groupId);
-  if (!group.isEmpty || delayMs <= 0 || parts.timers.isScheduled(key)) return;
-  parts.timers.schedule(key, nowMs + delayMs, null, (dueMs) => firstTarget(parts, groupId, dueMs));
+  const { initialRebalanceDelayMs: delayMs } = deps.groupConfigs.streams(groupId);
+  if (!group.isEmpty || delayMs <= 0 || deps.timers.isScheduled(key)) return;
+  deps.timers.schedule(key, nowMs + delayMs, null, (dueMs) => firstTarget(deps, groupId, dueMs));
 }
 
 /** Ends the wait for the first members of a group that is deleted or replaced. */
-export function endInitialWait({ timers }: Pick<ShardParts, 'timers'>, groupId: string): void {
+export function endInitialWait({ timers }: Pick<ShardDependencies, 'timers'>, groupId: string): void {
   timers.cancel(initialRebalanceKey(groupId));
 }
 
 /** Computes the first target assignment of a group after the initial rebalance delay. */
-function firstTarget(parts: StreamsSessionParts, groupId: string, nowMs: number): Decision<null, GroupRecord> {
-  const group = parts.registry.get(groupId);
+function firstTarget(deps: StreamsSessionDependencies, groupId: string, nowMs: number): Decision<null, GroupRecord> {
+  const group = deps.registry.get(groupId);
   if (!(group instanceof StreamsGroup) || group.isEmpty || group.configured === null) return nothing;
   const { epoch: groupEpoch, assignmentConfigs } = group.epoch.get();
   if (groupEpoch <= group.target.get().epoch) return nothing;
   const standbyCount = Number(assignmentConfigs.get(STANDBY_COUNT) ?? 0);
   const change = { group, groupEpoch, member: null, topology: group.configured, standbyCount };
   const records: GroupRecord[] = [];
-  maybeUpdateTargetTasks(parts, change, records, [], nowMs);
+  maybeUpdateTargetTasks(deps, change, records, [], nowMs);
   return decided(records, null);
 }

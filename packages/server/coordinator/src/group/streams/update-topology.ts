@@ -11,7 +11,7 @@ import {
 import { type Refusal, refused } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { streamsEpochRecord, streamsTopologyRecord } from '../records/streams-group-records.ts';
-import type { ShardParts } from '../shard-parts.ts';
+import type { ShardDependencies } from '../shard-dependencies.ts';
 import { type ConfiguredTopology, configureTopology } from './configured-topology.ts';
 import { StreamsStatus, type TopologyStatus } from './status.ts';
 import type { StreamsGroup } from './streams-group.ts';
@@ -36,7 +36,7 @@ interface GroupAfter {
 
 /** Updates the group; adds records to `records`, and problems that the member should know to `status`. */
 export function updateTopology(
-  parts: Pick<ShardParts, 'topics' | 'groupConfigs' | 'logger'>,
+  deps: Pick<ShardDependencies, 'topics' | 'groupConfigs' | 'logger'>,
   { group, member, hasChanged, request }: MemberHeartbeat,
   records: GroupRecord[],
   status: TopologyStatus[],
@@ -52,11 +52,11 @@ export function updateTopology(
     });
   const before = group.epoch.get();
   const needsRefresh = known === null || group.configured === null || group.needsMetadataRefresh;
-  const metadataHash = needsRefresh ? parts.topics.hashOf(requiredTopics(topology)) : before.metadataHash;
+  const metadataHash = needsRefresh ? deps.topics.hashOf(requiredTopics(topology)) : before.metadataHash;
   const haveTopicsChanged = metadataHash !== before.metadataHash;
   const configured =
     known === null || haveTopicsChanged || group.configured === null
-      ? configureTopology(topology, parts.topics.image)
+      ? configureTopology(topology, deps.topics.image)
       : group.configured;
   if ('kind' in configured) return configured;
   group.configured = configured;
@@ -64,7 +64,7 @@ export function updateTopology(
   const invalid = isReady ? refuseUnknownTasks(configured, request) : null;
   if (invalid !== null) return invalid;
   const validatedTopologyEpoch = isReady ? topology.epoch : -1;
-  const standbyCount = parts.groupConfigs.streams(groupId).standbyCount;
+  const standbyCount = deps.groupConfigs.streams(groupId).standbyCount;
   const isBumped =
     hasChanged ||
     haveTopicsChanged ||
@@ -74,7 +74,7 @@ export function updateTopology(
   const epoch = before.epoch + 1;
   const assignmentConfigs = new Map([[STANDBY_COUNT, String(standbyCount)]]);
   records.push(streamsEpochRecord(groupId, { epoch, metadataHash, validatedTopologyEpoch, assignmentConfigs }));
-  parts.logger.info({ groupId, groupEpoch: epoch, validatedTopologyEpoch }, 'bumped the epoch of the streams group');
+  deps.logger.info({ groupId, groupEpoch: epoch, validatedTopologyEpoch }, 'bumped the epoch of the streams group');
   group.onMetadataRefreshed(epoch);
   return { topology: configured, groupEpoch: epoch, standbyCount };
 }

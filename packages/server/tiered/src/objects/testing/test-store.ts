@@ -5,7 +5,7 @@ import { MemoryStorage, type Storage } from '@skarab/storage';
 import { openSegmentStore, storeSettingsOf } from '../open-segment-store.ts';
 import type { SegmentStore } from '../segment-store.ts';
 
-interface Parts {
+interface Dependencies {
   readonly clock?: Clock;
   readonly bucket?: FaultyObjectStore;
   readonly storage?: Storage;
@@ -13,14 +13,14 @@ interface Parts {
 
 export async function openTestStore(
   properties: Readonly<Record<string, string>> = {},
-  parts: Parts = {},
+  deps: Dependencies = {},
 ): Promise<{ store: SegmentStore; bucket: FaultyObjectStore }> {
   const random = seededRandom(1);
   const {
     clock = systemClock,
     bucket = new FaultyObjectStore({ clock, random }),
     storage = new MemoryStorage(),
-  } = parts;
+  } = deps;
   const settings = storeSettingsOf(new Map(Object.entries({ url: 's3://bucket', ...properties })));
   return {
     store: await openSegmentStore(settings, { clock, random, logger: silentLogger, storage, objectStore: bucket }),

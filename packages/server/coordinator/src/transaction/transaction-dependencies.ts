@@ -9,7 +9,7 @@ import type { TransactionCoordinatorConfig } from './transaction-coordinator-con
 import type { TransactionMetadata } from './transaction-metadata.ts';
 import type { TransactionStore } from './transaction-store.ts';
 
-export interface TransactionParts {
+export interface TransactionDependencies {
   readonly store: TransactionStore;
   readonly markers: PendingMarkers;
   readonly timers: ShardTimers<TransactionRecord>;
@@ -23,9 +23,9 @@ export interface TransactionParts {
 
 /** Returns the record that writes `metadata`; null for a tombstone. */
 export function recordOf(
-  parts: TransactionParts,
+  deps: TransactionDependencies,
   transactionalId: string,
   metadata: TransactionMetadata | null,
 ): TransactionRecord {
-  return { transactionalId, metadata, valueVersion: valueVersionFor(parts.transactionVersion()) };
+  return { transactionalId, metadata, valueVersion: valueVersionFor(deps.transactionVersion()) };
 }

@@ -14,7 +14,7 @@ import type { SubscribedTopicsIndex } from './metadata/subscribed-topics-index.t
 import type { OffsetStore } from './offsets/offset-store.ts';
 import type { GroupRecord } from './records/group-record.ts';
 
-export interface ShardParts {
+export interface ShardDependencies {
   readonly registry: GroupRegistry;
   readonly offsets: OffsetStore;
   /** Keeps track of uncommitted changes to the hard state of groups. */

@@ -26,23 +26,23 @@ import { type BrokerApis, createBrokerApis } from './broker-apis.ts';
 import { BrokerCoordinators } from './broker-coordinators.ts';
 import { type BrokerLogs, openBrokerLogs } from './broker-logs.ts';
 import { BrokerReplication } from './broker-replication.ts';
-import type { BrokerOptions, CoordinatorParts, ReplicaParts } from './broker-stages.ts';
+import type { BrokerOptions, CoordinatorDependencies, ReplicaDependencies } from './broker-stages.ts';
 import { NodeLinks } from './node-links.ts';
 import { NodeListeners } from './node-listeners.ts';
 
 /** Stage 4: the APIs and listeners for clients. */
-export interface BrokerParts extends CoordinatorParts, BrokerApis {
+export interface BrokerComponents extends CoordinatorDependencies, BrokerApis {
   readonly listeners: NodeListeners;
 }
 
 const FRAME_POOL_BYTES = 8 << 20;
 
 /** Loads the logs and creates all parts, but binds no port yet. Errors: `ConfigError`, `StateError`, `StorageError`. */
-export async function createBrokerParts(options: BrokerOptions): Promise<BrokerParts> {
+export async function createBrokerComponents(options: BrokerOptions): Promise<BrokerComponents> {
   return withListeners(options, withCoordinators(options, await withReplicas(options, await openBrokerLogs(options))));
 }
 
-async function withReplicas(options: BrokerOptions, loaded: BrokerLogs): Promise<ReplicaParts> {
+async function withReplicas(options: BrokerOptions, loaded: BrokerLogs): Promise<ReplicaDependencies> {
   const { config, controller, clock, logger } = options;
   const { logs } = loaded;
   const framePool = openFramePool(FRAME_POOL_BYTES);
@@ -67,9 +67,9 @@ async function withReplicas(options: BrokerOptions, loaded: BrokerLogs): Promise
   return { ...loaded, framePool, requests, links, lifecycle, replication, tiering };
 }
 
-function withCoordinators(options: BrokerOptions, parts: ReplicaParts): CoordinatorParts {
+function withCoordinators(options: BrokerOptions, components: ReplicaDependencies): CoordinatorDependencies {
   const { config, clock, dataClock = clock, random, logger } = options;
-  const { metadata, requests, links, lifecycle, replication } = parts;
+  const { metadata, requests, links, lifecycle, replication } = components;
   const purgatory = new Purgatory(dataClock);
   const producerIds = new ProducerIds(() => requests.allocateProducerIds(lifecycle.brokerEpoch));
   const autoTopicCreation = new AutoTopicCreation(
@@ -100,20 +100,20 @@ function withCoordinators(options: BrokerOptions, parts: ReplicaParts): Coordina
     onPublished: (image, delta) => {
       coordinators.onPublished(image, delta);
       clientMetrics?.onPublished(image, delta);
-      if (delta.topics !== null || delta.configs !== null) parts.tiering?.onMetadataChanged();
+      if (delta.topics !== null || delta.configs !== null) components.tiering?.onMetadataChanged();
     },
     onTopicsDeleted: (topics) => coordinators.onTopicsDeleted(topics),
     onControllerChange: ({ leaderId }) => leaderId !== null && lifecycle.sendHeartbeat(),
     clock,
     logger,
   });
-  return { ...parts, purgatory, producerIds, autoTopicCreation, coordinators, clientMetrics, spans, publisher };
+  return { ...components, purgatory, producerIds, autoTopicCreation, coordinators, clientMetrics, spans, publisher };
 }
 
-function withListeners(options: BrokerOptions, parts: CoordinatorParts): BrokerParts {
+function withListeners(options: BrokerOptions, components: CoordinatorDependencies): BrokerComponents {
   const { config, logins = new LoginContexts(), tls, metrics, clock, random, logger, listen } = options;
-  const { metadata, replication, framePool } = parts;
-  const apis = createBrokerApis(options, parts);
+  const { metadata, replication, framePool } = components;
+  const apis = createBrokerApis(options, components);
   const listeners = new NodeListeners({
     endpoints: () => config.current.listeners.broker,
     advertised: config.current.listeners.advertisedBroker,
@@ -130,8 +130,8 @@ function withListeners(options: BrokerOptions, parts: CoordinatorParts): BrokerP
     ...(listen !== undefined && { listen }),
   });
   const { nodeId } = config.current;
-  addBrokerMetrics(metrics, { ...parts, ...apis, nodeId, replicas: replication.replicas, clock });
-  return { ...parts, ...apis, listeners };
+  addBrokerMetrics(metrics, { ...components, ...apis, nodeId, replicas: replication.replicas, clock });
+  return { ...components, ...apis, listeners };
 }
 
 /** Imported on demand, so that a broker without tiered storage does not pay for it. */
