@@ -16,7 +16,7 @@ export function assertFasterThan(limitMs: number, tookMs: number, what: string):
 }
 
 /** Starts to measure the processor time of this process. Returns a function that reads it, in milliseconds. */
-export function processorTimer(): () => number {
+export function cpuTimer(): () => number {
   const start = process.cpuUsage();
   return () => {
     const { user, system } = process.cpuUsage(start);

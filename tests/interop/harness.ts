@@ -81,7 +81,7 @@ export async function scratchDirectory(t: TestContext): Promise<string> {
 }
 
 /** The programs installed by tests/interop/install. */
-export interface ForeignSoftware {
+export interface ThirdPartySoftware {
   readonly kcat: string;
   readonly python: string;
   readonly opa: string;
@@ -123,7 +123,7 @@ export interface ForeignSoftware {
 }
 
 /** Returns third-party software. If it is not installed, skips the test and returns undefined. Errors: rejects instead if CI=true. */
-export async function requireForeign(t: SkippableTest, what: Software): Promise<ForeignSoftware | undefined> {
+export async function requireThirdParty(t: SkippableTest, what: Software): Promise<ThirdPartySoftware | undefined> {
   const { cache, isInstalled } = await findInstallation(what);
   if (isInstalled) {
     return {

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { chromium } from 'playwright-core';
 import { buildSite } from '../../tools/site/site.ts';
-import { requireForeign, scratchDirectory } from './harness.ts';
+import { requireThirdParty, scratchDirectory } from './harness.ts';
 
 const ORIGIN = 'http://localhost';
 const BASE = '/skarab/';
 
 test('the site has search, the API reference, charts, and a dark and a light look', async (t) => {
-  if (!((await requireForeign(t, 'site-generator')) && (await requireForeign(t, 'chromium')))) return;
+  if (!((await requireThirdParty(t, 'site-generator')) && (await requireThirdParty(t, 'chromium')))) return;
   const directory = await scratchDirectory(t);
   buildSite(join(directory, BASE), BASE);
   const executablePath = execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();

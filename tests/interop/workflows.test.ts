@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { requireForeign, runProgram } from './harness.ts';
+import { requireThirdParty, runProgram } from './harness.ts';
 
 test('actionlint finds no fault in the workflows', async (t) => {
-  const foreign = await requireForeign(t, 'actionlint');
+  const foreign = await requireThirdParty(t, 'actionlint');
   if (foreign === undefined) return;
   const cwd = join(import.meta.dirname, '../..');
   const { code, stdout, stderr } = await runProgram(foreign.actionlint, globSync('.github/workflows/*', { cwd }), {

@@ -242,12 +242,12 @@ test('the Job of the benchmark writes its report, and leaves no cluster', { time
   const log = await kubernetes.kubectl('logs', 'job/benchmark');
   t.diagnostic(log);
   assert.equal(await cluster.read('job/benchmark', '.status.succeeded'), '1', log);
-  const { figures } = JSON.parse(await cluster.read('configmap/bench-report', '.data.report\\.json'));
-  assert.ok(figures['Fetch batches of 64 KiB, MB/s'] > 0);
+  const { results } = JSON.parse(await cluster.read('configmap/bench-report', '.data.report\\.json'));
+  assert.ok(results['Fetch batches of 64 KiB, MB/s'] > 0);
   assert.deepEqual(
     [
-      figures['Writes during the rolling update that are failed'],
-      figures['Writes during the rolling update that are missing'],
+      results['Writes during the rolling update that are failed'],
+      results['Writes during the rolling update that are missing'],
     ],
     [0, 0],
   );

@@ -11,7 +11,7 @@ import { root } from '../../tools/pack/workspaces.ts';
 import { NODE_FLAGS } from '../../tools/release/executable.ts';
 import { simulateDelay } from '../harness/delays.ts';
 import { builtExecutable } from '../harness/release.ts';
-import { requireForeign, scratchDirectory } from '../interop/harness.ts';
+import { requireThirdParty, scratchDirectory } from '../interop/harness.ts';
 
 const options = { skip: process.platform !== 'linux' || process.arch !== 'x64' };
 const ROUNDS = 9;
@@ -69,17 +69,17 @@ test('the executable needs at most 1.2 times the start time and memory of Node w
   for (const [program] of [bundle, executable]) evictFromPageCache(program!);
   const rounds: [Cost, Cost][] = [];
   while (rounds.length < ROUNDS) rounds.push([await costOf(executable, cache), await costOf(bundle, bundleEnv)]);
-  for (const figure of ['startMs', 'residentMiB'] as const) {
+  for (const result of ['startMs', 'residentMiB'] as const) {
     const median = (side: 0 | 1): number =>
-      rounds.map((costs) => costs[side][figure]).sort((a, b) => a - b)[ROUNDS >> 1]!;
-    const text = `${figure}: ${median(0).toFixed(1)} against ${median(1).toFixed(1)}`;
+      rounds.map((costs) => costs[side][result]).sort((a, b) => a - b)[ROUNDS >> 1]!;
+    const text = `${result}: ${median(0).toFixed(1)} against ${median(1).toFixed(1)}`;
     t.diagnostic(text);
     assert.ok(median(0) <= LIMIT * median(1), text);
   }
 });
 
 test('a release has all targets, says which were not run, and passes sha256sum', options, async (t) => {
-  if ((await requireForeign(t, 'arm64')) === undefined) return;
+  if ((await requireThirdParty(t, 'arm64')) === undefined) return;
   const directory = await scratchDirectory(t);
   execFileSync(process.execPath, [join(root, 'tools/release/main.ts'), '--directory', directory, '--gzip-level', '1']);
   execFileSync('sha256sum', ['--check', '--strict', 'SHA256SUMS'], { cwd: directory });

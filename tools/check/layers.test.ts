@@ -76,7 +76,7 @@ test('a package must have a floor, a README and a complete manifest', () => {
   const workspace = tree({ 'packages/shared/zoo/src/index.ts': '' }, { zoo: { name: 'zoo', license: '' } });
   const without = { ...workspace, files: workspace.files.filter(({ path }) => !path.endsWith('README.md')) };
   assert.deepEqual(findingLines(without), [
-    'error: packages/shared/zoo: has no floor in tools/check/floors.ts',
+    'error: packages/shared/zoo: has no floor in tools/check/layer-table.ts',
     'error: packages/shared/zoo: has no README.md',
     'error: packages/shared/zoo: package.json "name" must be @skarab/zoo',
     'error: packages/shared/zoo: package.json has no "license"',

@@ -5,13 +5,13 @@
  */
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { checkCircles } from './circles.ts';
+import { checkCycles } from './cycles.ts';
 import { checkLock } from './lock.ts';
 import { checkMentions } from './mentions.ts';
 import {
   checkAmbientTime,
   checkDeclaredImports,
-  checkFloors,
+  checkLayers,
   checkPackages,
   checkPurity,
   checkRelativeImports,
@@ -25,9 +25,9 @@ import { type Finding, readWorkspace, type Workspace } from './workspace.ts';
 
 const rules: readonly Rule[] = [
   checkPackages,
-  checkFloors,
+  checkLayers,
   checkRelativeImports,
-  checkCircles,
+  checkCycles,
   checkDeclaredImports,
   checkTestDependencies,
   checkPurity,

@@ -2,7 +2,7 @@
  * Rules for packages, their imports and pure code, as functions from the workspace to findings. layers.ts runs them.
  */
 import { basename, dirname, join, normalize } from 'node:path/posix';
-import { floors, forbiddenImport } from './floors.ts';
+import { layers, forbiddenImport } from './layer-table.ts';
 import { blankLiterals, type Import, importsOf, lineOf } from './source-text.ts';
 import {
   type Finding,
@@ -29,7 +29,7 @@ export const checkPackages: Rule = (workspace) => {
   return workspace.packages.flatMap(({ directory, manifest }) => {
     const where = `packages/${directory}`;
     const wrong: string[] = [];
-    if (floors[directory] === undefined) wrong.push('has no floor in tools/check/floors.ts');
+    if (layers[directory] === undefined) wrong.push('has no floor in tools/check/layer-table.ts');
     if (!paths.has(`${where}/README.md`)) wrong.push('has no README.md');
     const name = directory === 'programs/cli' ? 'skarab' : `@skarab/${basename(directory)}`;
     if (manifest.name !== name) wrong.push(`package.json "name" must be ${name}`);
@@ -48,10 +48,10 @@ export const checkRelativeImports: Rule = (workspace) =>
     return importsOf(file.text).flatMap(({ specifier, line }) => {
       if (!specifier.startsWith('.')) return [];
       const target = normalize(join(dirname(file.path), specifier));
-      const there = packageDirectoryOf(target);
-      if (there !== own && there !== undefined)
-        return [error(`${file.path}:${line}`, `reaches into packages/${there} by a relative path`)];
-      if (own === undefined || there === own || (isTest(file.path) && /^(tests|tools)\//.test(target))) return [];
+      const imported = packageDirectoryOf(target);
+      if (imported !== own && imported !== undefined)
+        return [error(`${file.path}:${line}`, `reaches into packages/${imported} by a relative path`)];
+      if (own === undefined || imported === own || (isTest(file.path) && /^(tests|tools)\//.test(target))) return [];
       return [error(`${file.path}:${line}`, `relative import leaves the package: ${specifier}`)];
     });
   });
@@ -121,7 +121,7 @@ const usedNames = (files: readonly SourceFile[]): Set<string> =>
   new Set(files.flatMap((file) => importsOf(file.text).map(({ specifier }) => packageNameOf(specifier))));
 
 /** Product code and manifests depend only on lower floors, and not on the other tower. */
-export const checkFloors: Rule = (workspace) => {
+export const checkLayers: Rule = (workspace) => {
   const directoryOf = new Map(workspace.packages.map(({ directory, manifest }) => [manifest.name, directory]));
   const judge = (from: string, name: string, where: string): Finding[] => {
     const to = directoryOf.get(name);
@@ -160,12 +160,12 @@ const IMPURE: readonly (readonly [RegExp, string])[] = [
   [/\bprocess\.(?:env|hrtime|nextTick|stdout|stderr|on|exit)\b/g, 'process'],
 ];
 
-/** Pure code uses no asynchrony, clock or randomness, and only the Node modules that floors.ts allows. */
+/** Pure code uses no asynchrony, clock or randomness, and only the Node modules that layer-table.ts allows. */
 export const checkPurity: Rule = (workspace) =>
   typeScriptFiles(workspace, true)
     .filter((file) => isPure(file.path))
     .flatMap((file) => {
-      const { nodeModules = [] } = floors[packageDirectoryOf(file.path)!] ?? {};
+      const { nodeModules = [] } = layers[packageDirectoryOf(file.path)!] ?? {};
       const code = blankLiterals(file.text);
       const used = IMPURE.flatMap(([pattern, name]) =>
         [...code.matchAll(pattern)].map((match) =>
@@ -207,6 +207,6 @@ function isPure(path: string): boolean {
   const directory = packageDirectoryOf(path);
   if (directory === undefined || isTest(path)) return false;
   if (path.startsWith(`packages/${directory}/src/core/`)) return true;
-  const pure = floors[directory]?.pure === true && path.startsWith(`packages/${directory}/src/`);
+  const pure = layers[directory]?.pure === true && path.startsWith(`packages/${directory}/src/`);
   return pure && !/\/src\/(?:host|testing)\//.test(path);
 }

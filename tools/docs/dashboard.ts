@@ -247,7 +247,7 @@ const rows: Readonly<Record<string, readonly Panel[]>> = {
       title: 'Longest block of the event loop',
       about: 'No client was served for this time.',
       unit: 's',
-      series: { '{{instance}}': 'skarab_event_loop_held_max_seconds{NODES}' },
+      series: { '{{instance}}': 'skarab_event_loop_blocked_max_seconds{NODES}' },
     },
     {
       title: 'Memory',

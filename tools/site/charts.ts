@@ -14,14 +14,14 @@ const cellsOf = (line: string): string[] =>
 const escaped = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
 
 function rowOf(names: readonly string[], cells: readonly string[], firstColumn: number): string {
-  const figures = cells.flatMap((cell, column) => {
+  const results = cells.flatMap((cell, column) => {
     const [text, digits, unit = ''] = (column >= firstColumn && FIGURE.exec(cell)) || [];
     if (text === undefined) return [];
     return [{ name: names[column]!, text, value: Number(digits!.replaceAll(',', '')) * (FACTORS[unit] ?? 1) }];
   });
-  if (figures.length < 2) return '';
-  const largest = Math.max(...figures.map(({ value }) => value)) || 1;
-  const bars = figures.map(({ name, text, value }) => {
+  if (results.length < 2) return '';
+  const largest = Math.max(...results.map(({ value }) => value)) || 1;
+  const bars = results.map(({ name, text, value }) => {
     const bar = `<i class="chart-bar${OURS.test(name) ? ' ours' : ''}" style="--share:${(value / largest).toFixed(3)}"></i>`;
     return `<span>${escaped(name)}</span><span>${bar}${text}</span>`;
   });

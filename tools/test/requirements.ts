@@ -17,7 +17,7 @@ export interface Requirements {
 
 /** Hooks and top-level awaits, mocks, global state, and measurements of the process. */
 const USES_PROCESS =
-  /^(before|after)(Each)?\(|^(const .* = )?await |\b(process\.(?!execPath)|globalThis|mock\.|processorTimer|node:(v8|perf_hooks|module))/m;
+  /^(before|after)(Each)?\(|^(const .* = )?await |\b(process\.(?!execPath)|globalThis|mock\.|cpuTimer|node:(v8|perf_hooks|module))/m;
 
 /** Returns a function that finds the requirements of a test file. It reads each file once. */
 export function requirementsFinder(root: string): (file: string) => Requirements {
@@ -29,7 +29,7 @@ export function requirementsFinder(root: string): (file: string) => Requirements
       .map(({ specifier }) => joinPosix(dirname(file), specifier))
       .filter((path) => isTest(path) && existsSync(join(root, path)));
     // The name may reach the call through a variable, so every name in the file counts.
-    const software = text.includes('requireForeign(') ? SOFTWARE.filter((name) => text.includes(`'${name}'`)) : [];
+    const software = text.includes('requireThirdParty(') ? SOFTWARE.filter((name) => text.includes(`'${name}'`)) : [];
     modules.set(file, { imports, software: file === 'tests/interop/harness.ts' ? [] : software });
     return modules.get(file)!;
   };

@@ -23,7 +23,7 @@ export const IMAGE_NAMES: Readonly<Record<Variant, string>> = {
 
 /**
  * Returns the path of an OCI archive for this machine. The image in it has its name from `IMAGE_NAMES`.
- * Call `requireForeign(t, 'debian')` first.
+ * Call `requireThirdParty(t, 'debian')` first.
  */
 export async function builtImage(variant: Variant = 'default'): Promise<string> {
   const target = targetNamed();

@@ -9,7 +9,7 @@ import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { delimiter, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { requireForeign } from '../../interop/harness.ts';
+import { requireThirdParty } from '../../interop/harness.ts';
 import { builtImage, IMAGE_NAMES } from '../containers/image.ts';
 import { until } from '../eventually.ts';
 import { runProgram, type ToolResult } from '../kafka-jvm/jvm.ts';
@@ -41,7 +41,7 @@ export class Kubernetes {
 
   /** Returns undefined if the test is skipped. A cluster that is started here has `nodeCount` nodes. All is removed when the test ends. */
   static async start(t: TestContext, nodeCount = 1): Promise<Kubernetes | undefined> {
-    const foreign = (await requireForeign(t, 'debian')) && (await requireForeign(t, 'kubernetes'));
+    const foreign = (await requireThirdParty(t, 'debian')) && (await requireThirdParty(t, 'kubernetes'));
     if (foreign === undefined) return undefined;
     const isGiven = process.env['KUBECONFIG'] !== undefined;
     const kubernetes = new Kubernetes(

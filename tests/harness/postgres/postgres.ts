@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import pg from 'pg';
-import { requireForeign } from '../../interop/harness.ts';
+import { requireThirdParty } from '../../interop/harness.ts';
 import { until } from '../eventually.ts';
 import { freePort } from '../ports.ts';
 
@@ -186,7 +186,7 @@ async function isAnyAlive(pids: readonly string[]): Promise<boolean> {
 /** Starts a server that ends with the test. If PostgreSQL is not installed, skips the test and returns undefined. Errors: rejects instead if CI=true. */
 export async function startPostgres(t: TestContext, options: PostgresOptions = {}): Promise<Postgres | undefined> {
   const isNewest = options.version === 'newest';
-  const software = await requireForeign(t, isNewest ? 'postgres-newest' : 'postgres-15');
+  const software = await requireThirdParty(t, isNewest ? 'postgres-newest' : 'postgres-15');
   if (software === undefined) return undefined;
   const server = await Postgres.create(isNewest ? software.postgresNewest : software.postgres15, options);
   t.after(() => server[Symbol.asyncDispose]());

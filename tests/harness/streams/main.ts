@@ -24,7 +24,7 @@ const lines = createInterface(process.stdin).on('close', () => process.exit());
 for await (const line of lines) {
   const [command, ...words] = line.split(' ');
   if (command === 'start') streams = await start(words);
-  const figures = Object.fromEntries(streams!.metrics().map(({ name, value }) => [name, value]));
+  const results = Object.fromEntries(streams!.metrics().map(({ name, value }) => [name, value]));
   if (command === 'stop') await streams!.close();
-  console.log(`RESULT ${JSON.stringify(figures)}`);
+  console.log(`RESULT ${JSON.stringify(results)}`);
 }

@@ -7,7 +7,7 @@ import { type TestContext, test } from 'node:test';
 import { type Machine, machineFactory, readSteps, root } from '../../harness/guide.ts';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { threeMachines } from '../../system/guides/three-machines.ts';
-import { requireForeign, skarab, startBroker } from '../harness.ts';
+import { requireThirdParty, skarab, startBroker } from '../harness.ts';
 
 const GUIDE = 'docs/connecting.md';
 const FILES = { java: 'Payments.java', python: 'payments.py', go: 'main.go' };
@@ -18,7 +18,7 @@ const securedSteps = steps.filter(({ section }) => section === 'Connect to a sec
 /** Saves the programs, and provides what the guide's installation commands would download. False if the test is skipped. */
 async function savePrograms(t: TestContext, machine: Machine): Promise<boolean> {
   const jvm = await requireKafkaJvm(t);
-  const software = jvm && (await requireForeign(t, 'go')) && (await requireForeign(t, 'python'));
+  const software = jvm && (await requireThirdParty(t, 'go')) && (await requireThirdParty(t, 'python'));
   if (jvm === undefined || software === undefined) return false;
 
   const guide = readFileSync(join(root, GUIDE), 'utf8');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Kafka, text } from '@skarab/client';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { pollUntil } from '../cluster/harness.ts';
-import { requireForeign, testOnBoth } from '../harness.ts';
+import { requireThirdParty, testOnBoth } from '../harness.ts';
 import { JavaProcess } from '../jvm-tools/java-process.ts';
 import { ProgramProcess } from '../program-process.ts';
 import { testExchange } from './exchanged-records.ts';
@@ -14,7 +14,7 @@ const JAVA_CLASSIC = 'heartbeat.interval.ms=200 partition.assignment.strategy=or
 
 testOnBoth('consumers share groups with Java’s and librdkafka’s', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
-  const software = await requireForeign(t, 'python');
+  const software = await requireThirdParty(t, 'python');
   const broker = await start({
     'group.consumer.heartbeat.interval.ms': '200',
     'group.consumer.min.heartbeat.interval.ms': '200',

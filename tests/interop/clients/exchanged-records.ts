@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { Kafka, text } from '@skarab/client';
 import type { KafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
-import { requireForeign, runProgram } from '../harness.ts';
+import { requireThirdParty, runProgram } from '../harness.ts';
 import { JavaProcess } from '../jvm-tools/java-process.ts';
 
 const TOPIC = 'exchanged';
@@ -12,7 +12,7 @@ const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 const TIMESTAMP = 1_700_000_000_000;
 
 export async function testExchange(t: TestContext, jvm: KafkaJvm, bootstrapServers: string): Promise<void> {
-  const software = await requireForeign(t, 'python');
+  const software = await requireThirdParty(t, 'python');
   if (software === undefined) return;
   const kafka = new Kafka({ bootstrapServers });
   const runPython = async (...args: readonly string[]): Promise<string[]> => {

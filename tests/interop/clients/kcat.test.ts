@@ -1,10 +1,10 @@
 /** Tests kcat: every codec, consuming by offset and with formats, groups and metadata. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { requireForeign, runProgram, type StartBroker, testOnBoth } from '../harness.ts';
+import { requireThirdParty, runProgram, type StartBroker, testOnBoth } from '../harness.ts';
 
 async function prepare(t: TestContext, start: StartBroker) {
-  const software = await requireForeign(t, 'kcat');
+  const software = await requireThirdParty(t, 'kcat');
   const broker = software && (await start());
   if (software === undefined || broker === undefined) return undefined;
   const kcat = async (args: string, input = ''): Promise<string> => {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { requireForeign, runProgram, type StartBroker, testOnBoth } from '../harness.ts';
+import { requireThirdParty, runProgram, type StartBroker, testOnBoth } from '../harness.ts';
 import { serves } from '../served-apis.ts';
 
 const python = join(dirname(fileURLToPath(import.meta.url)), '..', 'python');
@@ -29,7 +29,7 @@ async function expectSteps(
   program: string,
   steps: readonly string[],
 ): Promise<void> {
-  const software = await requireForeign(t, what);
+  const software = await requireThirdParty(t, what);
   const broker = software && (await start(quickHeartbeats));
   if (software === undefined || broker === undefined) return;
   const wanted: string[] = [];

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type GatewayOptions, GatewayServer } from '@skarab/gateway';
 import { startBroker } from '@skarab/testing';
-import { requireForeign, runProgram, scratchDirectory } from '../harness.ts';
+import { requireThirdParty, runProgram, scratchDirectory } from '../harness.ts';
 import { ProgramProcess } from '../program-process.ts';
 
 const conformanceServer = join(import.meta.dirname, '../../../packages/services/gateway/test/conformance-server.ts');
@@ -23,7 +23,7 @@ features:
 `;
 
 test('our HTTP server passes the conformance tests of Connect', async (t) => {
-  const software = await requireForeign(t, 'rpc');
+  const software = await requireThirdParty(t, 'rpc');
   if (software === undefined) return;
   const server = new ProgramProcess(t, process.execPath, [conformanceServer, software.rpc]);
   const address = await new Promise<string>((resolve) => server.onLine(resolve));
@@ -51,7 +51,7 @@ async function startGateway(t: TestContext, options: Partial<GatewayOptions> = {
 }
 
 test('the lines of the documentation work with grpcurl and curl', async (t) => {
-  const software = await requireForeign(t, 'rpc');
+  const software = await requireThirdParty(t, 'rpc');
   if (software === undefined) return;
   const { host } = new URL((await startGateway(t)).url);
   const run = async (line: string): Promise<string> => {
@@ -128,7 +128,7 @@ const CHROMIUM_OPTIONS = [
 ];
 
 test('a page of another origin writes and reads with gRPC-Web, event streams and WebSockets', async (t) => {
-  const software = await requireForeign(t, 'chromium');
+  const software = await requireThirdParty(t, 'chromium');
   if (software === undefined) return;
   const { promise: received, resolve } = Promise.withResolvers<string>();
   let page = '';

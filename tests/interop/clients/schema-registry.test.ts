@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { SchemaRegistryServer } from '@skarab/schema-registry';
 import { startBroker } from '@skarab/testing';
-import { requireForeign, runProgram } from '../harness.ts';
+import { requireThirdParty, runProgram } from '../harness.ts';
 
 const program = join(import.meta.dirname, '..', 'python', 'registry_with_confluent.py');
 
@@ -68,7 +68,7 @@ delete permanently: [1]
 `;
 
 test('confluent-kafka finds every call and error that it knows', async (t) => {
-  const software = await requireForeign(t, 'python');
+  const software = await requireThirdParty(t, 'python');
   if (software === undefined) return;
   await using broker = await startBroker();
   await using registry = await SchemaRegistryServer.start({ kafka: await broker.client(), port: 0 });
@@ -77,7 +77,7 @@ test('confluent-kafka finds every call and error that it knows', async (t) => {
 });
 
 test('franz-go finds every call and error that it knows', async (t) => {
-  const software = await requireForeign(t, 'go');
+  const software = await requireThirdParty(t, 'go');
   if (software === undefined) return;
   await using broker = await startBroker({ schemaRegistry: true });
   const { stdout, stderr } = await runProgram(software.go('registry'), [broker.schemaRegistryUrl], {});
@@ -85,7 +85,7 @@ test('franz-go finds every call and error that it knows', async (t) => {
 });
 
 test('clients for Node read what each other has written', async (t) => {
-  const software = await requireForeign(t, 'registries');
+  const software = await requireThirdParty(t, 'registries');
   if (software === undefined) return;
   const load = createRequire(join(software.registries, 'tests.js'));
   const { SchemaRegistryClient } = load('@confluentinc/schemaregistry/dist/schemaregistry-client');

@@ -8,7 +8,7 @@ import { SchemaRegistryServer } from '@skarab/schema-registry';
 import { ProtobufSchema, protobufRuntime } from '@skarab/schemas';
 import { avro, jsonSchema, protobuf, SchemaRegistry } from '@skarab/serde';
 import { startBroker } from '@skarab/testing';
-import { requireForeign, runProgram } from '../harness.ts';
+import { requireThirdParty, runProgram } from '../harness.ts';
 import { referencedSchemas, type SerdeCase, serdeCases } from './serde-cases.ts';
 
 const program = join(dirname(fileURLToPath(import.meta.url)), '..', 'python', 'serde_with_confluent.py');
@@ -90,7 +90,7 @@ async function read({ serde }: Ours, topic: string, { bytes, headers }: Written)
 }
 
 test('confluent-kafka writes the same bytes, and each reads those of the other', async (t) => {
-  const software = await requireForeign(t, 'python');
+  const software = await requireThirdParty(t, 'python');
   if (software === undefined) return;
   await using broker = await startBroker();
   await using server = await SchemaRegistryServer.start({ kafka: await broker.client(), port: 0 });

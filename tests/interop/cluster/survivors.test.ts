@@ -10,7 +10,7 @@ import type { NodeProcess } from '../../harness/cluster/node-process.ts';
 import type { ProcessCluster } from '../../harness/cluster/process-cluster.ts';
 import { simulateDelay } from '../../harness/delays.ts';
 import { type Distribution, requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
-import { requireForeign, skarab } from '../harness.ts';
+import { requireThirdParty, skarab } from '../harness.ts';
 import { pollUntil, startCluster } from './harness.ts';
 import { type Findings, NumberWriter } from './number-writer.ts';
 
@@ -96,14 +96,14 @@ async function untilInSync(watch: ClusterWatch): Promise<void> {
 }
 
 test('franz-go with idempotence: no record is lost, duplicated or reordered', async (t) => {
-  const software = await requireForeign(t, 'go');
+  const software = await requireThirdParty(t, 'go');
   if (software === undefined) return;
   const found = await survive(t, [software.go('survive'), 'franz-go']);
   assert.deepEqual(found, { Acked: found.Acked, Lost: 0, Twice: 0, OutOfOrder: 0 });
 });
 
 test('kafka-go, which may retry acknowledged records: no record is lost', async (t) => {
-  const software = await requireForeign(t, 'go');
+  const software = await requireThirdParty(t, 'go');
   if (software === undefined) return;
   const found = await survive(t, [software.go('survive'), 'kafka-go']);
   assert.deepEqual([found.Lost, found.OutOfOrder], [0, 0]);

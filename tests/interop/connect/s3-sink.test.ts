@@ -8,7 +8,7 @@ import { plugins } from '@skarab/connect-s3';
 import { Decimal, type Properties, type SinkConnector, SinkRun, schemaOf, validateConnector } from '@skarab/connector';
 import { S3Store } from '@skarab/object-store/s3';
 import { type S3Server, startS3Server } from '../../harness/s3/s3-server.ts';
-import { requireForeign, runProgram, scratchDirectory } from '../harness.ts';
+import { requireThirdParty, runProgram, scratchDirectory } from '../harness.ts';
 
 const sink = plugins[0] as SinkConnector;
 const { signal } = new AbortController();
@@ -16,7 +16,7 @@ let started: Promise<S3Server> | undefined;
 after(async () => (await started)?.stop());
 
 async function s3Server(t: TestContext): Promise<S3Server | undefined> {
-  const foreign = await requireForeign(t, 'seaweedfs');
+  const foreign = await requireThirdParty(t, 'seaweedfs');
   if (foreign !== undefined) started ??= startS3Server(foreign.weed);
   return started;
 }
@@ -116,7 +116,7 @@ test('validation says what is wrong with the secret key or the bucket, without t
 });
 
 test('DuckDB reads every value of the Parquet files, with each codec', async (t) => {
-  const [server, foreign] = [await s3Server(t), await requireForeign(t, 'duckdb')];
+  const [server, foreign] = [await s3Server(t), await requireThirdParty(t, 'duckdb')];
   if (server === undefined || foreign === undefined) return;
   const codecs = ['none', 'snappy', 'gzip', 'brotli', 'zstd'];
   const directory = await written(t, server, 'parquet', codecs);
@@ -135,7 +135,7 @@ test('DuckDB reads every value of the Parquet files, with each codec', async (t)
 });
 
 test('fastavro reads every value of the Avro files', async (t) => {
-  const [server, foreign] = [await s3Server(t), await requireForeign(t, 'python')];
+  const [server, foreign] = [await s3Server(t), await requireThirdParty(t, 'python')];
   if (server === undefined || foreign === undefined) return;
   const codecs = ['deflate', 'null'];
   const directory = await written(t, server, 'avro', codecs);

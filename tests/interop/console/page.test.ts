@@ -6,7 +6,7 @@ import type { Kafka } from '@skarab/client';
 import type { RebalanceProgress, RebalanceProposal, Session } from '@skarab/console';
 import { chromium } from 'playwright-core';
 import { buildPage } from '../../../tools/build/page.ts';
-import { requireForeign, scratchDirectory, testOnBoth } from '../harness.ts';
+import { requireThirdParty, scratchDirectory, testOnBoth } from '../harness.ts';
 import { HTML, LARGE, LONGEST, openShop, SECURED } from './shop.ts';
 import { Visitor, WIDE } from './visitor.ts';
 
@@ -413,7 +413,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
 };
 
 testOnBoth('the console’s page works in a browser', async (t, start) => {
-  if (!(await requireForeign(t, 'chromium'))) return;
+  if (!(await requireThirdParty(t, 'chromium'))) return;
   const broker = await start(SECURED);
   if (broker === undefined) return;
   await buildPage();

@@ -7,7 +7,7 @@ import { sha256Of } from '../../../tools/release/checksums.ts';
 import { type BuiltImage, buildImages } from '../../../tools/release/image/build-images.ts';
 import { targetNamed } from '../../../tools/release/targets.ts';
 import { DEBIAN_PACKAGES } from '../../harness/containers/image.ts';
-import { requireForeign, scratchDirectory } from '../harness.ts';
+import { requireThirdParty, scratchDirectory } from '../harness.ts';
 import { CopiedIndex } from './oci-archive.ts';
 
 interface Statement {
@@ -52,7 +52,7 @@ async function assertAttested(index: CopiedIndex, architecture: string, root: st
 }
 
 test('the archives of a release', async (t) => {
-  if (!(await requireForeign(t, 'debian')) || !(await requireForeign(t, 'podman'))) return;
+  if (!(await requireThirdParty(t, 'debian')) || !(await requireThirdParty(t, 'podman'))) return;
   const directory = await scratchDirectory(t);
   const images = await build(directory);
 

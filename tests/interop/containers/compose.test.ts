@@ -8,7 +8,7 @@ import { manifestOf, root } from '../../../tools/pack/workspaces.ts';
 import { outputOf, type Podman } from '../../harness/containers/podman.ts';
 import { eventually } from '../../harness/eventually.ts';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
-import { requireForeign } from '../harness.ts';
+import { requireThirdParty } from '../harness.ts';
 import { HostClient, IMAGE, openProject, startPodman } from './harness.ts';
 import { runPublicFiles, USUAL_FILES } from './public-files.ts';
 
@@ -51,7 +51,7 @@ async function runOurFile(t: TestContext, podman: Podman): Promise<void> {
 }
 
 async function runTestcontainers(t: TestContext, podman: Podman): Promise<void> {
-  const [jvm, software] = [await requireKafkaJvm(t), await requireForeign(t, 'testcontainers')];
+  const [jvm, software] = [await requireKafkaJvm(t), await requireThirdParty(t, 'testcontainers')];
   if (jvm === undefined || software === undefined) return;
   const java = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', `${software.testcontainers}:${jvm.classpath}`];
   // Its helper and its checks need images from a registry.

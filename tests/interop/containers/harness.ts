@@ -5,14 +5,14 @@ import type { TestContext } from 'node:test';
 import { builtImage, IMAGE_NAMES } from '../../harness/containers/image.ts';
 import { outputOf, Podman } from '../../harness/containers/podman.ts';
 import { eventually } from '../../harness/eventually.ts';
-import { requireForeign, scratchDirectory } from '../harness.ts';
+import { requireThirdParty, scratchDirectory } from '../harness.ts';
 
 export const IMAGE = IMAGE_NAMES.default;
 export const STARTED = /Kafka Server started/;
 
 /** Returns a podman with the default image, which ends with the test. Returns undefined if the test is skipped. */
 export async function startPodman(t: TestContext): Promise<Podman | undefined> {
-  for (const what of ['podman', 'debian', 'kcat'] as const) if (!(await requireForeign(t, what))) return undefined;
+  for (const what of ['podman', 'debian', 'kcat'] as const) if (!(await requireThirdParty(t, what))) return undefined;
   if (process.getuid?.() !== 0) {
     assert.notEqual(process.env['CI'], 'true', 'the tests of images need root');
     return void t.skip('the tests of images need root');
@@ -77,7 +77,7 @@ export async function openProject(
   source: string,
   env: Readonly<Record<string, string>> = {},
 ): Promise<ComposeProject | undefined> {
-  const software = await requireForeign(t, 'compose');
+  const software = await requireThirdParty(t, 'compose');
   if (software === undefined) return undefined;
   const attempt = (...args: readonly string[]) => podman.onHost(software.compose, args, { cwd: directory, env });
   // Hooks run in order, and this one needs the directory.

@@ -43,7 +43,7 @@ async function mutualTls(project: ComposeProject, podman: Podman): Promise<void>
   for (const name of readdirSync(secrets)) chmodSync(join(secrets, name), 0o644);
   const client = new HostClient(podman, 'localhost:9093', {
     'security.protocol': 'SSL',
-    'ssl.ca.location': await stores.authorityPem(),
+    'ssl.ca.location': await stores.caPem(),
     'ssl.key.location': key,
     'ssl.certificate.location': certificate,
   });

@@ -7,7 +7,7 @@ import { buildImages } from '../../../tools/release/image/build-images.ts';
 import { targetNamed } from '../../../tools/release/targets.ts';
 import { DEBIAN_PACKAGES } from '../../harness/containers/image.ts';
 import { builtExecutable } from '../../harness/release.ts';
-import { requireForeign, scratchDirectory } from '../harness.ts';
+import { requireThirdParty, scratchDirectory } from '../harness.ts';
 import { STARTED, startPodman } from './harness.ts';
 import { CopiedIndex, run } from './oci-archive.ts';
 
@@ -15,7 +15,7 @@ const MAX_COMPRESSED_MB = 60;
 
 test('the images of a release', async (t) => {
   const podman = await startPodman(t);
-  if (podman === undefined || !(await requireForeign(t, 'arm64'))) return;
+  if (podman === undefined || !(await requireThirdParty(t, 'arm64'))) return;
   const directory = await scratchDirectory(t);
   const executables = new Map();
   for (const target of ['linux-x64', 'linux-arm64'].map((name) => targetNamed(name)))

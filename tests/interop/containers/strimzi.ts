@@ -83,7 +83,7 @@ export async function runStrimziTests(t: TestContext, podman: Podman): Promise<v
   mkdirSync(join(directory, 'stores'));
   const stores = new StoreDirectory(join(directory, 'stores'));
   chmodSync((await stores.identity('broker')).pkcs12, 0o644);
-  const tls = { 'security.protocol': 'SSL', 'ssl.ca.location': await stores.authorityPem() };
+  const tls = { 'security.protocol': 'SSL', 'ssl.ca.location': await stores.caPem() };
   const client = new HostClient(podman, 'localhost:9093', tls);
   await pods.startApiServer();
 

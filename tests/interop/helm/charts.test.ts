@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { parseProperties } from '@skarab/config';
 import { buildCharts } from '../../../tools/release/charts/charts.ts';
 import { withKubernetesTools } from '../../harness/kubernetes/kubernetes.ts';
-import { requireForeign, scratchDirectory } from '../harness.ts';
+import { requireThirdParty, scratchDirectory } from '../harness.ts';
 
 /** A chart, its values, and what the error must say. */
 const REFUSED: readonly (readonly [string, object, RegExp])[] = [
@@ -35,7 +35,7 @@ const REFUSED: readonly (readonly [string, object, RegExp])[] = [
 ];
 
 test('Helm and the charts', async (t) => {
-  const foreign = await requireForeign(t, 'kubernetes');
+  const foreign = await requireThirdParty(t, 'kubernetes');
   if (foreign === undefined) return;
   const run = withKubernetesTools(foreign.kubernetes);
   const charts = await buildCharts(await scratchDirectory(t));

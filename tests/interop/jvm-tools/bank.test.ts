@@ -137,7 +137,7 @@ async function executeOrders(t: TestContext, client: BanksOptions['client']): Pr
   for (const { name, audit, slots } of run.banks) {
     const sum = (what: 'kills' | 'cuts' | 'cutCommits' | 'stalls') =>
       slots.reduce((total, slot) => total + slot[what], 0);
-    const figures = {
+    const results = {
       orders: audit.orders,
       transactions: audit.countOf('committed'),
       aborted: audit.countOf('aborted'),
@@ -147,7 +147,7 @@ async function executeOrders(t: TestContext, client: BanksOptions['client']): Pr
       'during a commit': sum('cutCommits'),
       stalled: sum('stalls'),
     };
-    t.diagnostic(`${name}: ${JSON.stringify(figures)}`);
+    t.diagnostic(`${name}: ${JSON.stringify(results)}`);
     assert.deepEqual(audit.judge(), []);
     assert.ok(audit.isDone);
     assert.ok(audit.countOf('aborted') > 0 && sum('cuts') > 0, 'too few aborted or interrupted transactions');

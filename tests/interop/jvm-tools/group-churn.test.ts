@@ -178,7 +178,7 @@ function report(t: TestContext, churn: GroupChurn, ends: ReadonlyMap<number, num
   );
   for (const group of churn.groups) {
     const { highestGeneration, longestGapMs, delivered, deliveredLate, lost, looks } = churn.history(group);
-    const figures = {
+    const results = {
       changes: churn.changesOf(group),
       generations: highestGeneration,
       'delivered again': delivered - written,
@@ -187,6 +187,6 @@ function report(t: TestContext, churn: GroupChurn, ends: ReadonlyMap<number, num
       'checks of committed offsets': looks,
       'longest without an owner, ms': longestGapMs,
     };
-    t.diagnostic(`${group}: ${JSON.stringify(figures)}`);
+    t.diagnostic(`${group}: ${JSON.stringify(results)}`);
   }
 }

@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { requireForeign, runProgram, scratchDirectory } from '../harness.ts';
+import { requireThirdParty, runProgram, scratchDirectory } from '../harness.ts';
 
 const monitoring = fileURLToPath(new URL('../../../docs/monitoring/', import.meta.url));
 const rules = join(monitoring, 'alerts.yml');
@@ -83,7 +83,7 @@ function testOf(situation: Situation, alerts: readonly string[]): object {
 }
 
 test('each alert fires in its situation and has a paragraph in the runbook', async (t) => {
-  const software = await requireForeign(t, 'prometheus');
+  const software = await requireThirdParty(t, 'prometheus');
   if (software === undefined) return;
   const names = [...(await readFile(rules, 'utf8')).matchAll(/- alert: (\w+)/g)].map(([, name]) => name!);
   assert.deepEqual(names.toSorted(), Object.keys(situations).toSorted());

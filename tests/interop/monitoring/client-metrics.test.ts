@@ -8,7 +8,7 @@ import { Kafka } from '@skarab/client';
 import { startBrokerProcess } from '../../harness/kafka-jvm/broker.ts';
 import { type KafkaJvm, requireKafkaJvm, runProgram, type ToolResult } from '../../harness/kafka-jvm/jvm.ts';
 import { pollUntil } from '../cluster/harness.ts';
-import { requireForeign, skarab } from '../harness.ts';
+import { requireThirdParty, skarab } from '../harness.ts';
 
 const printer = fileURLToPath(new URL('java/PrintMetrics.java', import.meta.url));
 const pythonProducer = fileURLToPath(new URL('../python/metrics_with_confluent.py', import.meta.url));
@@ -108,7 +108,7 @@ test('a collector receives the metrics of Java clients and of ours', async (t) =
 
 test('a collector receives the metrics of librdkafka', async (t) => {
   const jvm = await requireKafkaJvm(t);
-  const software = await requireForeign(t, 'python');
+  const software = await requireThirdParty(t, 'python');
   if (jvm === undefined || software === undefined) return;
   const scene = await Scene.start(t, jvm);
   succeeded(await runProgram(software.python, [pythonProducer, scene.server], {}));

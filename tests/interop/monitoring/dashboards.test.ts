@@ -9,7 +9,7 @@ import { simulateDelay } from '../../harness/delays.ts';
 import { until } from '../../harness/eventually.ts';
 import { startBrokerProcess } from '../../harness/kafka-jvm/broker.ts';
 import { freePort } from '../../harness/ports.ts';
-import { requireForeign, scratchDirectory, skarab } from '../harness.ts';
+import { requireThirdParty, scratchDirectory, skarab } from '../harness.ts';
 import { Prometheus } from './prometheus.ts';
 
 /** By which dashboards tell clusters and nodes apart. */
@@ -64,7 +64,7 @@ async function expressions(): Promise<string[]> {
 }
 
 test('expressions of public dashboards, of alert rules and of our dashboard have data', async (t) => {
-  const software = await requireForeign(t, 'prometheus');
+  const software = await requireThirdParty(t, 'prometheus');
   if (software === undefined) return;
   const address = `127.0.0.1:${await freePort()}`;
   const properties = { 'rsm.config.url': `file://${await scratchDirectory(t)}` };

@@ -5,10 +5,10 @@ import type { Kafka } from '@skarab/client';
 import { RebalancerServer } from '@skarab/rebalancer';
 import { startCluster } from '@skarab/testing';
 import { pollUntil } from '../cluster/harness.ts';
-import { requireForeign, runProgram } from '../harness.ts';
+import { requireThirdParty, runProgram } from '../harness.ts';
 
 test("Cruise Control's client reads the state, waits for proposals, and removes a broker", async (t) => {
-  const foreign = await requireForeign(t, 'cccli');
+  const foreign = await requireThirdParty(t, 'cccli');
   if (foreign === undefined) return;
   await using cluster = await startCluster({
     brokers: 3,

@@ -12,7 +12,7 @@ import { targetNamed } from '../../../tools/release/targets.ts';
 import { tryOut } from '../../../tools/release/trial.ts';
 import { needsLinux } from '../../harness/platforms.ts';
 import { builtExecutable } from '../../harness/release.ts';
-import { requireForeign, runProgram } from '../harness.ts';
+import { requireThirdParty, runProgram } from '../harness.ts';
 import { builtDownloads } from './built-downloads.ts';
 
 const options = needsLinux;
@@ -36,13 +36,13 @@ test('a build in another directory, time zone and umask gives the same files', o
 });
 
 test('the executable for arm64 has all fast paths, and returns the record that it was given', options, async (t) => {
-  if ((await requireForeign(t, 'arm64')) === undefined) return;
+  if ((await requireThirdParty(t, 'arm64')) === undefined) return;
   const target = targetNamed('linux-arm64');
   assert.notEqual(await tryOut(target, await builtExecutable(target)), 'not run');
 });
 
 test("the SBOM passes CycloneDX's validator", options, async (t) => {
-  const software = await requireForeign(t, 'sbom');
+  const software = await requireThirdParty(t, 'sbom');
   if (software === undefined) return;
   const { Validation } = createRequire(`${software.sbom}/`)('@cyclonedx/cyclonedx-library');
   const validator = new Validation.JsonStrictValidator('1.6');

@@ -11,7 +11,7 @@ import { Kafka, text } from '@skarab/client';
 import { authority, THREADS_ENV, tlsProperties } from '../../harness/cluster/threads.ts';
 import { needsLinux } from '../../harness/platforms.ts';
 import { freePorts } from '../../harness/ports.ts';
-import { requireForeign } from '../harness.ts';
+import { requireThirdParty } from '../harness.ts';
 import type { ProgramProcess } from '../program-process.ts';
 import { BareRoot, canEnterRoot } from './bare-root.ts';
 import { testServices } from './services.ts';
@@ -152,7 +152,7 @@ async function testThreads(securePort: number, metricsPort: number): Promise<voi
 }
 
 test('the executable on a machine without Node', needsLinux, async (t) => {
-  if ((await requireForeign(t, 'strace')) === undefined) return;
+  if ((await requireThirdParty(t, 'strace')) === undefined) return;
   const root = await BareRoot.create(t);
   await testFastPaths(t, root);
   await t.test('reads settings from Kubernetes and from variables', (t) => testKubernetesProvider(t, root));

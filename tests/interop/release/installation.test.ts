@@ -7,7 +7,7 @@ import { root } from '../../../tools/pack/workspaces.ts';
 import { buildDeb } from '../../../tools/release/deb.ts';
 import { targetNamed } from '../../../tools/release/targets.ts';
 import { needsLinux } from '../../harness/platforms.ts';
-import { requireForeign, scratchDirectory } from '../harness.ts';
+import { requireThirdParty, scratchDirectory } from '../harness.ts';
 import { builtDownloads } from './built-downloads.ts';
 import { bootMachine } from './machine.ts';
 
@@ -15,7 +15,7 @@ const options = needsLinux;
 const SERVER = '--bootstrap-server localhost:9092';
 
 test("the tarball runs the commands of Kafka's quickstart", options, async (t) => {
-  const machine = (await requireForeign(t, 'systemd')) && (await bootMachine(t));
+  const machine = (await requireThirdParty(t, 'systemd')) && (await bootMachine(t));
   if (machine === undefined) return;
   await machine.run(`tar -xzf ${machine.copy((await builtDownloads()).tarball)} && mv skarab-*/ kafka`);
   const run = (script: string): Promise<string> => machine.run(`cd kafka\n${script}`);
@@ -57,7 +57,7 @@ test("the tarball runs the commands of Kafka's quickstart", options, async (t) =
 });
 
 test('the deb package is installed, started, upgraded and removed', options, async (t) => {
-  const machine = (await requireForeign(t, 'systemd')) && (await bootMachine(t));
+  const machine = (await requireThirdParty(t, 'systemd')) && (await bootMachine(t));
   if (machine === undefined) return;
   const { deb, executable } = await builtDownloads();
   const show = (property: string): Promise<string> => machine.run(`systemctl show --value -p ${property} skarab`);

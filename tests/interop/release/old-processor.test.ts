@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { requireForeign } from '../harness.ts';
+import { requireThirdParty } from '../harness.ts';
 
 const BUNDLE = join(import.meta.dirname, '../../../dist/skarab.mjs');
 
@@ -16,7 +16,7 @@ function doctorOn(model: string): string {
 
 test('loads the CRC addon only on a processor with SSE 4.2', { skip: process.arch !== 'x64' }, async (t) => {
   // The emulator for x64 is installed with that for arm64.
-  if ((await requireForeign(t, 'arm64')) === undefined) return;
+  if ((await requireThirdParty(t, 'arm64')) === undefined) return;
   assert.match(doctorOn('qemu64'), /the processor has no SSE 4\.2/);
   assert.match(doctorOn('Nehalem'), /checksums use the processor's instruction/);
 });

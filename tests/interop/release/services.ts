@@ -11,7 +11,7 @@ import { freePort } from '../../harness/ports.ts';
 import { startPostgres } from '../../harness/postgres/postgres.ts';
 import { startS3Server } from '../../harness/s3/s3-server.ts';
 import { startAzurite, startGcsEmulator } from '../../harness/tiered/emulators.ts';
-import { requireForeign } from '../harness.ts';
+import { requireThirdParty } from '../harness.ts';
 import type { ProgramProcess } from '../program-process.ts';
 import type { BareRoot } from './bare-root.ts';
 
@@ -70,7 +70,7 @@ async function testPlugins(root: BareRoot, { process, rest }: Worker, kafka: Kaf
 }
 
 async function testPipeline(t: TestContext, root: BareRoot, { process, rest }: Worker, address: string): Promise<void> {
-  const [postgres, software] = [await startPostgres(t), await requireForeign(t, 'seaweedfs')];
+  const [postgres, software] = [await startPostgres(t), await requireThirdParty(t, 'seaweedfs')];
   if (postgres === undefined || software === undefined) return;
   const s3 = await startS3Server(software.weed);
   t.after(() => s3.stop());
@@ -143,7 +143,7 @@ export async function testServices(t: TestContext, root: BareRoot, address: stri
   await worker.process.kill();
   await t.test('filters records with CEL in a thread of the console', (t) => testConsole(t, root, address));
   await t.test('stores objects in Azure Blob Storage', async (t) => {
-    const software = await requireForeign(t, 'azurite');
+    const software = await requireThirdParty(t, 'azurite');
     if (software === undefined) return;
     const { account, accountKey, endpoint, stop } = await startAzurite(software.azurite);
     t.after(stop);
@@ -151,7 +151,7 @@ export async function testServices(t: TestContext, root: BareRoot, address: stri
     await checkStore(root, { url, 'storage.azure.account.key': accountKey });
   });
   await t.test('stores objects in Google Cloud Storage', async (t) => {
-    const software = await requireForeign(t, 'gcs');
+    const software = await requireThirdParty(t, 'gcs');
     if (software === undefined) return;
     const { endpoint, stop } = await startGcsEmulator(software.gcs);
     t.after(stop);

@@ -13,7 +13,7 @@ import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { until } from '../../harness/eventually.ts';
 import { freePort } from '../../harness/ports.ts';
-import { requireForeign, scratchDirectory } from '../harness.ts';
+import { requireThirdParty, scratchDirectory } from '../harness.ts';
 
 const REALM = 'TEST.LOCAL';
 const OTHER_REALM = 'OTHER.LOCAL';
@@ -28,7 +28,7 @@ export class KerberosRealm {
 
   /** Starts a realm that ends with the test. Returns undefined if the test is skipped. */
   static async start(t: TestContext): Promise<KerberosRealm | undefined> {
-    if ((await requireForeign(t, 'kerberos')) === undefined) return undefined;
+    if ((await requireThirdParty(t, 'kerberos')) === undefined) return undefined;
     const realm = new KerberosRealm(await scratchDirectory(t));
     const port = await freePort();
     await realm.#configure(port);

@@ -4,14 +4,14 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Kafka } from '@skarab/client';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
-import { requireForeign, runProgram, scratchDirectory, skarab, testOnBoth, writeProperties } from '../harness.ts';
+import { requireThirdParty, runProgram, scratchDirectory, skarab, testOnBoth, writeProperties } from '../harness.ts';
 import { KerberosRealm } from './kerberos-realm.ts';
 
 testOnBoth('clients log in with Kerberos', async (t, start) => {
   const [jvm, realm, software] = [
     await requireKafkaJvm(t),
     await KerberosRealm.start(t),
-    await requireForeign(t, 'kcat'),
+    await requireThirdParty(t, 'kcat'),
   ];
   if (jvm === undefined || realm === undefined || software === undefined) return;
   process.env['KAFKA_OPTS'] = `-Djava.security.krb5.conf=${realm.configFile}`;

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { leaderOf, mustRun, pollUntil, requireTools, startCluster } from '../cluster/harness.ts';
 import { NumberWriter } from '../cluster/number-writer.ts';
-import { requireForeign, scratchDirectory, writeProperties } from '../harness.ts';
+import { requireThirdParty, scratchDirectory, writeProperties } from '../harness.ts';
 import { STORE_PASSWORD, StoreDirectory } from './stores.ts';
 
 const PLAIN =
@@ -24,7 +24,7 @@ const REPLACED = process.env['SKARAB_MIGRATE_ALL'] === '1' ? 3 : 2;
 
 test('a cluster moves to JVM Kafka and back to Skarab while a client writes', async (t) => {
   const tools = await requireTools(t);
-  const software = tools && (await requireForeign(t, 'go'));
+  const software = tools && (await requireThirdParty(t, 'go'));
   if (tools === undefined || software === undefined) return;
   const directory = await scratchDirectory(t);
   const stores = new StoreDirectory(directory);
@@ -69,7 +69,7 @@ test('a cluster moves to JVM Kafka and back to Skarab while a client writes', as
   );
   await mustRun(tools, 'acls', `${admin} --add --allow-principal User:app --operation Read --operation Write ${topic}`);
   const acls = await mustRun(tools, 'acls', `${admin} --list`);
-  const authority = await stores.authorityPem();
+  const authority = await stores.caPem();
   const login = ['app', 's', authority];
   const writer = new NumberWriter(t, software.go('survive'), [
     'franz-go',

@@ -40,9 +40,9 @@ testOnBoth('clients log in with signed tokens', async (t, start) => {
   const provider = await IdentityProvider.start(t);
   const [jwks, tokens] = [`${provider.securedUrl}/jwks`, `${provider.securedUrl}/token`];
   const files = await scratchDirectory(t);
-  const [keyFile, authorityFile] = [join(files, 'client.pem'), join(files, 'authority.pem')];
-  await writeFile(authorityFile, provider.authority.cert);
-  const trustingModule = `${MODULE} ssl.truststore.type="PEM" ssl.truststore.location="${authorityFile}";`;
+  const [keyFile, caFile] = [join(files, 'client.pem'), join(files, 'authority.pem')];
+  await writeFile(caFile, provider.authority.cert);
+  const trustingModule = `${MODULE} ssl.truststore.type="PEM" ssl.truststore.location="${caFile}";`;
   const { privateKey, publicKey } = await generateKeyPair('ES256', { extractable: true });
   await writeFile(keyFile, await exportPKCS8(privateKey));
   provider.clientKey = publicKey;

@@ -12,7 +12,7 @@ import { type TestContext, test } from 'node:test';
 import { until } from '../../harness/eventually.ts';
 import { type Distribution, requireKafkaJvm, startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
 import { freePort } from '../../harness/ports.ts';
-import { type ForeignSoftware, requireForeign, scratchDirectory, skarab, writeProperties } from '../harness.ts';
+import { type ThirdPartySoftware, requireThirdParty, scratchDirectory, skarab, writeProperties } from '../harness.ts';
 import { type IdentityFiles, STORE_PASSWORD, StoreDirectory } from './stores.ts';
 
 const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
@@ -29,7 +29,7 @@ allow if { action.operation == "IDEMPOTENT_WRITE"; startswith(input.requestConte
 /** Starts Open Policy Agent; resolves once it responds. */
 async function startAgent(
   t: TestContext,
-  { opa }: ForeignSoftware,
+  { opa }: ThirdPartySoftware,
   { key, certificate }: IdentityFiles,
   directory: string,
   port: number,
@@ -56,7 +56,7 @@ function responds(port: number): Promise<boolean> {
 
 test('Open Policy Agent decides who may do what', async (t) => {
   const jvm = await requireKafkaJvm(t);
-  const software = jvm && (await requireForeign(t, 'opa'));
+  const software = jvm && (await requireThirdParty(t, 'opa'));
   if (jvm === undefined || software === undefined) return;
   const directory = await scratchDirectory(t);
   const stores = new StoreDirectory(directory);

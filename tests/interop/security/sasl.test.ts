@@ -10,7 +10,7 @@ import { Kafka, logLevel, type SASLOptions } from 'kafkajs';
 import { requireKafkaJvm, type ToolServer } from '../../harness/kafka-jvm/jvm.ts';
 import {
   type BrokerProcess,
-  requireForeign,
+  requireThirdParty,
   runProgram,
   scratchDirectory,
   type ToolResult,
@@ -163,11 +163,11 @@ testOnBoth('clients log in with PLAIN and SCRAM', async (t, start) => {
   await t.test('kafkajs', () => expectLogins(kafkajsLogin(broker)));
   await t.test('@skarab/client', () => expectLogins(clientLogin(broker)));
   await t.test('franz-go', async (t) => {
-    const software = await requireForeign(t, 'go');
+    const software = await requireThirdParty(t, 'go');
     if (software !== undefined) await expectLogins(programLogin(broker, [software.go('sasl')]));
   });
   await t.test('librdkafka', async (t) => {
-    const software = await requireForeign(t, 'python');
+    const software = await requireThirdParty(t, 'python');
     const program = join(dirname(fileURLToPath(import.meta.url)), '..', 'python', 'sasl_with_confluent.py');
     if (software !== undefined) await expectLogins(programLogin(broker, [software.python, program]));
   });

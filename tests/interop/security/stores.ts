@@ -27,7 +27,7 @@ export class StoreDirectory {
   }
 
   /** Writes the authority's certificate and returns the path. */
-  async authorityPem(): Promise<string> {
+  async caPem(): Promise<string> {
     return this.#write('authority.pem', this.#authority.cert);
   }
 
@@ -58,7 +58,7 @@ export class StoreDirectory {
   /** Writes a trust store with keytool. */
   async trustStore(type: 'JKS' | 'PKCS12'): Promise<string> {
     const path = join(this.#directory, `trust.${type.toLowerCase()}`);
-    const from = `-alias authority -file ${await this.authorityPem()}`;
+    const from = `-alias authority -file ${await this.caPem()}`;
     await run(
       'keytool',
       `-importcert -noprompt ${from} -keystore ${path} -storetype ${type} -storepass ${STORE_PASSWORD}`,

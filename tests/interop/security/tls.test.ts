@@ -13,7 +13,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { requireKafkaJvm, writeProperties } from '../../harness/kafka-jvm/jvm.ts';
 import { freePorts } from '../../harness/ports.ts';
 import {
-  requireForeign,
+  requireThirdParty,
   runProgram,
   type StartBroker,
   scratchDirectory,
@@ -47,7 +47,7 @@ async function prepare(
   const stores = new StoreDirectory(directory);
   const broker = await stores.identity('broker');
   const alice = await stores.identity('alice');
-  const authority = await stores.authorityPem();
+  const authority = await stores.caPem();
   const trustStore = await stores.trustStore('JKS');
   const [jks = 0, pkcs12 = 0, pem = 0, plain = 0, controller = 0, login = 0, password = 0] = await freePorts(7);
   const listeners = [
@@ -151,7 +151,7 @@ testWithThreads('Java clients use SSL listeners, with a certificate where it is 
 });
 
 testWithThreads('librdkafka uses SSL listeners', async (t, start) => {
-  const software = await requireForeign(t, 'kcat');
+  const software = await requireThirdParty(t, 'kcat');
   const broker = software && (await prepare(t, start));
   if (software === undefined || broker === undefined) return;
   const { certificate, key } = broker.alice;
@@ -249,7 +249,7 @@ testWithThreads('each listener has its own TLS settings and users', async (t, st
 });
 
 testWithThreads('franz-go uses SSL listeners', async (t, start) => {
-  const software = await requireForeign(t, 'go');
+  const software = await requireThirdParty(t, 'go');
   const broker = software && (await prepare(t, start));
   if (software === undefined || broker === undefined) return;
   const env = { TLS_CA: broker.authority };
@@ -304,7 +304,7 @@ testWithThreads('a broker does not start if it would not trust itself', async (t
     'ssl.keystore.type': 'PEM',
     'ssl.keystore.location': broker.pem,
     'ssl.truststore.type': 'PEM',
-    'ssl.truststore.location': await others.authorityPem(),
+    'ssl.truststore.location': await others.caPem(),
   };
   // The harness shows only the end of the log, which in Kafka's case does not have the reason.
   await assert.rejects(start(ssl), /the broker did not start/);

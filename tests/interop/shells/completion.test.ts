@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { requireForeign, runProgram, scratchDirectory } from '../harness.ts';
+import { requireThirdParty, runProgram, scratchDirectory } from '../harness.ts';
 
 /** The beginnings of command lines, with what a shell adds to them or lists. */
 const COMPLETIONS = {
@@ -21,7 +21,7 @@ async function completionScript(t: TestContext, shell: string): Promise<string> 
 }
 
 test('fish completes commands and options', async (t) => {
-  if ((await requireForeign(t, 'fish')) === undefined) return;
+  if ((await requireThirdParty(t, 'fish')) === undefined) return;
   const script = await completionScript(t, 'fish');
   const calls = Object.keys(COMPLETIONS).map((line) => `complete -C '${line}'`);
   const { stdout, stderr } = await runProgram(
@@ -34,7 +34,7 @@ test('fish completes commands and options', async (t) => {
 });
 
 test('zsh completes commands and options', async (t) => {
-  if ((await requireForeign(t, 'zsh')) === undefined) return;
+  if ((await requireThirdParty(t, 'zsh')) === undefined) return;
   const script = await completionScript(t, 'zsh');
   const program = join(import.meta.dirname, 'complete.zsh');
   // Waits until the shell shows each of them.

@@ -17,7 +17,7 @@ import { SEED } from '../../harness/seeds.ts';
 import { runChaos, TOPIC } from '../../system/durability/chaos/chaos.ts';
 import { rawClient } from '../../system/durability/chaos/raw-client.ts';
 import { fetchPartition } from '../../system/durability/verify.ts';
-import { requireForeign } from '../harness.ts';
+import { requireThirdParty } from '../harness.ts';
 
 const PARTITIONS = 2;
 const PREFIX = 'tier/';
@@ -97,7 +97,7 @@ async function audit(cluster: ProcessCluster, server: S3Server) {
 }
 
 test('every acknowledged record is read from S3 after kills, and the bucket has only what the metadata names', async (t) => {
-  const foreign = await requireForeign(t, 'seaweedfs');
+  const foreign = await requireThirdParty(t, 'seaweedfs');
   if (foreign === undefined) return;
   t.diagnostic(`SEED=${SEED}`);
   const server = await startS3Server(foreign.weed);

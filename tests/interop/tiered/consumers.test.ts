@@ -8,7 +8,7 @@ import { until } from '../../harness/eventually.ts';
 import { type KafkaJvm, requireKafkaJvm, startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
 import { DistantStore } from '../../harness/tiered/distant-store.ts';
 import { pollUntil } from '../cluster/harness.ts';
-import { requireForeign, skarab } from '../harness.ts';
+import { requireThirdParty, skarab } from '../harness.ts';
 import { JavaProcess } from '../jvm-tools/java-process.ts';
 import { ProgramProcess } from '../program-process.ts';
 import { PATIENCE_MS, TieredTopic } from './tiered-topic.ts';
@@ -50,7 +50,7 @@ function startConsumers(t: TestContext, jvm: KafkaJvm, address: string) {
 }
 
 test('consumers miss nothing while records leave the disk and while the store is down, and retry slowly', async (t) => {
-  const [foreign, jvm] = [await requireForeign(t, 'kcat'), await requireKafkaJvm(t)];
+  const [foreign, jvm] = [await requireThirdParty(t, 'kcat'), await requireKafkaJvm(t)];
   if (foreign === undefined || jvm === undefined) return;
   using store = await DistantStore.start(20, 80e6);
   const broker = await startBrokerProcess(skarab, {

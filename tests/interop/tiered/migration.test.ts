@@ -9,7 +9,7 @@ import { pluginFormats } from '@skarab/tiered/objects/testing';
 import { aivenBrokerProperties } from '../../harness/tiered/aiven-plugin.ts';
 import { isFullRun } from '../../harness/time-limits.ts';
 import { pollUntil, requireTools, startCluster } from '../cluster/harness.ts';
-import { requireForeign, scratchDirectory } from '../harness.ts';
+import { requireThirdParty, scratchDirectory } from '../harness.ts';
 import { assertDumpAgrees, segmentsOf } from './remote-metadata.ts';
 import { PATIENCE_MS, SEGMENT_BYTES, TieredTopic } from './tiered-topic.ts';
 
@@ -20,7 +20,7 @@ function logKeyOf({ topic, topicId, partition, startOffset, id }: RemoteSegment)
 }
 
 async function migrate(t: TestContext, format: Record<string, string>, kinds: readonly Kind[]): Promise<void> {
-  const [foreign, tools] = [await requireForeign(t, 'aiven'), await requireTools(t)];
+  const [foreign, tools] = [await requireThirdParty(t, 'aiven'), await requireTools(t)];
   if (foreign === undefined || tools === undefined) return;
   const root = await scratchDirectory(t);
   const cluster = await startCluster(t, {

@@ -8,7 +8,7 @@ import { REMOTE_LOG_METADATA_TOPIC } from '@skarab/tiered';
 import type { NodeProcess } from '../../harness/cluster/node-process.ts';
 import { aivenBrokerProperties } from '../../harness/tiered/aiven-plugin.ts';
 import { pollUntil, requireTools, startCluster } from '../cluster/harness.ts';
-import { requireForeign, scratchDirectory } from '../harness.ts';
+import { requireThirdParty, scratchDirectory } from '../harness.ts';
 import { assertDumpAgrees } from './remote-metadata.ts';
 import { PATIENCE_MS, TieredTopic } from './tiered-topic.ts';
 
@@ -72,7 +72,7 @@ async function handOver(admin: Admin, topic: TieredTopic, nodes: NodeProcess[], 
 }
 
 test('followers of each kind start from the remote segments of the other, and leadership moves both ways', async (t) => {
-  const [foreign, tools] = [await requireForeign(t, 'aiven'), await requireTools(t)];
+  const [foreign, tools] = [await requireThirdParty(t, 'aiven'), await requireTools(t)];
   if (foreign === undefined || tools === undefined) return;
   const cluster = await startCluster(t, {
     nodes: [

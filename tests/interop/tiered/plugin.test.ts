@@ -17,7 +17,7 @@ import {
 } from '@skarab/tiered/objects/testing';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { aivenBrokerProperties } from '../../harness/tiered/aiven-plugin.ts';
-import { requireForeign, scratchDirectory, writeProperties } from '../harness.ts';
+import { requireThirdParty, scratchDirectory, writeProperties } from '../harness.ts';
 
 const PREFIX = 'rsm.config.';
 const context = { clock: systemClock, random: systemRandom, logger: silentLogger, storage: new MemoryStorage() };
@@ -44,7 +44,7 @@ async function prepare(directory: string, format: Record<string, string>, sample
 }
 
 test('the plugin reads our objects with their checksums, and we read its objects: plain, compressed, encrypted and both', async (t) => {
-  const [foreign, jvm] = [await requireForeign(t, 'aiven'), await requireKafkaJvm(t)];
+  const [foreign, jvm] = [await requireThirdParty(t, 'aiven'), await requireKafkaJvm(t)];
   if (foreign === undefined || jvm === undefined) return;
   const root = await scratchDirectory(t);
   const cases: Awaited<ReturnType<typeof prepare>>[] = [];

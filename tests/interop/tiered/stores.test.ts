@@ -16,7 +16,7 @@ import { openSegmentStore, storeSettingsOf } from '@skarab/tiered/objects';
 import { assertReadable, sampleSegment, unpaced } from '@skarab/tiered/objects/testing';
 import { startS3Server } from '../../harness/s3/s3-server.ts';
 import { startAzurite, startGcsEmulator } from '../../harness/tiered/emulators.ts';
-import { requireForeign, scratchDirectory } from '../harness.ts';
+import { requireThirdParty, scratchDirectory } from '../harness.ts';
 
 const { signal } = unpaced;
 const context = { clock, random: systemRandom, logger: silentLogger, storage: new MemoryStorage() };
@@ -45,7 +45,7 @@ function halfUpload(store: ObjectStore, key: string): Promise<void> {
 }
 
 test('S3', async (t) => {
-  const foreign = await requireForeign(t, 'seaweedfs');
+  const foreign = await requireThirdParty(t, 'seaweedfs');
   if (foreign === undefined) return;
   const server = await startS3Server(foreign.weed);
   const store = new S3Store({ ...server, usesPathStyle: true, clock });
@@ -74,7 +74,7 @@ test('S3', async (t) => {
 });
 
 test('Azure Blob Storage', async (t) => {
-  const foreign = await requireForeign(t, 'azurite');
+  const foreign = await requireThirdParty(t, 'azurite');
   if (foreign === undefined) return;
   const { endpoint, account, accountKey, client, stop } = await startAzurite(foreign.azurite);
   t.after(stop);
@@ -112,7 +112,7 @@ test('Azure Blob Storage', async (t) => {
 });
 
 test('Google Cloud Storage', async (t) => {
-  const foreign = await requireForeign(t, 'gcs');
+  const foreign = await requireThirdParty(t, 'gcs');
   if (foreign === undefined) return;
   const { endpoint, stop } = await startGcsEmulator(foreign.gcs);
   const store = new GcsStore({ bucket: 'data', endpoint, usesDefaultCredentials: false, clock });

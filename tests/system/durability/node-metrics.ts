@@ -29,7 +29,7 @@ export class NodeMetrics {
   /** Returns the longest time for which the event loop was blocked since the last call. */
   async maxBlockedMs(): Promise<number> {
     const text = await (await this.#get('metrics')).text();
-    const [, seconds] = /^skarab_event_loop_held_max_seconds (\S+)$/m.exec(text) ?? [];
+    const [, seconds] = /^skarab_event_loop_blocked_max_seconds (\S+)$/m.exec(text) ?? [];
     assert(seconds !== undefined, text);
     return Math.round(Number(seconds) * 1000);
   }

@@ -21,11 +21,11 @@ function countTurns(): void {
 
 function watch(turns: Int32Array): void {
   let last = -1;
-  let sinceMs = processorMs();
+  let sinceMs = cpuMs();
   let session: Session | undefined;
   setInterval(() => {
     const turn = Atomics.load(turns, 0);
-    const nowMs = processorMs();
+    const nowMs = cpuMs();
     if (turn === last && nowMs - sinceMs < MAX_TURN_MS) return;
     if (turn === last) {
       // Attaches the debugger only when it is needed.
@@ -50,7 +50,7 @@ function debuggerOfMainThread(): Session {
 }
 
 /** Returns the processor time that the main thread has used. */
-function processorMs(): number {
+function cpuMs(): number {
   const nanoseconds = readFileSync(`/proc/self/task/${process.pid}/schedstat`, 'latin1').split(' ')[0];
   return Number(nanoseconds) / 1e6;
 }

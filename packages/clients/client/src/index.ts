@@ -81,17 +81,17 @@ export type {
 export { ClientError } from './client-error.ts';
 export type { CallLimits } from './cluster/call-limits.ts';
 export type {
-  ClientCredentialsLogin,
-  DelegationTokenLogin,
+  ClientCredentialsAuth,
+  DelegationTokenAuth,
   KerberosOptions,
-  PasswordLogin,
+  PasswordAuth,
   SaslOptions,
   StoreOptions,
   TlsOptions,
-  TokenLogin,
+  OAuthTokenAuth,
 } from './cluster/client-security.ts';
 export { Cluster, type KafkaOptions } from './cluster/cluster.ts';
-export { Consumer, type PartitionPosition, type Place } from './consumer/consumer.ts';
+export { Consumer, type PartitionPosition, type SeekTarget } from './consumer/consumer.ts';
 export { ConsumerBatch } from './consumer/consumer-batch.ts';
 export type { ConsumerEvents, ConsumerOptions, PartitionsListener } from './consumer/consumer-config.ts';
 export { createConsumer } from './consumer/create-consumer.ts';

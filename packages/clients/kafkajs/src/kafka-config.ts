@@ -62,16 +62,16 @@ export interface KafkaConfig {
    * The network, time and randomness of a simulation.
    * @internal
    */
-  surroundings?: Pick<KafkaOptions, 'dialer' | 'clock' | 'random'> | undefined;
+  environment?: Pick<KafkaOptions, 'dialer' | 'clock' | 'random'> | undefined;
 }
 
 /** Creates the client. `observe` is called with the events of its connections. Errors: ConfigError, KafkaJSNonRetriableError. */
 export function openKafka(config: KafkaConfig, logger: Logger, observe: NetworkObserver): Kafka {
   const { brokers, ssl, sasl, clientId = 'kafkajs', connectionTimeout = 1000, requestTimeout, socketFactory } = config;
-  const { dialer = ssl || socketFactory ? socketDialer(ssl || undefined, socketFactory) : tcpDialer, ...surroundings } =
-    { ...config.surroundings };
+  const { dialer = ssl || socketFactory ? socketDialer(ssl || undefined, socketFactory) : tcpDialer, ...environment } =
+    { ...config.environment };
   const options: KafkaOptions = {
-    ...surroundings,
+    ...environment,
     bootstrapServers:
       typeof brokers === 'function' ? async () => checkedBrokers(await brokers()) : checkedBrokers(brokers),
     clientId: String(clientId),

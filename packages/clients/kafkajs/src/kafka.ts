@@ -74,7 +74,7 @@ export class Client {
   #cluster({ retry, allowAutoTopicCreation, metadataMaxAge }: Omit<ClusterOptions, 'openKafka' | 'clock'>): Cluster {
     return new Cluster({
       openKafka: (observe) => openKafka(this.#config, this.#logger, observe).shareBrokers(this.#seen),
-      clock: this.#config.surroundings?.clock ?? foregroundClock,
+      clock: this.#config.environment?.clock ?? foregroundClock,
       mechanism: this.#config.sasl?.mechanism,
       retry,
       allowAutoTopicCreation,

@@ -2,7 +2,7 @@
  * Observes the requests of connections, by reading the headers of the frames that pass.
  */
 import { Buffer } from 'node:buffer';
-import type { Conversation, ConversationEvents, Dialer } from '@skarab/connections';
+import type { SocketChannel, SocketEvents, Dialer } from '@skarab/connections';
 import { ApiKey } from '@skarab/protocol';
 import { type NetworkObserver, ObservedRequests } from './observed-requests.ts';
 
@@ -20,7 +20,7 @@ export function observedDialer(dialer: Dialer, clientId: string, observe: Networ
   };
 }
 
-function observedEvents(events: ConversationEvents, requests: ObservedRequests): ConversationEvents {
+function observedEvents(events: SocketEvents, requests: ObservedRequests): SocketEvents {
   const frames = new ResponseFrames((correlationId, size) => requests.onResponse(correlationId, size));
   return {
     onOpen: () => events.onOpen(),
@@ -41,7 +41,7 @@ function observedEvents(events: ConversationEvents, requests: ObservedRequests):
 }
 
 /** The client writes one request at a time. */
-function observedConversation(conversation: Conversation, requests: ObservedRequests): Conversation {
+function observedConversation(socket: SocketChannel, requests: ObservedRequests): SocketChannel {
   return {
     write(chunks, onWritten) {
       const [first] = chunks;
@@ -52,11 +52,11 @@ function observedConversation(conversation: Conversation, requests: ObservedRequ
         const hasResponse = apiKey !== ApiKey.PRODUCE || onWritten === undefined;
         if (hasResponse) requests.onSent(header.readInt32BE(8), apiKey, header.readInt16BE(6));
       }
-      conversation.write(chunks, onWritten);
+      socket.write(chunks, onWritten);
     },
     close(code) {
       if (code === 'TIMEOUT') requests.onTimeout();
-      conversation.close(code);
+      socket.close(code);
     },
   };
 }

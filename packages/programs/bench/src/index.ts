@@ -2,7 +2,7 @@ export { connect, Samples } from '@skarab/load';
 export { parseOptions } from './options.ts';
 export { LineProcess } from './process/line-process.ts';
 export { cpuSecondsOf, resetPeak, residentIn, residentOf } from './process/proc-stat.ts';
-export { describeFigures, type Figures, renderComparison } from './report/comparison.ts';
+export { describeResults, type Results, renderComparison } from './report/comparison.ts';
 export { selectByName } from './scenarios/catalogue.ts';
 export { JvmInstallation } from './systems/jvm-installation.ts';
 export { ClassicMember } from './wire/classic-member.ts';

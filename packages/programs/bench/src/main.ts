@@ -17,7 +17,7 @@ import { measureRebalancer } from './rebalancer/rebalancer-bench.ts';
 import { type Report, type Run, reportAsJson, type ScenarioInfo } from './report/report.ts';
 import { runLine } from './report/run-line.ts';
 import { renderOverview, renderScenario } from './report/table.ts';
-import { Fleet } from './runner/fleet.ts';
+import { ServerPool } from './runner/server-pool.ts';
 import { type RunningLoads, startLoads, warmUp } from './runner/load-processes.ts';
 import { describeMachine } from './runner/machine.ts';
 import { runLifecycle } from './runner/run-lifecycle.ts';
@@ -51,7 +51,7 @@ class Bench {
   readonly #options: BenchOptions;
   readonly #progress: Progress;
   readonly #workDirectory: string;
-  readonly #fleet: Fleet;
+  readonly #servers: ServerPool;
   readonly #runs: Run[] = [];
   readonly #done: ScenarioInfo[] = [];
   readonly #startedAt = new Date();
@@ -61,7 +61,7 @@ class Bench {
     this.#options = options;
     this.#progress = progress;
     this.#workDirectory = createWorkDirectory(options);
-    this.#fleet = new Fleet(this.#workDirectory);
+    this.#servers = new ServerPool(this.#workDirectory);
   }
 
   /** Runs the scenarios. Resolves with true if no run failed. */
@@ -83,14 +83,14 @@ class Bench {
       print(renderOverview(this.#report()));
       if (this.#options.isQuick) print([QUICK_NOTE, '']);
     } finally {
-      await this.#fleet.discardAll();
+      await this.#servers.discardAll();
       await loads.close();
     }
     return this.#runs.every(({ error }) => error === undefined);
   }
 
   async #runScenario(scenario: Scenario, systems: readonly SystemUnderTest[], loads: RunningLoads): Promise<void> {
-    const { effort } = this.#options;
+    const { runSize } = this.#options;
     const capable = systems.filter(({ storesRecords }) => storesRecords || !scenario.needsStorage);
     const onRun = (run: Run): void => {
       this.#runs.push(run);
@@ -101,11 +101,11 @@ class Bench {
         this.#progress.print(
           `${scenario.name} ${name} is ${hasSettled ? 'warm' : 'STILL IMPROVING'} after ${runs} runs`,
         );
-      await runLoad(scenario, capable, { fleet: this.#fleet, loads, effort, onRun, onWarm });
+      await runLoad(scenario, capable, { servers: this.#servers, loads, runSize, onRun, onWarm });
       return;
     }
-    await this.#fleet.discardAll();
-    await runLifecycle(scenario, capable, { workDirectory: this.#workDirectory, loads, effort }, onRun);
+    await this.#servers.discardAll();
+    await runLifecycle(scenario, capable, { workDirectory: this.#workDirectory, loads, runSize }, onRun);
   }
 
   #save(): void {
@@ -115,12 +115,12 @@ class Bench {
   }
 
   #report(): Report {
-    const { effort, isQuick, systems } = this.#options;
+    const { runSize, isQuick, systems } = this.#options;
     return {
       startedAt: this.#startedAt.toISOString(),
       seconds: Math.round((now() - this.#start) / 1000),
       machine: describeMachine(this.#workDirectory),
-      settings: { skarab: describeSkarab(), quick: isQuick, ...effort },
+      settings: { skarab: describeSkarab(), quick: isQuick, ...runSize },
       systems,
       scenarios: this.#done.map(({ name, about, metrics }) => ({ name, about, metrics })),
       runs: this.#runs,

@@ -7,10 +7,10 @@ const at = new Date('2026-01-02T03:04:05.678Z');
 test('the default is all systems, and two systems with --quick', () => {
   const full = parseOptions([], at);
   assert.deepEqual(full.systems, ['skarab', 'jvm', 'jvm-256m', 'null']);
-  assert.deepEqual([full.isQuick, full.effort.freshServers, full.scenarios], [false, true, undefined]);
+  assert.deepEqual([full.isQuick, full.runSize.freshServers, full.scenarios], [false, true, undefined]);
   assert.match(full.jsonFile, /bench-results[/\\]2026-01-02T03-04-05-678Z\.json$/);
   const quick = parseOptions(['--quick'], at);
-  assert.deepEqual([quick.systems, quick.effort.freshServers], [['skarab', 'jvm'], false]);
+  assert.deepEqual([quick.systems, quick.runSize.freshServers], [['skarab', 'jvm'], false]);
 });
 
 test('options override the defaults of both', () => {
@@ -19,7 +19,7 @@ test('options override the defaults of both', () => {
     at,
   );
   assert.deepEqual([options.systems, options.scenarios, options.jsonFile], [['null', 'jvm'], ['a', 'b*'], 'x.json']);
-  assert.deepEqual([options.effort.rounds, options.effort.seconds, options.effort.warmupSeconds], [5, 0.2, 0.2]);
+  assert.deepEqual([options.runSize.rounds, options.runSize.seconds, options.runSize.warmupSeconds], [5, 0.2, 0.2]);
 });
 
 test('throws an error that names the wrong option', () => {

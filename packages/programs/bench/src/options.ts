@@ -4,7 +4,7 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Effort } from './scenarios/scenario.ts';
+import type { RunSize } from './scenarios/scenario.ts';
 import { type SystemName, systemNames } from './systems/catalogue.ts';
 import { resultsDirectory } from './systems/repository.ts';
 
@@ -30,7 +30,7 @@ export interface BenchOptions {
   readonly measuresImages: boolean;
   /** Starts another REST proxy to compare with. */
   readonly proxyCommand: string | undefined;
-  readonly effort: Effort;
+  readonly runSize: RunSize;
   readonly jsonFile: string;
   /** Parent of the servers' data directories. */
   readonly workDirectory: string;
@@ -61,7 +61,7 @@ export const usage = `Usage: npm run bench -- [options]
   --list             list the scenarios and exit
 `;
 
-const FULL: Effort = {
+const FULL: RunSize = {
   seconds: 5,
   warmupSeconds: 5,
   maxWarmups: 36,
@@ -73,7 +73,7 @@ const FULL: Effort = {
   freshServers: true,
 };
 
-const QUICK: Effort = {
+const QUICK: RunSize = {
   seconds: 1.2,
   warmupSeconds: 0.5,
   maxWarmups: 2,
@@ -129,7 +129,7 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
     measuresTiering: values.tiered,
     measuresImages: values.images,
     proxyCommand: values.proxy,
-    effort: {
+    runSize: {
       ...base,
       rounds,
       lifeRounds,

@@ -7,15 +7,15 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { LineProcess } from '../src/process/line-process.ts';
 import type { Run } from '../src/report/report.ts';
-import { Fleet } from '../src/runner/fleet.ts';
+import { ServerPool } from '../src/runner/server-pool.ts';
 import { runLifecycle } from '../src/runner/run-lifecycle.ts';
 import { runLoad } from '../src/runner/run-load.ts';
 import { scenarios, selectScenarios } from '../src/scenarios/catalogue.ts';
-import type { Effort } from '../src/scenarios/scenario.ts';
+import type { RunSize } from '../src/scenarios/scenario.ts';
 import { nullSystem } from '../src/systems/catalogue.ts';
 import { rawLoadProgram } from '../src/systems/repository.ts';
 
-const effort: Effort = {
+const runSize: RunSize = {
   seconds: 0.2,
   warmupSeconds: 0.1,
   maxWarmups: 1,
@@ -27,24 +27,24 @@ const effort: Effort = {
   freshServers: false,
 };
 
-async function setUp(t: TestContext): Promise<{ fleet: Fleet; raw: LineProcess; workDirectory: string }> {
+async function setUp(t: TestContext): Promise<{ servers: ServerPool; raw: LineProcess; workDirectory: string }> {
   const workDirectory = mkdtempSync(join(tmpdir(), 'bench-test-'));
-  const fleet = new Fleet(workDirectory);
+  const servers = new ServerPool(workDirectory);
   const raw = await LineProcess.start('raw load', { program: process.execPath, args: [rawLoadProgram] });
   t.after(async () => {
     await raw.close();
-    await fleet.discardAll();
+    await servers.discardAll();
     rmSync(workDirectory, { recursive: true });
   });
-  return { fleet, raw, workDirectory };
+  return { servers, raw, workDirectory };
 }
 
 test('raw loads run on the null broker', async (t) => {
-  const { fleet, raw } = await setUp(t);
+  const { servers, raw } = await setUp(t);
   const runs: Run[] = [];
   for (const scenario of selectScenarios(scenarios, ['raw-produce-64k-4conn', 'raw-fetch-16k-1conn'], true)) {
     if (scenario.kind !== 'load') throw new Error('not a load');
-    const context = { fleet, loads: { raw, driver: raw }, effort, onRun: (run: Run) => void runs.push(run) };
+    const context = { servers, loads: { raw, driver: raw }, runSize, onRun: (run: Run) => void runs.push(run) };
     await runLoad(scenario, [nullSystem], context);
   }
   assert.deepEqual(
@@ -68,15 +68,15 @@ test('a load process reports errors and accepts further loads', async (t) => {
 });
 
 test('if a server does not start, the run fails and the other systems continue', async (t) => {
-  const { fleet, raw, workDirectory } = await setUp(t);
+  const { servers, raw, workDirectory } = await setUp(t);
   const broken = { ...nullSystem, startCommand: () => ({ program: process.execPath, args: ['-e', 'throw "no"'] }) };
   const runs: Run[] = [];
   const onRun = (run: Run): void => void runs.push(run);
   const [load] = selectScenarios(scenarios, ['raw-produce-64k-4conn'], true);
   const [lifecycle] = selectScenarios(scenarios, ['cold-start'], true);
   if (load?.kind !== 'load' || lifecycle?.kind !== 'lifecycle') throw new Error('unexpected kind of scenario');
-  await runLoad(load, [broken], { fleet, loads: { raw, driver: raw }, effort, onRun });
-  await runLifecycle(lifecycle, [broken, nullSystem], { workDirectory, loads: { raw, driver: raw }, effort }, onRun);
+  await runLoad(load, [broken], { servers, loads: { raw, driver: raw }, runSize, onRun });
+  await runLifecycle(lifecycle, [broken, nullSystem], { workDirectory, loads: { raw, driver: raw }, runSize }, onRun);
   assert.deepEqual(
     runs.map(({ scenario, error }) => [scenario, error?.split('\n')[0]]),
     [

@@ -19,7 +19,7 @@ import { loadStartNode } from './node/load-on-demand.ts';
 
 enablePrivateCompileCache();
 process.on('uncaughtException', (error) => {
-  // A running node has its own listener (stray-faults.ts) and usually survives the error.
+  // A running node has its own listener (uncaught-errors.ts) and usually survives the error.
   if (process.listenerCount('uncaughtException') > 1) return;
   reportFault(error, process.stderr);
   process.exit(1);

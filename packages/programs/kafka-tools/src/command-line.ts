@@ -8,7 +8,7 @@ import { UsageError } from '@skarab/command-line';
 import { ToolArguments, type ToolOption, type ToolOptions } from './tool-arguments.ts';
 
 /** Words that belong to no option. */
-export interface ToolWords {
+export interface PositionalArguments {
   readonly name: string;
   /** By default 0. */
   readonly least?: number;
@@ -21,7 +21,7 @@ export interface ToolWords {
 export interface ToolCommand {
   readonly help: string;
   readonly options: ToolOptions;
-  readonly words?: ToolWords;
+  readonly words?: PositionalArguments;
 }
 
 export interface CommandLine {
@@ -32,7 +32,7 @@ export interface CommandLine {
   readonly options: ToolOptions;
   readonly commands: Readonly<Record<string, ToolCommand>>;
   /** Only if there are no subcommands. */
-  readonly words?: ToolWords;
+  readonly words?: PositionalArguments;
 }
 
 const WIDTH = 75;

@@ -20,7 +20,7 @@ import {
   commandLineHelp,
   parseCommandLine,
   type ToolCommand,
-  type ToolWords,
+  type PositionalArguments,
   usageLines,
 } from './command-line.ts';
 import { parseToolArguments, type ToolArguments, type ToolOptions } from './tool-arguments.ts';
@@ -63,7 +63,7 @@ export interface KafkaTool<Name extends string = string> {
   /** The subcommands, if the tool has any. Its options then stand before the subcommand. */
   readonly commands?: Readonly<Record<string, ToolCommand>>;
   /** The words that the tool takes besides its options, if it has no subcommands. */
-  readonly words?: ToolWords;
+  readonly words?: PositionalArguments;
   /** Turns the arguments of former versions of the script into present ones. Errors: `TerseFailure`. */
   modernize?(words: readonly string[], stdout: Output): readonly string[];
   /** Errors: `UsageError` if the options don't fit together. */

@@ -30,7 +30,7 @@ export interface ClusterLoadOptions extends Omit<RawLoadOptions, 'leaders' | 'to
   readonly acks: number;
 }
 
-export interface Figures {
+export interface Results {
   readonly load: 'produce' | 'fetch';
   readonly requests: number;
   /** Total size of the record batches. */
@@ -43,7 +43,7 @@ export interface Figures {
 }
 
 /** Yields the figures of each load when it ends. Errors: rejects at the first response with an error code, and if the topic stays. */
-export async function* loadCluster(options: ClusterLoadOptions): AsyncGenerator<Figures> {
+export async function* loadCluster(options: ClusterLoadOptions): AsyncGenerator<Results> {
   const { partitions, size } = options;
   const name = `skarab-load-${randomUuid(systemRandom.bytes).replaceAll('_', '-')}`;
   const client = await connectToAny(options);
@@ -55,11 +55,11 @@ export async function* loadCluster(options: ClusterLoadOptions): AsyncGenerator<
       const topic = await awaitLeaders(client, name, partitions, POLL_MS);
       const load = { ...options, topic, leaders: await leadersOf(client, topic, options.security) };
       const produced = await rawProduce({ ...load, version: client.versionOf(produceApi) }, options.acks, NO_MARKS);
-      yield figuresOf('produce', produced);
+      yield collectResults('produce', produced);
       if (options.signal?.aborted) return;
       if (produced.rounds === 0) throw new Error('too few requests to fetch from; allow more requests or more time');
       const version = client.versionOf(fetchApi);
-      yield figuresOf('fetch', await rawFetch({ ...load, version }, produced.rounds, NO_MARKS));
+      yield collectResults('fetch', await rawFetch({ ...load, version }, produced.rounds, NO_MARKS));
     } finally {
       await deleteTopic(options, name);
     }
@@ -109,7 +109,7 @@ async function deleteTopic(options: ClusterLoadOptions, name: string): Promise<v
   if (errorCode !== ErrorCode.NONE) throw stays(errorName(errorCode));
 }
 
-function figuresOf(load: Figures['load'], { requests, bytes, seconds, latencies }: RawLoadResult): Figures {
+function collectResults(load: Results['load'], { requests, bytes, seconds, latencies }: RawLoadResult): Results {
   const [p50Ms, p99Ms, p999Ms, maxMs] = [latencies.at(0.5), latencies.at(0.99), latencies.at(0.999), latencies.at(1)];
   return { load, requests, bytes, seconds, p50Ms, p99Ms, p999Ms, maxMs };
 }

@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
-import type { Address, Conversation, Dialer } from '@skarab/connections';
+import type { Address, SocketChannel, Dialer } from '@skarab/connections';
 import { connect, PLAINTEXT, type Security } from './connect.ts';
 
 const RECEIVE_BUFFER_BYTES = 256 * 1024;
@@ -42,11 +42,11 @@ async function openSocket({ host, port }: Address, events: StreamEvents): Promis
 
 /** Lets a client connection do the handshake and the login, and then diverts its bytes. */
 async function takeOverConnection(address: Address, security: Security, events: StreamEvents): Promise<Stream> {
-  let conversation!: Conversation;
+  let socket!: SocketChannel;
   let isDiverted = false;
   const dialer: Dialer = {
     dial(to, client) {
-      conversation = security.dialer.dial(to, {
+      socket = security.dialer.dial(to, {
         onOpen: (descriptor) => client.onOpen(descriptor),
         onBytes: (chunk, length) => (isDiverted ? events : client).onBytes(chunk, length),
         onClosed(reason, isRefused, isUntrusted) {
@@ -54,7 +54,7 @@ async function takeOverConnection(address: Address, security: Security, events: 
           events.onClosed(new Error(reason));
         },
       });
-      return conversation;
+      return socket;
     },
   };
   const connection = await connect(address, { dialer, sasl: security.sasl });
@@ -64,7 +64,7 @@ async function takeOverConnection(address: Address, security: Security, events: 
     cork: () => {},
     write: (piece) => void pieces.push(piece),
     uncork() {
-      if (pieces.length > 0) conversation.write(pieces.splice(0));
+      if (pieces.length > 0) socket.write(pieces.splice(0));
     },
     destroy: () => connection.close(),
   };

@@ -5,10 +5,10 @@ import { HANDLER_ERROR } from '../src/clients/random-calls.ts';
 import { CALLS, fill, LIMIT_MS, partitions, RECORDS, readAll, testSeeds, topic, type World } from './random-world.ts';
 
 function adapterOf({ client }: World): Kafka {
-  const { bootstrapServers: brokers, surroundings } = client;
+  const { bootstrapServers: brokers, environment } = client;
   // The adapter's own jitter does not come from the seed.
   const retry = { factor: 0, initialRetryTime: 50, retries: 2 };
-  return new Kafka({ brokers, surroundings, retry, logLevel: logLevel.NOTHING });
+  return new Kafka({ brokers, environment, retry, logLevel: logLevel.NOTHING });
 }
 
 const recordOf = (value: string) => ({ topic, messages: [{ partition: 0, value }] });

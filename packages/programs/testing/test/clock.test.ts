@@ -5,7 +5,7 @@ import { Consumer as PlatformaticConsumer } from '@platformatic/kafka';
 import { startBroker, startCluster, type TestBroker, type TestCluster } from '@skarab/testing';
 import { CompressionTypes, type Consumer, Kafka, logLevel } from 'kafkajs';
 import { until } from '../../../../tests/harness/eventually.ts';
-import { processorTimer } from '../../../../tests/harness/time-limits.ts';
+import { cpuTimer } from '../../../../tests/harness/time-limits.ts';
 
 const YEAR_MS = 365 * 24 * 3_600_000;
 
@@ -157,9 +157,9 @@ test('keeps connections and leadership when a year passes', async () => {
   await producer.send({ topic: 'orders', messages: [{ value: 'old' }] });
   let disconnects = 0;
   producer.on(producer.events.DISCONNECT, () => disconnects++);
-  const processorMs = processorTimer();
+  const cpuMs = cpuTimer();
   await broker.clock.advance(YEAR_MS);
-  assert.ok(processorMs() < 1000);
+  assert.ok(cpuMs() < 1000);
   await producer.send({ topic: 'orders', messages: [{ value: 'one' }] });
   assert.equal(disconnects, 0);
   await producer.disconnect();

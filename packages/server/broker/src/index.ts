@@ -5,4 +5,4 @@ export type { RequestContext } from './dispatch/request-context.ts';
 export { metricsCatalogue } from './metrics/metrics-catalogue.ts';
 export type { BrokerServer } from './node/broker-server.ts';
 export { KafkaNode, type KafkaNodeOptions } from './node/kafka-node.ts';
-export type { NameService } from './readiness/own-names.ts';
+export type { NameService } from './readiness/advertised-name-check.ts';

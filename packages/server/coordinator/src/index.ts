@@ -1,7 +1,7 @@
 // Group coordinator
 
 export { readAssignment } from './group/consumer/embedded-protocol.ts';
-export { errorResponse } from './group/front/error-response.ts';
+export { errorResponse } from './group/router/error-response.ts';
 export type { ConsumerGroupConfig, GroupConfigs } from './group/group-configs.ts';
 export { type CommittedOffset, GroupCoordinator, type GroupEffect } from './group/group-coordinator.ts';
 export { type GroupCoordinatorConfig, groupCoordinatorConfigFrom } from './group/group-coordinator-config.ts';
@@ -44,7 +44,7 @@ export type { AcquiredRecords } from './share-partition/acquired-records.ts';
 export type { FetchedBatch, FetchedRecords } from './share-partition/fetched-records.ts';
 export type { PersistedState } from './share-partition/persisted-state.ts';
 export { AcknowledgeType } from './share-partition/record-state.ts';
-export type { SharePartitionSettings } from './share-partition/share-ledger.ts';
+export type { SharePartitionSettings } from './share-partition/in-flight-records.ts';
 export { SharePartition, type SharePartitionEffect, type WriteStateEffect } from './share-partition/share-partition.ts';
 export type { ShareProblem } from './share-partition/share-problem.ts';
 // Transaction coordinator

@@ -9,7 +9,7 @@ import {
   newConsumerGroupHeartbeatRequest,
   newHeartbeatRequest,
 } from '@skarab/protocol';
-import { processorTimer } from '../../../../tests/harness/time-limits.ts';
+import { cpuTimer } from '../../../../tests/harness/time-limits.ts';
 import { GroupHost } from './group-host.ts';
 import { topicIdOf } from './group-text.ts';
 
@@ -32,9 +32,9 @@ test('balances four thousand partitions over a thousand members without slow hea
     for (let index = 0; index < 1000; index++) {
       const request = newConsumerGroupHeartbeatRequest({ groupId: 'g', memberId: `member-${index}`, memberEpoch: 0 });
       const full = { ...request, ...join(`member-${index}`, { subscribedTopicNames: topics }) };
-      const processorMs = processorTimer();
+      const cpuMs = cpuTimer();
       host.ask('consumerGroupHeartbeat', full, { apiVersion: 1 });
-      const tookMs = processorMs();
+      const tookMs = cpuMs();
       if (tookMs > 20) t.diagnostic(`heartbeat ${pass}/${index} took ${tookMs.toFixed(0)} ms`);
       assert.ok(tookMs < 2000, `heartbeat ${index} took ${tookMs} ms`);
     }

@@ -143,7 +143,7 @@ test('writes snapshots of cold states and prunes the records before them', () =>
 
 test('the partitions of a group with the longest ID take no longer than those of others', () => {
   const topicOf = (i: number): string => `B${String(i).padStart(20, '0')}A`;
-  const processorMsOf = (groupId: string): number => {
+  const cpuTimeMs = (groupId: string): number => {
     const host = new ShareHost();
     for (let i = 0; i < 1000; i++) host.request('initialize', { ...initialize(0n, 1, topicOf(i)), groupId });
     const partitions = Array.from({ length: 5000 }, (_, i) => ({ partition: i % 10, stateEpoch: 1, startOffset: 0n }));
@@ -152,7 +152,7 @@ test('the partitions of a group with the longest ID take no longer than those of
     return process.cpuUsage(before).user / 1000;
   };
   // With one map for all keys, the long ID took seconds.
-  assert.ok(processorMsOf('g'.repeat(32_767)) < processorMsOf('g') + 1000);
+  assert.ok(cpuTimeMs('g'.repeat(32_767)) < cpuTimeMs('g') + 1000);
 });
 
 test('parses share partition keys from the right', () => {

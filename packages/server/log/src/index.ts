@@ -34,6 +34,6 @@ export { LogHost } from './host/log-host.ts';
 export type { LogListener } from './host/log-listener.ts';
 export { LogManager } from './host/log-manager.ts';
 export type { CreateLogOptions, LogManagerOptions } from './host/log-manager-options.ts';
-export type { UpkeepIntervals } from './host/log-upkeep.ts';
+export type { MaintenanceIntervals } from './host/log-maintenance.ts';
 export { closePartitionLog, openPartitionLog, openPartitionLogNow } from './host/open-log.ts';
 export { runSteps } from './host/run-steps.ts';

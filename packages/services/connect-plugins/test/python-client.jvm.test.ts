@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { SchemaRegistryServer } from '@skarab/schema-registry';
 import { startBroker } from '@skarab/testing';
-import { requireForeign, runProgram } from '../../../../tests/interop/harness.ts';
+import { requireThirdParty, runProgram } from '../../../../tests/interop/harness.ts';
 import { envelope } from './envelope.ts';
 import { type Format, registryConverter } from './registry-harness.ts';
 
@@ -23,7 +23,7 @@ const COLUMNS: Readonly<Record<Format, Readonly<Record<string, string>>>> = {
 };
 
 test("Debezium's envelope passes through Confluent's Python client in all three formats", async (t) => {
-  const software = await requireForeign(t, 'python');
+  const software = await requireThirdParty(t, 'python');
   if (software === undefined) return;
   await using broker = await startBroker();
   await using server = await SchemaRegistryServer.start({ kafka: await broker.client(), port: 0 });

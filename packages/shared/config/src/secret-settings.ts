@@ -36,12 +36,12 @@ export function passwordsIn(value: string): string[] {
 
 /** Replaces the passwords and tokens in a text, such as an error message that quotes a URL. */
 export function redact(text: string): string {
-  const hide = (match: string, ...groups: unknown[]): string => {
+  const redactMatch = (match: string, ...groups: unknown[]): string => {
     const secret = String(groups.find((group) => group !== undefined));
     const at = match.lastIndexOf(secret);
     return match.slice(0, at) + HIDDEN + match.slice(at + secret.length);
   };
-  return SECRET_PARTS.reduce((rest, pattern) => rest.replace(pattern, hide), text);
+  return SECRET_PARTS.reduce((rest, pattern) => rest.replace(pattern, redactMatch), text);
 }
 
 /** Returns whether the name or the form of a setting shows that its value is, or contains, a secret. */

@@ -11,7 +11,7 @@ export { CoordinatorChannel, CoordinatorType } from './host/coordinator-channel.
 export { type AddressLookup, lookUpAddresses } from './host/moved-name.ts';
 export { type ChannelSettings, NodeChannel, type NodeChannelOptions } from './host/node-channel.ts';
 export { NodeChannels } from './host/node-channels.ts';
-export { presenceAt } from './host/presence.ts';
+export { probeAddress } from './host/address-probe.ts';
 export { backgroundTcpDialer, tcpDialer } from './host/tcp-dialer.ts';
 export { type ClientTls, tlsDialer } from './host/tls-dialer.ts';
-export type { Address, ConnectionObserver, Conversation, ConversationEvents, Dialer } from './ports.ts';
+export type { Address, ConnectionObserver, SocketChannel, SocketEvents, Dialer } from './ports.ts';

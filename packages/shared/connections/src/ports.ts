@@ -14,7 +14,7 @@ export interface Address {
 }
 
 /** Events of a conversation that this side opened. `onClosed` is called exactly once, as the last one. */
-export interface ConversationEvents {
+export interface SocketEvents {
   /** The connection is open. `descriptor` is that of its socket, if it has one. */
   onOpen(descriptor?: number): void;
   /** `chunk[0, length)` has arrived. The chunk is only valid during the call. */
@@ -32,7 +32,7 @@ export interface ConversationEvents {
 }
 
 /** A stream of bytes in both directions. */
-export interface Conversation {
+export interface SocketChannel {
   /** Sends chunks in order without concatenating them. Calls `onWritten` once they have left this process, or never will. */
   write(chunks: readonly Uint8Array[], onWritten?: () => void): void;
   /**
@@ -43,7 +43,7 @@ export interface Conversation {
 
 /** Opens conversations. */
 export interface Dialer {
-  dial(address: Address, events: ConversationEvents): Conversation;
+  dial(address: Address, events: SocketEvents): SocketChannel;
 }
 
 /** Notified of what happens on the connections to nodes, for metrics. */

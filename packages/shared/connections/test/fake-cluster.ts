@@ -2,7 +2,7 @@
  * Nodes in memory that respond as a test says, behind the `Dialer` of a client under test.
  */
 import { Buffer } from 'node:buffer';
-import type { Address, Conversation, ConversationEvents, Dialer } from '@skarab/connections';
+import type { Address, SocketChannel, SocketEvents, Dialer } from '@skarab/connections';
 import {
   ApiKey,
   apiCodecs,
@@ -33,14 +33,14 @@ export class FakeCluster implements Dialer {
   /** Requests other than ApiVersions, as `port apiKey`. */
   readonly requests: string[] = [];
   /** The open connections, to break them. */
-  readonly open: ConversationEvents[] = [];
+  readonly open: SocketEvents[] = [];
   readonly #respond: Respond;
 
   constructor(respond: Respond) {
     this.#respond = respond;
   }
 
-  dial(address: Address, events: ConversationEvents): Conversation {
+  dial(address: Address, events: SocketEvents): SocketChannel {
     this.dialed.push(address);
     queueMicrotask(() => {
       if (this.down.has(address.port)) events.onClosed('connection refused', true);
@@ -58,7 +58,7 @@ export class FakeCluster implements Dialer {
     };
   }
 
-  #onRequest(port: number, events: ConversationEvents, bytes: Buffer): void {
+  #onRequest(port: number, events: SocketEvents, bytes: Buffer): void {
     const { apiKey, apiVersion, header, body } = decodeRequestFrame(bytes.subarray(4));
     const { request, response } = apiCodecs.get(apiKey)!;
     const message = this.#responseTo(apiKey, port, request.decode(body, apiVersion));

@@ -52,8 +52,8 @@ function exchange(address: Address, ca: string, isHostVerified = true): Promise<
     const onProgress = (): void => {
       if (length === LARGE) resolve(received);
     };
-    const conversation = dialer.dial(address, {
-      onOpen: () => conversation.write([REQUEST.subarray(0, 5), REQUEST.subarray(5)]),
+    const socket = dialer.dial(address, {
+      onOpen: () => socket.write([REQUEST.subarray(0, 5), REQUEST.subarray(5)]),
       space: () => (length < own ? received.subarray(length, own) : undefined),
       onFilled: (count) => {
         length += count;

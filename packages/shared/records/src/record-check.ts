@@ -5,7 +5,7 @@
  */
 import { NO_TIMESTAMP, type TimestampType } from './batch-layout.ts';
 import type { RecordBatch } from './record-batch.ts';
-import { type RecordOutline, RecordWalk } from './record-walk.ts';
+import { type RecordOutline, RecordOutlineDecoder } from './record-outline-decoder.ts';
 import { type CodedRecordError, ValidationErrorCode } from './validation.ts';
 
 /** The topic's rules for records. */
@@ -44,12 +44,12 @@ export function isTimestampInRange(timestamp: number, rules: RecordRules): boole
   return difference <= rules.timestampBeforeMaxMs && -difference <= rules.timestampAfterMaxMs;
 }
 
-/** Checks the records of one batch, which may be pushed in pieces of any size. Errors: as `RecordWalk`. */
+/** Checks the records of one batch, which may be pushed in pieces of any size. Errors: as `RecordOutlineDecoder`. */
 export class RecordCheck {
   readonly #rules: RecordRules;
   readonly #baseOffset: number;
   readonly #isLogAppendTime: boolean;
-  readonly #walk: RecordWalk;
+  readonly #walk: RecordOutlineDecoder;
   readonly #errors: CodedRecordError[] = [];
   #errorCount = 0;
   #maxTimestamp = NO_TIMESTAMP;
@@ -59,7 +59,7 @@ export class RecordCheck {
     this.#rules = rules;
     this.#baseOffset = batch.baseOffset;
     this.#isLogAppendTime = batch.timestampType === 'LogAppendTime';
-    this.#walk = new RecordWalk(batch, (record) => this.#onRecord(record));
+    this.#walk = new RecordOutlineDecoder(batch, (record) => this.#onRecord(record));
   }
 
   push(bytes: Uint8Array): void {

@@ -18,7 +18,7 @@ const OVERWRITTEN = 0xdd;
 const NO_BYTES = Buffer.alloc(0);
 
 /** A message with the range of its bytes in the ring, or with the bytes themselves. */
-type Letter<Message> = [message: Message, start: number, end: number] | [message: Message, bytes?: ArrayBuffer];
+type Envelope<Message> = [message: Message, start: number, end: number] | [message: Message, bytes?: ArrayBuffer];
 
 /** `bytes` are valid only during the call. */
 export type Receiver<Message> = (message: Message, bytes: Buffer) => void;
@@ -29,13 +29,13 @@ type Port = Worker | MessagePort;
 export class Mailbox<Sent> {
   readonly #port: Port;
   readonly #ring: SharedRing;
-  #letters: Letter<Sent>[] = [];
+  #envelopes: Envelope<Sent>[] = [];
   #transferred: Transferable[] = [];
   #pendingBytes = 0;
   #isDueSoon = false;
   #isDueLater = false;
 
-  /** `outgoing` is the memory of the ring that the other thread passes to `receiveLetters`. */
+  /** `outgoing` is the memory of the ring that the other thread passes to `receiveEnvelopes`. */
   constructor(port: Port, outgoing: SharedArrayBuffer) {
     this.#port = port;
     this.#ring = new SharedRing(outgoing);
@@ -48,7 +48,7 @@ export class Mailbox<Sent> {
   post(message: Sent, chunks: readonly Uint8Array[] = []): void {
     let length = 0;
     for (const chunk of chunks) length += chunk.length;
-    if (length === 0) this.#letters.push([message]);
+    if (length === 0) this.#envelopes.push([message]);
     else this.#addWithBytes(message, chunks, length);
     this.#pendingBytes += length;
     if (this.#pendingBytes >= EAGER_BYTES) this.flush();
@@ -60,7 +60,7 @@ export class Mailbox<Sent> {
 
   /** Sends a message with the next one, or after a few milliseconds. This is for messages that are not worth waking the other thread. */
   postLater(message: Sent): void {
-    this.#letters.push([message]);
+    this.#envelopes.push([message]);
     if (this.#isDueLater) return;
     this.#isDueLater = true;
     systemClock.after(LATER_MS, () => {
@@ -77,12 +77,12 @@ export class Mailbox<Sent> {
 
   /** Sends the posted messages now. */
   flush(): void {
-    if (this.#letters.length === 0) return;
-    const [letters, transferred] = [this.#letters, this.#transferred];
-    this.#letters = [];
+    if (this.#envelopes.length === 0) return;
+    const [envelopes, transferred] = [this.#envelopes, this.#transferred];
+    this.#envelopes = [];
     this.#transferred = [];
     this.#pendingBytes = 0;
-    this.#port.postMessage(letters, transferred);
+    this.#port.postMessage(envelopes, transferred);
   }
 
   readonly #onTurnEnd = (): void => {
@@ -95,32 +95,32 @@ export class Mailbox<Sent> {
     if (start === undefined) {
       const bytes = new ArrayBuffer(length);
       copy(chunks, new Uint8Array(bytes), 0);
-      this.#letters.push([message, bytes]);
+      this.#envelopes.push([message, bytes]);
       this.#transferred.push(bytes);
       return;
     }
     copy(chunks, this.#ring.bytes, start);
-    const last = this.#letters.at(-1);
+    const last = this.#envelopes.at(-1);
     if (last?.length === 3 && last[0] === message && last[2] === start) last[2] += length;
-    else this.#letters.push([message, start, start + length]);
+    else this.#envelopes.push([message, start, start + length]);
   }
 }
 
 /** Passes each message of the other thread's mailbox to `receiver`, and then releases its bytes. */
-export function receiveLetters<Message>(port: Port, incoming: SharedArrayBuffer, receiver: Receiver<Message>): void {
+export function receiveEnvelopes<Message>(port: Port, incoming: SharedArrayBuffer, receiver: Receiver<Message>): void {
   const ring = new SharedRing(incoming);
   const overwrites = process.env['SKARAB_OVERWRITE_RELEASED'] === '1';
-  port.on('message', (letters: Letter<Message>[] | Error) => {
+  port.on('message', (envelopes: Envelope<Message>[] | Error) => {
     // An uncaught error of the other thread: see `mailboxOfThread`.
-    if (letters instanceof Error) throw letters;
-    for (const letter of letters) {
-      if (letter.length === 3) {
-        const [message, start, end] = letter;
+    if (envelopes instanceof Error) throw envelopes;
+    for (const envelope of envelopes) {
+      if (envelope.length === 3) {
+        const [message, start, end] = envelope;
         receiver(message, ring.bytes.subarray(start, end));
         if (overwrites) ring.bytes.fill(OVERWRITTEN, start, end);
         ring.release(end);
       } else {
-        const [message, bytes] = letter;
+        const [message, bytes] = envelope;
         receiver(message, bytes === undefined ? NO_BYTES : Buffer.from(bytes));
         bytes?.transfer(0);
       }

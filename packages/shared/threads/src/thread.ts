@@ -2,7 +2,7 @@
 import type { Worker } from 'node:worker_threads';
 import { AssertionError, realTimers, StateError, stackOf, startThread } from '@skarab/base';
 import { SharedRing } from './core/shared-ring.ts';
-import { Mailbox, type Receiver, receiveLetters } from './mailbox.ts';
+import { Mailbox, type Receiver, receiveEnvelopes } from './mailbox.ts';
 
 const RING_BYTES = 4 * 1024 * 1024;
 
@@ -43,7 +43,7 @@ export class Thread<Sent, Received> implements ThreadLoad {
     this.name = name;
     this.#worker = startThread(entry, besideUrl, { name, workerData: rings });
     this.mailbox = new Mailbox(this.#worker, rings.toThread);
-    receiveLetters<Received>(this.#worker, rings.fromThread, (message, bytes) => {
+    receiveEnvelopes<Received>(this.#worker, rings.fromThread, (message, bytes) => {
       try {
         onMessage(message, bytes);
       } catch (error) {
@@ -90,7 +90,7 @@ export function mailboxOfThread<Sent, Received>(onMessage: Receiver<Received>): 
     if (isBroken || error instanceof AssertionError) throw error;
     parentPort!.postMessage(error instanceof Error ? error : new Error(String(error)));
   });
-  receiveLetters<Received>(parentPort!, toThread, (message, bytes) => {
+  receiveEnvelopes<Received>(parentPort!, toThread, (message, bytes) => {
     isBroken = true;
     onMessage(message, bytes);
     isBroken = false;

@@ -4,7 +4,7 @@ import type { TestBroker } from '@skarab/testing';
 import { startWorkerProcess, type WorkerProcess, workerProperties } from '../../../harness/connect/worker-process.ts';
 import { requireKafkaJvm } from '../../../harness/kafka-jvm/jvm.ts';
 import type { Postgres } from '../../../harness/postgres/postgres.ts';
-import { requireForeign, skarab } from '../../harness.ts';
+import { requireThirdParty, skarab } from '../../harness.ts';
 
 /** The configuration of a connector whose topic prefix, slot and publication are all called `name`. */
 export function sourceConfig(
@@ -37,7 +37,7 @@ export async function startWorker(
   const distribution = implementation === 'skarab' ? skarab : await requireKafkaJvm(t);
   if (distribution === undefined) return undefined;
   if (implementation === 'debezium') {
-    const software = await requireForeign(t, 'debezium');
+    const software = await requireThirdParty(t, 'debezium');
     if (software === undefined) return undefined;
     properties['plugin.path'] = software.debezium;
   }

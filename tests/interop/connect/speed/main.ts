@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describeFigures, type Figures, parseOptions, renderComparison, residentOf, selectByName } from '@skarab/bench';
+import { describeResults, type Results, parseOptions, renderComparison, residentOf, selectByName } from '@skarab/bench';
 import { Kafka } from '@skarab/client';
 import { Progress } from '@skarab/command-line';
 import { startWorkerProcess, type WorkerProcess, workerProperties } from '../../../harness/connect/worker-process.ts';
@@ -14,7 +14,7 @@ import { startDistantLink } from '../../../harness/distant-link.ts';
 import { requireKafkaJvm, startBrokerProcess } from '../../../harness/kafka-jvm/jvm.ts';
 import { Postgres } from '../../../harness/postgres/postgres.ts';
 import { type S3Server, startS3Server } from '../../../harness/s3/s3-server.ts';
-import { requireForeign, runProgram, skarab } from '../../harness.ts';
+import { requireThirdParty, runProgram, skarab } from '../../harness.ts';
 import type { ConnectCase, Stage } from './measure.ts';
 import { mirrorCases } from './mirror-cases.ts';
 import { sinkCases } from './sink-cases.ts';
@@ -29,7 +29,7 @@ const options = parseOptions(process.argv.slice(2), new Date());
 const systems = options.systems.filter((name) => name === 'skarab' || name === 'jvm');
 const progress = new Progress(process.stderr);
 const demand = { skip: (reason?: string) => assert.fail(reason) };
-const [jvm, software] = [(await requireKafkaJvm(demand))!, (await requireForeign(demand, 'debezium'))!];
+const [jvm, software] = [(await requireKafkaJvm(demand))!, (await requireThirdParty(demand, 'debezium'))!];
 const jdbcSink = await runProgram(join(import.meta.dirname, 'install-jdbc-sink'), [], { timeoutMs: 600_000 });
 assert.equal(jdbcSink.code, 0, jdbcSink.stderr);
 
@@ -68,10 +68,10 @@ function startWorker(system: string): Promise<WorkerProcess> {
 async function compare(
   title: string,
   names: readonly string[],
-  run: (system: string) => Promise<Figures>,
+  run: (system: string) => Promise<Results>,
 ): Promise<void> {
-  const runs = new Map(names.map((system) => [system, [] as Figures[]]));
-  for (let round = 0; round < options.effort.rounds; round++)
+  const runs = new Map(names.map((system) => [system, [] as Results[]]));
+  for (let round = 0; round < options.runSize.rounds; round++)
     for (const system of names) runs.get(system)!.push(await run(system));
   if (runs.size > 0) console.log(renderComparison(title, runs));
 }
@@ -95,7 +95,7 @@ for (const selected of selectByName(
   else await measure(title, selected as ConnectCase);
 }
 
-async function restart(system: string): Promise<Figures> {
+async function restart(system: string): Promise<Results> {
   await workers.get(system)!.stop();
   const startMs = performance.now();
   workers.set(system, await startWorker(system));
@@ -106,10 +106,10 @@ async function restart(system: string): Promise<Figures> {
 
 async function measure(title: string, one: ConnectCase): Promise<void> {
   const names = systems.filter((system) => system === 'skarab' || !one.isOursOnly);
-  const run = async (system: string): Promise<Figures> => {
-    const figures = await one.run(stage, workers.get(system)!, `run${++runCount}`);
-    progress.print(`${one.name} ${system}: ${describeFigures(figures)}`);
-    return figures;
+  const run = async (system: string): Promise<Results> => {
+    const results = await one.run(stage, workers.get(system)!, `run${++runCount}`);
+    progress.print(`${one.name} ${system}: ${describeResults(results)}`);
+    return results;
   };
   await one.prepare?.(stage);
   for (const system of one.isWarm || options.isQuick ? [] : names) {

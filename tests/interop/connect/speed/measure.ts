@@ -1,6 +1,6 @@
 /** What the cases of Connect's benchmark share: their surroundings, and the measurement of one run. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cpuSecondsOf, type Figures, resetPeak, residentOf } from '@skarab/bench';
+import { cpuSecondsOf, type Results, resetPeak, residentOf } from '@skarab/bench';
 import type { Admin, Kafka } from '@skarab/client';
 import type { WorkerProcess } from '../../../harness/connect/worker-process.ts';
 import type { Postgres } from '../../../harness/postgres/postgres.ts';
@@ -27,7 +27,7 @@ export interface ConnectCase {
   readonly isWarm?: true;
   prepare?(stage: Stage): Promise<void>;
   /** `name` is new for each run, and serves for its connector, slot and topics. */
-  run(stage: Stage, worker: WorkerProcess, name: string): Promise<Figures>;
+  run(stage: Stage, worker: WorkerProcess, name: string): Promise<Results>;
 }
 
 const MAX_RUN_MS = 8000;
@@ -41,7 +41,7 @@ export async function throughput(
   name: string,
   total: number,
   progress: () => Promise<number>,
-): Promise<Figures> {
+): Promise<Results> {
   resetPeak(worker.pid);
   await worker.rest.reaches(name, 'RUNNING');
   const [before, startCpu] = [await progress(), cpuSecondsOf(worker.pid)!];

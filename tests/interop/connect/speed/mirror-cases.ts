@@ -38,11 +38,11 @@ function mirrorCase(name: string, compression: 'none' | 'lz4', partitions: numbe
         // Otherwise the JVM would store the records without compression.
         'producer.override.compression.type': compression,
       });
-      const figures = await throughput(worker, alias, FACTOR * stage.count, () =>
+      const results = await throughput(worker, alias, FACTOR * stage.count, () =>
         recordsIn(stage, `${alias}.${name}`, partitions),
       );
       await remove(stage, worker, alias, `${alias}.${name}`);
-      return figures;
+      return results;
     },
   };
 }

@@ -52,11 +52,11 @@ const postgresSink: ConnectCase = {
     });
     const progress = async (): Promise<number> =>
       Number((await session.query(`select max(id) from ${name}`)).rows[0].max);
-    const figures = await throughput(worker, name, stage.count, progress);
+    const results = await throughput(worker, name, stage.count, progress);
     await remove(stage, worker, name);
     await session.query(`drop table ${name}`);
     await session.end();
-    return figures;
+    return results;
   },
 };
 
@@ -80,9 +80,9 @@ function s3Case(format: string): ConnectCase {
         'flush.size': String(FILE_RECORDS),
       });
       const progress = async (): Promise<number> => FILE_RECORDS * (await s3.keys(`${name}/${TOPIC}/`)).length;
-      const figures = await throughput(worker, name, stage.count, progress);
+      const results = await throughput(worker, name, stage.count, progress);
       await remove(stage, worker, name);
-      return figures;
+      return results;
     },
   };
 }

@@ -63,9 +63,9 @@ export const sourceCases: readonly ConnectCase[] = [
     },
     async run(stage, worker, name) {
       await start(stage, worker, name, 'orders');
-      const figures = await throughput(worker, name, stage.count, () => recordsIn(stage, `${name}.public.orders`));
+      const results = await throughput(worker, name, stage.count, () => recordsIn(stage, `${name}.public.orders`));
       await end(stage, worker, name, 'orders');
-      return figures;
+      return results;
     },
   },
   {
@@ -80,9 +80,9 @@ export const sourceCases: readonly ConnectCase[] = [
       );
       await worker.rest.call('PUT', `/connectors/${name}/resume`);
       const progress = async (): Promise<number> => (await recordsIn(stage, `${name}.public.${name}`)) - before;
-      const figures = await throughput(worker, name, stage.count, progress);
+      const results = await throughput(worker, name, stage.count, progress);
       await end(stage, worker, name, name);
-      return figures;
+      return results;
     },
   },
   {

@@ -1,6 +1,6 @@
 /** The cases of the console's benchmark. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cpuSecondsOf, type Figures, resetPeak, residentOf } from '@skarab/bench';
+import { cpuSecondsOf, type Results, resetPeak, residentOf } from '@skarab/bench';
 import { Kafka } from '@skarab/client';
 import type { Page } from 'playwright-core';
 import { type Program, startProgram } from './program.ts';
@@ -15,7 +15,7 @@ export interface Stage {
 interface ConsoleCase {
   readonly name: string;
   readonly about: string;
-  run(stage: Stage): Promise<Figures[]>;
+  run(stage: Stage): Promise<Results[]>;
 }
 
 const DEV = 'dev --temporary --listen-addr 127.0.0.1:0';
@@ -26,8 +26,8 @@ const LIVE_MS = 5000;
 const startConsole = ({ found }: Program): Promise<Program> =>
   startProgram(`console --bootstrap-server ${found} --listen-addr 127.0.0.1:0`, /(http:\/\/[\d.:]+)/);
 
-async function repeated(rounds: number, measure: () => Promise<Figures>): Promise<Figures[]> {
-  const all: Figures[] = [];
+async function repeated(rounds: number, measure: () => Promise<Results>): Promise<Results[]> {
+  const all: Results[] = [];
   while (all.length < rounds) all.push(await measure());
   return all;
 }
@@ -46,19 +46,19 @@ const start: ConsoleCase = {
   about: 'skarab dev until its greeting',
   run: ({ rounds }) =>
     repeated(3 * rounds, async () => {
-      const figures: Record<string, number> = {};
+      const results: Record<string, number> = {};
       for (const option of [' --no-console', '', ' --all', ' --all --demo']) {
         await using dev = await startProgram(DEV + option, option.includes('no-') ? BROKER : /console is at (\S+)\./);
-        figures[`dev${option}: ms`] = dev.startMs;
+        results[`dev${option}: ms`] = dev.startMs;
         if (option.includes('--all')) {
           const startMs = performance.now();
           await (await fetch(`${dev.found}/api/clusters/dev/topics`)).text();
-          figures[`dev${option}: ms for the first visitor`] = performance.now() - startMs;
+          results[`dev${option}: ms for the first visitor`] = performance.now() - startMs;
         }
         await sleep(option.includes('--demo') ? 3000 : 0);
-        figures[`dev${option}: MiB`] = residentOf(dev.pid)!.peakMiB;
+        results[`dev${option}: MiB`] = residentOf(dev.pid)!.peakMiB;
       }
-      return figures;
+      return results;
     }),
 };
 
@@ -90,14 +90,14 @@ const pages: ConsoleCase = {
       brokers: ['/brokers', 'Leader'],
     };
     return await repeated(rounds, async () => {
-      const figures: Record<string, number> = {};
+      const results: Record<string, number> = {};
       for (const [name, [path, ...texts]] of Object.entries(views)) {
         await page.goto('about:blank');
         // The console shares its results for two seconds.
         await sleep(3000);
-        figures[name] = await timeToShow(page, `${server.found}/#/kafka${path}`, ...texts);
+        results[name] = await timeToShow(page, `${server.found}/#/kafka${path}`, ...texts);
       }
-      return { ...figures, "the console's MiB at the peak": residentOf(server.pid)!.peakMiB };
+      return { ...results, "the console's MiB at the peak": residentOf(server.pid)!.peakMiB };
     });
   },
 };
@@ -117,14 +117,14 @@ const search: ConsoleCase = {
     const total = (1_000_000 * scale).toLocaleString('en');
     const filters = { text: { text: '"n0"' }, CEL: { cel: 'value.id == 0' } };
     return await repeated(rounds, async () => {
-      const figures: Record<string, number> = {};
+      const results: Record<string, number> = {};
       for (const [name, filter] of Object.entries(filters)) {
         resetPeak(server.pid);
         const url = `${server.found}/#/kafka/topics/large?${new URLSearchParams(filter)}`;
-        figures[`${name}: seconds`] = (await timeToShow(page, url, `${total} of ${total}`, 'key-number-0')) / 1000;
-        figures[`${name}: the console's MiB at the peak`] = residentOf(server.pid)!.peakMiB;
+        results[`${name}: seconds`] = (await timeToShow(page, url, `${total} of ${total}`, 'key-number-0')) / 1000;
+        results[`${name}: the console's MiB at the peak`] = residentOf(server.pid)!.peakMiB;
       }
-      return figures;
+      return results;
     });
   },
 };

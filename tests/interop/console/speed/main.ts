@@ -14,6 +14,6 @@ page.setDefaultTimeout(120_000);
 for (const selected of selectByName(CASES, options.scenarios ?? ['*'])) {
   const title = `${selected.name}: ${selected.about}`;
   progress.print(title);
-  const runs = await selected.run({ page, rounds: options.effort.rounds, scale: options.isQuick ? 0.1 : 1 });
+  const runs = await selected.run({ page, rounds: options.runSize.rounds, scale: options.isQuick ? 0.1 : 1 });
   console.log(renderComparison(title, new Map([['skarab', runs]])));
 }

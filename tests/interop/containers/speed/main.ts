@@ -12,8 +12,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   connectWhenReady,
-  describeFigures,
-  type Figures,
+  describeResults,
+  type Results,
   parseOptions,
   renderComparison,
   residentIn,
@@ -32,7 +32,7 @@ import { Podman } from '../../../harness/containers/podman.ts';
 import { requireKafkaJvm } from '../../../harness/kafka-jvm/jvm.ts';
 import { freePorts } from '../../../harness/ports.ts';
 import { builtExecutable, builtOnce } from '../../../harness/release.ts';
-import { requireForeign } from '../../harness.ts';
+import { requireThirdParty } from '../../harness.ts';
 import { IMAGE } from '../harness.ts';
 import { JVM_IMAGE, jvmImage } from './jvm-image.ts';
 
@@ -78,7 +78,7 @@ async function buildImages(directory: string): Promise<void> {
     );
     return layer;
   };
-  const sizesOf = (layers: readonly Layer[]): Figures => ({
+  const sizesOf = (layers: readonly Layer[]): Results => ({
     'MB compressed': layers.reduce((sum, { descriptor }) => sum + descriptor.size, 0) / 1e6,
     'MB unpacked': layers.reduce((sum, layer) => sum + unpackedBytes.get(layer)!, 0) / 1e6,
   });
@@ -119,7 +119,7 @@ async function startContainer(image: string, env: Environment): Promise<RunningN
   };
 }
 
-async function measure(start: (env: Environment) => Promise<RunningNode>): Promise<Figures> {
+async function measure(start: (env: Environment) => Promise<RunningNode>): Promise<Results> {
   const [port, controllerPort] = (await freePorts(2)) as [number, number];
   const address = { host: '127.0.0.1', port };
   const startedAtMs = performance.now();
@@ -142,15 +142,15 @@ async function measure(start: (env: Environment) => Promise<RunningNode>): Promi
 }
 
 exitOnSignals();
-const { effort } = parseOptions(process.argv.slice(2), new Date());
+const { runSize } = parseOptions(process.argv.slice(2), new Date());
 const progress = new Progress(process.stderr);
 const demand = { skip: (reason?: string) => assert.fail(reason) };
-for (const what of ['podman', 'debian'] as const) await requireForeign(demand, what);
+for (const what of ['podman', 'debian'] as const) await requireThirdParty(demand, what);
 const jvm = await requireKafkaJvm(demand);
 progress.print('building the executable and both images');
 const executable = await builtExecutable();
 const built = await builtOnce(`bench-images-${encodeURIComponent(jvm!.java)}`, buildImages);
-const sizes = JSON.parse(readFileSync(join(built, 'sizes.json'), 'utf8')) as Record<string, Figures>;
+const sizes = JSON.parse(readFileSync(join(built, 'sizes.json'), 'utf8')) as Record<string, Results>;
 await using podman = await Podman.start([join(built, 'skarab.tar'), join(built, 'jvm.tar')], { sharesNetwork: true });
 
 const systems = new Map([
@@ -158,13 +158,13 @@ const systems = new Map([
   ['image', (env: Environment) => startContainer(IMAGE, env)],
   ['JVM image', (env: Environment) => startContainer(JVM_IMAGE, env)],
 ]);
-const runs = new Map([...systems.keys()].map((name) => [name, [] as Figures[]]));
+const runs = new Map([...systems.keys()].map((name) => [name, [] as Results[]]));
 // Round 0 brings the files into the page cache, and does not count.
-for (let round = 0; round <= effort.lifeRounds; round++) {
+for (let round = 0; round <= runSize.lifeRounds; round++) {
   for (const [name, start] of systems) {
-    const figures = await measure(start);
-    progress.print(`round ${round} ${name}: ${describeFigures(figures)}`);
-    if (round > 0) runs.get(name)!.push({ ...sizes[name], ...figures });
+    const results = await measure(start);
+    progress.print(`round ${round} ${name}: ${describeResults(results)}`);
+    if (round > 0) runs.get(name)!.push({ ...sizes[name], ...results });
   }
 }
 console.log(

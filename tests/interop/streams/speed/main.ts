@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { mkdtempDisposableSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeFigures, type Figures, parseOptions, renderComparison, selectByName } from '@skarab/bench';
+import { describeResults, type Results, parseOptions, renderComparison, selectByName } from '@skarab/bench';
 import { Kafka } from '@skarab/client';
 import { Progress } from '@skarab/command-line';
 import { requireKafkaJvm, startBrokerProcess } from '../../../harness/kafka-jvm/jvm.ts';
@@ -41,18 +41,18 @@ const stage: Stage = {
   bootstrapServers,
   directory,
   isQuick: options.isQuick,
-  rounds: options.effort.rounds,
+  rounds: options.runSize.rounds,
   startMember: (system) => (system === 'jvm' ? startJavaMember(jvm) : startOurMember(program)),
 };
 
 for (const selected of selectByName([...throughputCases, ...liveCases], options.scenarios ?? ['*'])) {
   const title = `${selected.name}: ${selected.about}`;
-  const runs = new Map<string, Figures[]>();
+  const runs = new Map<string, Results[]>();
   progress.print(title);
   await selected.prepare?.(stage);
   for (const system of systems) {
     runs.set(system, await selected.run(stage, system));
-    for (const figures of runs.get(system)!) progress.print(`${selected.name} ${system}: ${describeFigures(figures)}`);
+    for (const results of runs.get(system)!) progress.print(`${selected.name} ${system}: ${describeResults(results)}`);
   }
   console.log(renderComparison(title, runs));
 }

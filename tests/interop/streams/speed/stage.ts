@@ -1,7 +1,7 @@
 /** What the cases of the benchmark share. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Figures, LineProcess } from '@skarab/bench';
+import type { Results, LineProcess } from '@skarab/bench';
 import type { Admin, Kafka } from '@skarab/client';
 import { PARTITIONS } from './inputs.ts';
 
@@ -21,7 +21,7 @@ export interface StreamsCase {
   /** Writes the input. */
   prepare?(stage: Stage): Promise<void>;
   /** Returns the figures of each round. */
-  run(stage: Stage, system: string): Promise<Figures[]>;
+  run(stage: Stage, system: string): Promise<Results[]>;
 }
 
 export interface Application extends AsyncDisposable {

@@ -1,6 +1,6 @@
 /** Cases in which one member works off a backlog: an input, or a changelog. */
 import assert from 'node:assert/strict';
-import { cpuSecondsOf, type Figures, type LineProcess, resetPeak, residentOf } from '@skarab/bench';
+import { cpuSecondsOf, type Results, type LineProcess, resetPeak, residentOf } from '@skarab/bench';
 import { untilDrained } from '../../../harness/streams/group-progress.ts';
 import { kilobytes, load, nexmark, PARTITIONS, texts } from './inputs.ts';
 import { newApplication, type Stage, type StreamsCase, TIMEOUT_MS, warmUpMs } from './stage.ts';
@@ -46,7 +46,7 @@ async function drain(
   member: LineProcess,
   topology: string,
   backlog: Backlog,
-): Promise<Figures> {
+): Promise<Results> {
   await using application = await newApplication(stage, system, topology, backlog.input);
   resetPeak(member.pid);
   const startSeconds = cpuSecondsOf(member.pid)!;
@@ -55,8 +55,8 @@ async function drain(
   await untilDrained(stage.admin, application.applicationId, backlog.topics);
   const [seconds, cpuSeconds] = [(performance.now() - startMs) / 1000, cpuSecondsOf(member.pid)! - startSeconds];
   const { peakMiB } = residentOf(member.pid)!;
-  const figures = await member.run('stop', {}, TIMEOUT_MS);
-  assert.ok(!Object.keys(figures).some((name) => name.includes('dropped.records')), 'records were dropped');
+  const results = await member.run('stop', {}, TIMEOUT_MS);
+  assert.ok(!Object.keys(results).some((name) => name.includes('dropped.records')), 'records were dropped');
   const ends = await stage.admin.listOffsets(
     Array.from({ length: PARTITIONS }, (_, partition) => ({ topic: application.output, partition })),
   );
@@ -78,7 +78,7 @@ function backlogCase(name: string, about: string, backlog: Backlog): StreamsCase
       const member = await stage.startMember(system);
       const endMs = performance.now() + warmUpMs(stage, system);
       while (performance.now() < endMs) await drain(stage, system, member, name, backlog);
-      const rounds: Figures[] = [];
+      const rounds: Results[] = [];
       while (rounds.length < stage.rounds) rounds.push(await drain(stage, system, member, name, backlog));
       await member.close();
       return rounds;
@@ -95,9 +95,9 @@ const slowCase: StreamsCase = {
     const backlog = SLOW[system as 'jvm'];
     await prepare(stage, backlog);
     const member = await stage.startMember(system);
-    const figures = await drain(stage, system, member, 'slow', backlog);
+    const results = await drain(stage, system, member, 'slow', backlog);
     await member.close();
-    return [{ 'records per second': figures['records per second']! }];
+    return [{ 'records per second': results['records per second']! }];
   },
 };
 
@@ -114,14 +114,14 @@ const restoreCase: StreamsCase = {
     const member = await stage.startMember(system);
     const [startMs, startSeconds] = [performance.now(), cpuSecondsOf(member.pid)!];
     await application.start(member);
-    const figures = {
+    const results = {
       seconds: (performance.now() - startMs) / 1000,
       'processor seconds': cpuSecondsOf(member.pid)! - startSeconds,
       'MiB at the peak': residentOf(member.pid)!.peakMiB,
     };
     await member.run('stop', {}, TIMEOUT_MS);
     await member.close();
-    return [figures];
+    return [results];
   },
 };
 

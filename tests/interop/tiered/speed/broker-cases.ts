@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Figures, resetPeak, residentOf } from '@skarab/bench';
+import { type Results, resetPeak, residentOf } from '@skarab/bench';
 import { MIB, RECORD_BYTES, type Stage, waitFor } from './stage.ts';
 
 export interface Effort {
@@ -18,13 +18,13 @@ export interface Effort {
 export interface BrokerCase {
   readonly name: string;
   readonly about: string;
-  run(stage: Stage, effort: Effort): Promise<Figures[]>;
+  run(stage: Stage, runSize: Effort): Promise<Results[]>;
 }
 
 const SEGMENTS = 4;
 const PRODUCE_RATE = 2000;
 
-const peakOf = ({ node }: Stage): Figures => ({ 'peak MiB': residentOf(node.pid!)!.peakMiB });
+const peakOf = ({ node }: Stage): Results => ({ 'peak MiB': residentOf(node.pid!)!.peakMiB });
 
 async function inRounds<Result>(rounds: number, run: (round: number) => Promise<Result>): Promise<Result[]> {
   const results: Result[] = [];
@@ -55,26 +55,26 @@ async function smallTopic(stage: Stage): Promise<string> {
   return 'small';
 }
 
-async function backlog(stage: Stage, effort: Effort): Promise<Figures[]> {
+async function backlog(stage: Stage, runSize: Effort): Promise<Results[]> {
   const { store, admin, node } = stage;
-  const topics = await oldTopics(stage, effort);
+  const topics = await oldTopics(stage, runSize);
   await admin.createTopics({ name: 'live', assignment: [[1]] });
   const measure = async (rate = PRODUCE_RATE) => {
     const [startMs, startCpu, startBytes] = [performance.now(), stage.cpuSeconds, store.receivedBytes];
-    const result = await stage.load('open-loop', 'live', { rate, linger: 0, follow: false, seconds: effort.seconds });
+    const result = await stage.load('open-loop', 'live', { rate, linger: 0, follow: false, seconds: runSize.seconds });
     assert.equal(result['failures'], 0);
     const [seconds, bytes] = [(performance.now() - startMs) / 1000, store.receivedBytes - startBytes];
     return { p99: result['ackP99Ms']!, copied: bytes / 1e6 / seconds, cores: (stage.cpuSeconds - startCpu) / seconds };
   };
   await smallTopic(stage);
-  await warmUp(effort, () => measure(5 * PRODUCE_RATE));
+  await warmUp(runSize, () => measure(5 * PRODUCE_RATE));
   execFileSync('sync');
-  const before = await inRounds(effort.rounds, () => measure());
+  const before = await inRounds(runSize.rounds, () => measure());
   resetPeak(node.pid!);
   const startBytes = store.receivedBytes;
   await stage.configure(topics, { 'remote.storage.enable': true });
   await waitFor('the first copy', async () => store.receivedBytes > startBytes + 32 * MIB);
-  const during = await inRounds(effort.rounds, () => measure());
+  const during = await inRounds(runSize.rounds, () => measure());
   return during.map(({ p99, copied, cores }, round) => ({
     'ms of p99 without copying': before[round]!.p99,
     'ms of p99 while copying': p99,
@@ -84,14 +84,14 @@ async function backlog(stage: Stage, effort: Effort): Promise<Figures[]> {
   }));
 }
 
-async function read(stage: Stage, effort: Effort): Promise<Figures[]> {
-  const topics = await oldTopics(stage, effort);
+async function read(stage: Stage, runSize: Effort): Promise<Results[]> {
+  const topics = await oldTopics(stage, runSize);
   await stage.moveToStore(topics);
-  const measure = async (topic: string): Promise<Figures> => {
+  const measure = async (topic: string): Promise<Results> => {
     execFileSync('sync');
     resetPeak(stage.node.pid!);
     const [startCpu, startRequests] = [stage.cpuSeconds, stage.store.counts['GET']!];
-    const records = (SEGMENTS * effort.segmentBytes) / RECORD_BYTES;
+    const records = (SEGMENTS * runSize.segmentBytes) / RECORD_BYTES;
     const { bytes, seconds } = await stage.load('consume', topic, { records });
     return {
       'MB/s': bytes! / 1e6 / seconds!,
@@ -100,13 +100,13 @@ async function read(stage: Stage, effort: Effort): Promise<Figures[]> {
       ...peakOf(stage),
     };
   };
-  await warmUp(effort, () => measure(topics.at(-1)!));
-  return inRounds(effort.rounds, (round) => measure(topics[round]!));
+  await warmUp(runSize, () => measure(topics.at(-1)!));
+  return inRounds(runSize.rounds, (round) => measure(topics[round]!));
 }
 
-async function firstRecord(stage: Stage): Promise<Figures[]> {
+async function firstRecord(stage: Stage): Promise<Results[]> {
   const topic = await smallTopic(stage);
-  const runs = await inRounds(15, async (segment): Promise<Figures> => {
+  const runs = await inRounds(15, async (segment): Promise<Results> => {
     await using consumer = stage.kafka.consumer({ autoOffsetReset: 'none' });
     await sleep(300);
     const startMs = performance.now();
@@ -118,11 +118,11 @@ async function firstRecord(stage: Stage): Promise<Figures[]> {
   return runs.slice(6);
 }
 
-async function addBroker(stage: Stage, effort: Effort): Promise<Figures[]> {
+async function addBroker(stage: Stage, runSize: Effort): Promise<Results[]> {
   const { admin, cluster } = stage;
-  const [tiered] = await oldTopics(stage, effort);
+  const [tiered] = await oldTopics(stage, runSize);
   await stage.moveToStore([tiered!]);
-  await stage.fill('local', SEGMENTS, effort.segmentBytes);
+  await stage.fill('local', SEGMENTS, runSize.segmentBytes);
   await cluster.node(2).start();
   execFileSync('sync');
   const assign = async (topic: string, replicas: number[]): Promise<void> => {
@@ -139,7 +139,7 @@ async function addBroker(stage: Stage, effort: Effort): Promise<Figures[]> {
     execFileSync('sync');
     return tookMs;
   };
-  const runs = await inRounds(effort.rounds + 1, async () => ({
+  const runs = await inRounds(runSize.rounds + 1, async () => ({
     'ms without tiering': await measure('local'),
     'ms with tiering': await measure(tiered!),
   }));

@@ -9,8 +9,8 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
-  describeFigures,
-  type Figures,
+  describeResults,
+  type Results,
   JvmInstallation,
   LineProcess,
   parseOptions,
@@ -20,7 +20,7 @@ import {
 import { Progress } from '@skarab/command-line';
 import { exitOnSignals } from '../../../harness/cluster/exit-on-signals.ts';
 import { requireKafkaJvm } from '../../../harness/kafka-jvm/jvm.ts';
-import { requireForeign, skarab } from '../../harness.ts';
+import { requireThirdParty, skarab } from '../../harness.ts';
 import { brokerCases } from './broker-cases.ts';
 import { startsWith } from './many-segments.ts';
 import { MIB, pluginSystem, Stage, type System } from './stage.ts';
@@ -32,7 +32,7 @@ const startCase = { name: 'start', about: 'Skarab starts with a million remote s
 exitOnSignals();
 // These are the flags of Kafka's own script.
 Object.assign(process.env, { KAFKA_HEAP_OPTS: '-Xms1G -Xmx1G', KAFKA_JVM_PERFORMANCE_OPTS: '' });
-const { scenarios, systems, isQuick, effort } = parseOptions(process.argv.slice(2), new Date());
+const { scenarios, systems, isQuick, runSize } = parseOptions(process.argv.slice(2), new Date());
 const selected = selectByName([...brokerCases, startCase], scenarios ?? ['*']);
 const cases = brokerCases.filter((one) => selected.includes(one));
 const progress = new Progress(process.stderr);
@@ -45,21 +45,21 @@ const driver = await LineProcess.start('the Java driver', await (await JvmInstal
 cleanUp.defer(() => driver.close());
 
 async function theirs(): Promise<System> {
-  return pluginSystem((await requireKafkaJvm(demand))!, (await requireForeign(demand, 'aiven'))!.aiven, directory);
+  return pluginSystem((await requireKafkaJvm(demand))!, (await requireThirdParty(demand, 'aiven'))!.aiven, directory);
 }
 
-const results = new Map(cases.map((one) => [one, new Map<string, Figures[]>()]));
+const results = new Map(cases.map((one) => [one, new Map<string, Results[]>()]));
 for (const system of cases.length === 0 ? [] : systems.filter((name) => name === 'skarab' || name === 'jvm')) {
   await using stage = await Stage.start(system === 'jvm' ? await theirs() : ours, driver);
   for (const one of cases) {
     progress.print(`${one.name} ${system}: ${one.about}`);
     const runs = await one.run(stage, {
-      rounds: effort.rounds,
+      rounds: runSize.rounds,
       segmentBytes: (isQuick ? 64 : 256) * MIB,
       seconds: isQuick ? 1 : 5,
       warmUpMs: isQuick ? 0 : WARM_UP_MS[system],
     });
-    for (const figures of runs) progress.print(`${one.name} ${system}: ${describeFigures(figures)}`);
+    for (const run of runs) progress.print(`${one.name} ${system}: ${describeResults(run)}`);
     results.get(one)!.set(system, runs);
   }
 }
@@ -69,5 +69,5 @@ if (selected.includes(startCase) && systems.includes('skarab')) {
   const title = `${startCase.name}: ${startCase.about}`;
   progress.print(title);
   await using stage = await Stage.start(ours, driver);
-  console.log(renderComparison(title, await startsWith(stage, 1_000_000, effort.lifeRounds)));
+  console.log(renderComparison(title, await startsWith(stage, 1_000_000, runSize.lifeRounds)));
 }

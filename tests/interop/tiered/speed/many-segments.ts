@@ -3,7 +3,7 @@ import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { randomUuid, systemRandom, type Uuid } from '@skarab/base';
-import { type Figures, residentOf } from '@skarab/bench';
+import { type Results, residentOf } from '@skarab/bench';
 import {
   encodeSegmentEvent,
   metadataPartitionOf,
@@ -55,7 +55,7 @@ async function moveLogs(dataDir: string, endOffset: number): Promise<void> {
 }
 
 /** Returns the runs with the snapshots, and one without them. */
-export async function startsWith(stage: Stage, segmentCount: number, rounds: number): Promise<Map<string, Figures[]>> {
+export async function startsWith(stage: Stage, segmentCount: number, rounds: number): Promise<Map<string, Results[]>> {
   const { node, kafka } = stage;
   const configs = { 'remote.storage.enable': true, 'retention.ms': -1 };
   const { topicId } = await stage.admin.createTopics({ name: TOPIC, partitions: PARTITIONS, configs });
@@ -64,7 +64,7 @@ export async function startsWith(stage: Stage, segmentCount: number, rounds: num
   await appendMetadata(stage, topicId, segmentCount / PARTITIONS);
   await node.stop();
   await moveLogs(node.dataDir, endOffset);
-  const start = async (): Promise<Figures> => {
+  const start = async (): Promise<Results> => {
     const startMs = performance.now();
     await node.start();
     const startedMs = performance.now() - startMs;
@@ -72,21 +72,21 @@ export async function startsWith(stage: Stage, segmentCount: number, rounds: num
     const queries = partitions.map((partition) => ({ topic: TOPIC, partition, at: 'latest-tiered' as const }));
     const isReady = async () => (await admin.listOffsets(queries)).every(({ offset }) => offset === endOffset - 1);
     await waitFor('the metadata to be read', isReady, 50);
-    const [readyMs, processorMs] = [performance.now() - startMs, 1000 * stage.cpuSeconds];
+    const [readyMs, cpuMs] = [performance.now() - startMs, 1000 * stage.cpuSeconds];
     await sleep(1000);
     const { nowMiB, peakMiB } = residentOf(node.pid!)!;
     await node.stop();
     return {
       'ms until local records are served': startedMs,
       'ms until remote records are served': readyMs,
-      'processor ms': processorMs,
+      'processor ms': cpuMs,
       'MiB a second later': nowMiB,
       'peak MiB': peakMiB,
     };
   };
   for (const name of await readdir(node.dataDir))
     if (name.startsWith('remote-log-metadata.')) await rm(join(node.dataDir, name));
-  const [fromTopic, fromSnapshots] = [[await start()], [] as Figures[]];
+  const [fromTopic, fromSnapshots] = [[await start()], [] as Results[]];
   for (let round = 0; round < rounds; round++) fromSnapshots.push(await start());
   return new Map(Object.entries({ snapshots: fromSnapshots, topic: fromTopic }));
 }

@@ -4,7 +4,7 @@
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { requireKafkaJvm } from '../../../harness/kafka-jvm/jvm.ts';
-import { requireForeign } from '../../../interop/harness.ts';
+import { requireThirdParty } from '../../../interop/harness.ts';
 import type { ClientName } from './options.ts';
 import { programClient } from './program-client.ts';
 import { rawClient } from './raw-client.ts';
@@ -24,7 +24,7 @@ const found: Readonly<Record<ClientName, (skip: Skip) => Promise<Client | undefi
     return programClient('java', { file: jvm.bin('kafka-run-class'), args: ['NumberWriter'], env });
   },
   'franz-go': async (skip) => {
-    const software = await requireForeign({ skip: (why) => skip(why ?? '') }, 'go');
+    const software = await requireThirdParty({ skip: (why) => skip(why ?? '') }, 'go');
     return software && programClient('franz-go', { file: software.go('numbers') });
   },
 };

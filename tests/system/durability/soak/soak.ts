@@ -214,8 +214,8 @@ export class Soak {
   #judgeLooks(): void {
     const looks = this.#looks.slice(Math.ceil(this.#looks.length * WARMUP));
     const third = Math.ceil(looks.length / 3);
-    const growthOf = (figureOf: (look: Look) => number): number => {
-      const median = (part: readonly Look[]): number => part.map(figureOf).sort((a, b) => a - b)[part.length >> 1]!;
+    const growthOf = (resultValue: (look: Look) => number): number => {
+      const median = (part: readonly Look[]): number => part.map(resultValue).sort((a, b) => a - b)[part.length >> 1]!;
       return median(looks.slice(-third)) - median(looks.slice(0, third));
     };
     const [heapMiB, handles] = [growthOf((look) => look.heapMiB), growthOf((look) => look.handles)];

@@ -1,7 +1,7 @@
 /** The admin client, which has every call of Java's interface `Admin`. */
 import { type CallLimits, limited } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
-import { ClientLife } from '../cluster/client-life.ts';
+import { ClientLifecycle } from '../cluster/client-lifecycle.ts';
 import type { TopicPartition } from '../core/consumer/assignment.ts';
 import type { OffsetToCommit } from '../producer/transaction.ts';
 import type { ApplicationMetric, ClientMetric } from '../telemetry/client-metrics.ts';
@@ -93,7 +93,7 @@ export interface AdminConfig {
  */
 export class Admin implements AsyncDisposable {
   readonly #context: ClientContext;
-  readonly #life: ClientLife;
+  readonly #lifecycle: ClientLifecycle;
   readonly #cluster: AdminCluster;
   readonly #timeoutMs: number;
 
@@ -101,7 +101,7 @@ export class Admin implements AsyncDisposable {
   constructor(context: ClientContext, config: AdminConfig) {
     const { cluster, settings } = context;
     this.#context = context;
-    this.#life = new ClientLife('admin client', context.clock);
+    this.#lifecycle = new ClientLifecycle('admin client', context.clock);
     // Otherwise, metadata requests would include every topic that was ever named.
     cluster.topicMaxIdleMs = settings.metadataMaxAgeMs;
     this.#cluster = new AdminCluster({ cluster, ...config });
@@ -366,7 +366,7 @@ export class Admin implements AsyncDisposable {
     await this.#each('cannot change the credentials of', changes, options, 'alterScramCredentials');
   }
 
-  /** Creates a token with which other clients can log in as its owner; see `DelegationTokenLogin`. */
+  /** Creates a token with which other clients can log in as its owner; see `DelegationTokenAuth`. */
   async createDelegationToken(options: NewDelegationToken & CallLimits = {}): Promise<DelegationToken> {
     checkFields('createDelegationToken', options);
     return await this.#one('cannot create a delegation token', options, 'createDelegationToken', options);
@@ -517,7 +517,7 @@ export class Admin implements AsyncDisposable {
    * Returns the ID by which the brokers know the metrics of this client. It never changes. Errors: ClientError; StateError without `metricsPush`.
    */
   async clientInstanceId({ timeoutMs = this.#timeoutMs, signal }: CallLimits = {}): Promise<string> {
-    this.#life.checkOpen();
+    this.#lifecycle.checkOpen();
     return await this.#context.clientInstanceId({ timeoutMs, signal });
   }
 
@@ -528,7 +528,7 @@ export class Admin implements AsyncDisposable {
 
   /** Pushes a metric of the application to brokers that request it (KIP-1076). */
   registerMetricForSubscription(metric: ApplicationMetric): void {
-    this.#life.checkOpen();
+    this.#lifecycle.checkOpen();
     this.#context.metrics.register(metric);
   }
 
@@ -539,7 +539,7 @@ export class Admin implements AsyncDisposable {
 
   /** Closes the connections. Calls in progress fail, and later ones throw a StateError. */
   close(): Promise<void> {
-    return this.#life.close(0, { finish: async () => {}, end: () => this.#context.close() });
+    return this.#lifecycle.close(0, { finish: async () => {}, end: () => this.#context.close() });
   }
 
   /** Calls `close` at the end of a block with `await using`. */
@@ -566,7 +566,7 @@ export class Admin implements AsyncDisposable {
     name: Name,
     ...args: ArgumentsOf<Name>
   ): Promise<ResultOf<Name>> {
-    this.#life.checkOpen();
+    this.#lifecycle.checkOpen();
     const cluster = this.#cluster.limited(limits);
     const timeoutMs = Math.ceil(cluster.remainingMs);
     const call = { what, timeoutMs, signal: limits.signal, clock: this.#context.clock };

@@ -34,7 +34,7 @@ export interface Endpoint {
 }
 
 /** The dependencies that clients get from outside. Tests and simulations replace the dialer, the clock and the randomness. */
-export interface Surroundings {
+export interface ClientEnvironment {
   /** Opens connections. If this is set, `tls` is ignored. */
   readonly dialer?: Dialer | undefined;
   /** Supplies the time and the timers, so that a simulation can replace them. Default: the system's clock. */
@@ -74,9 +74,9 @@ export function openContext(
   endpoint: Endpoint,
   settings: ConnectionSettings,
   { kind, resource, createsTopics }: ClientDescription,
-  surroundings: Surroundings,
+  environment: ClientEnvironment,
 ): ClientContext {
-  const { clock = systemClock, random = systemRandom, logger = silentLogger, tracing } = surroundings;
+  const { clock = systemClock, random = systemRandom, logger = silentLogger, tracing } = environment;
   const { bootstrap, seen, dialer, sasl } = endpoint;
   const metrics = new ClientMetrics(kind, clock);
   const cluster = new ClusterClient({

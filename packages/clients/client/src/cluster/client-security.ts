@@ -36,7 +36,7 @@ export interface TlsOptions {
 }
 
 /** Logs in with a user name and a password. */
-export interface PasswordLogin {
+export interface PasswordAuth {
   /** PLAIN sends the password itself, so use it only with TLS. SCRAM proves the password without sending it. */
   readonly mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
   /** The name of the user, without `User:`. */
@@ -46,7 +46,7 @@ export interface PasswordLogin {
 }
 
 /** Logs in as the owner of a delegation token, which `Admin.createDelegationToken` returns. */
-export interface DelegationTokenLogin {
+export interface DelegationTokenAuth {
   /** Tokens log in by SCRAM. Choose a mechanism that the listener has enabled. */
   readonly mechanism: 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
   /** `hmac` may be in base64. */
@@ -54,7 +54,7 @@ export interface DelegationTokenLogin {
 }
 
 /** Logs in with OAuth bearer tokens that the application supplies. */
-export interface TokenLogin {
+export interface OAuthTokenAuth {
   /** Sends the token itself, so use it only with TLS. */
   readonly mechanism: 'OAUTHBEARER';
   /** Returns a valid token. Called for each connection, and again before the session of a connection expires. */
@@ -62,7 +62,7 @@ export interface TokenLogin {
 }
 
 /** Logs in with OAuth client credentials. The client requests tokens from the identity provider, and replaces them before they expire. */
-export interface ClientCredentialsLogin {
+export interface ClientCredentialsAuth {
   /** Sends the token itself, so use it only with TLS. */
   readonly mechanism: 'OAUTHBEARER';
   /** The URL of the token endpoint. */
@@ -92,10 +92,10 @@ export interface KerberosOptions {
 
 /** How clients log in. For a mechanism that is not listed here, pass your own `SaslClient`. */
 export type SaslOptions =
-  | PasswordLogin
-  | DelegationTokenLogin
-  | TokenLogin
-  | ClientCredentialsLogin
+  | PasswordAuth
+  | DelegationTokenAuth
+  | OAuthTokenAuth
+  | ClientCredentialsAuth
   | KerberosOptions
   | SaslClient;
 
@@ -173,7 +173,7 @@ export function saslClientOf(sasl: SaslOptions): SaslClient {
   return scramClient({ mechanism, user, password, isToken, random: systemRandom });
 }
 
-function tokenCredentials({ delegationToken: { tokenId, hmac } }: DelegationTokenLogin): {
+function tokenCredentials({ delegationToken: { tokenId, hmac } }: DelegationTokenAuth): {
   username: string;
   password: string;
 } {

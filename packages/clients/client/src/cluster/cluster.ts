@@ -17,14 +17,14 @@ import {
   type Endpoint,
   openContext,
   parseBootstrapServers,
-  type Surroundings,
+  type ClientEnvironment,
 } from './client-context.ts';
 import { dialerOf, type SaslOptions, saslClientOf, type TlsOptions } from './client-security.ts';
 
 type Servers = string | readonly string[];
 
 /** The options of `new Kafka()`: where the cluster is, how to log in, and the connection settings that all its clients share. */
-export interface KafkaOptions extends ConnectionOptions, Surroundings {
+export interface KafkaOptions extends ConnectionOptions, ClientEnvironment {
   /**
    * Some brokers as HOST:PORT, in a list or separated by commas. The client finds the others. A function is called before a client's first connection,
    * and again whenever no broker can be reached.
@@ -47,7 +47,7 @@ const TABLES = [connectionSettings, producerSettings, consumerSettings];
  */
 export class Cluster {
   #endpoint: Endpoint;
-  readonly #surroundings: Surroundings;
+  readonly #environment: ClientEnvironment;
   /** The defaults of all clients that this object creates. */
   #options: Readonly<Record<string, unknown>>;
 
@@ -64,7 +64,7 @@ export class Cluster {
       dialer,
       sasl: sasl && saslClientOf(sasl),
     };
-    this.#surroundings = { clock, random, logger, tracing };
+    this.#environment = { clock, random, logger, tracing };
     this.#options = common;
   }
 
@@ -78,13 +78,13 @@ export class Cluster {
       options: KafkaOptions,
     ) => Self,
     properties: JavaProperties,
-    surroundings: Surroundings = {},
+    environment: ClientEnvironment = {},
   ): Self {
     const { bootstrapServers, security, options } = translateProperties(properties, TABLES);
     parseBootstrapServers(bootstrapServers, 'bootstrap.servers');
-    const cluster = new this({ bootstrapServers, ...surroundings });
+    const cluster = new this({ bootstrapServers, ...environment });
     const { dialer, sasl } = clientSecurity(security);
-    cluster.#endpoint = { ...cluster.#endpoint, dialer: surroundings.dialer ?? dialer, sasl };
+    cluster.#endpoint = { ...cluster.#endpoint, dialer: environment.dialer ?? dialer, sasl };
     cluster.#options = options;
     return cluster;
   }
@@ -105,7 +105,7 @@ export class Cluster {
     const [name] = security.keys();
     if (name !== undefined) throw new ConfigError(name, null, '', `${name} needs bootstrap.servers beside it`);
     const Self = this.constructor as new (options: KafkaOptions) => this;
-    const cluster = new Self({ bootstrapServers: [], ...this.#surroundings });
+    const cluster = new Self({ bootstrapServers: [], ...this.#environment });
     cluster.#endpoint = this.#endpoint;
     cluster.#options = { ...this.#options, ...options };
     return cluster;
@@ -114,7 +114,7 @@ export class Cluster {
   /** Returns the same cluster, with the same options, for clients with another login. Errors: `ConfigError`. */
   withLogin(sasl: SaslOptions): this {
     const Self = this.constructor as new (options: KafkaOptions) => this;
-    const cluster = new Self({ bootstrapServers: [], ...this.#surroundings });
+    const cluster = new Self({ bootstrapServers: [], ...this.#environment });
     cluster.#endpoint = { ...this.#endpoint, sasl: saslClientOf(sasl) };
     cluster.#options = this.#options;
     return cluster;
@@ -126,7 +126,7 @@ export class Cluster {
    */
   withProperties(properties: JavaProperties): this {
     const Self = this.constructor as new (options: KafkaOptions) => this;
-    const cluster = Cluster.fromProperties.call(Self, properties, this.#surroundings) as this;
+    const cluster = Cluster.fromProperties.call(Self, properties, this.#environment) as this;
     if (JSON.stringify(cluster.#endpoint.bootstrap) === JSON.stringify(this.#endpoint.bootstrap))
       cluster.shareBrokers(this.#endpoint.seen);
     return cluster;
@@ -169,6 +169,6 @@ export class Cluster {
       controllers === undefined
         ? this.#endpoint
         : { ...this.#endpoint, bootstrap: controllers, seen: { addresses: [] } };
-    return openContext(endpoint, settings, description, this.#surroundings);
+    return openContext(endpoint, settings, description, this.#environment);
   }
 }

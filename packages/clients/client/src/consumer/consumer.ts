@@ -21,7 +21,7 @@ import { BatchIterator, RecordIterator } from './record-iterator.ts';
 import { RecordSupply } from './record-supply.ts';
 
 /** An offset, the first record from a time on, or one end of the log. */
-export type Place = number | Date | 'earliest' | 'latest';
+export type SeekTarget = number | Date | 'earliest' | 'latest';
 
 /** How far a consumer has come in one partition. */
 export interface PartitionPosition extends TopicPartition {
@@ -126,7 +126,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
    * Errors: ClientError if the offset is not found in time, although the consumer keeps looking for it. StateError if the consumer does not have the
    * partitions, as with a group member before its first loop.
    */
-  async seek(place: Place, partitions?: readonly TopicPartition[], limits?: CallLimits): Promise<void> {
+  async seek(place: SeekTarget, partitions?: readonly TopicPartition[], limits?: CallLimits): Promise<void> {
     if (typeof place === 'number') checkInteger('offset', place);
     else timestampOf(place);
     const chosen = this.#chosen(partitions);
@@ -166,18 +166,18 @@ export class Consumer<Key = Buffer, Value = Buffer>
 
   /** Looks up the offsets of a time or of an end of the log, without moving the position. Default: in all assigned partitions. Errors: ClientError. */
   async offsetsAt(
-    place: Exclude<Place, number>,
+    place: Exclude<SeekTarget, number>,
     partitions?: readonly TopicPartition[],
     limits?: CallLimits,
   ): Promise<OffsetToCommit[]> {
-    this.#supply.life.checkNotClosed();
+    this.#supply.lifecycle.checkNotClosed();
     const chosen = partitions ?? this.assignment;
     return offsetsOf(chosen, await this.#supply.lookup.find(chosen, timestampOf(place), limits));
   }
 
   /** Returns the committed offsets of the group, without partitions that have none. Errors: ClientError. */
   async committed(partitions?: readonly TopicPartition[], limits?: CallLimits): Promise<OffsetToCommit[]> {
-    this.#supply.life.checkNotClosed();
+    this.#supply.lifecycle.checkNotClosed();
     const chosen = partitions ?? this.assignment;
     const found = await this.#supply.commits.groupOffsets.fetch(chosen, this.#timeOf(limits));
     return offsetsOf(chosen, found);
@@ -191,8 +191,8 @@ export class Consumer<Key = Buffer, Value = Buffer>
     what?: ConsumerRecord<Key, Value> | ConsumerBatch<Key, Value> | readonly OffsetToCommit[],
     limits?: CallLimits,
   ): Promise<void> {
-    const { commits, assignment, life } = this.#supply;
-    life.checkNotClosed();
+    const { commits, assignment, lifecycle } = this.#supply;
+    lifecycle.checkNotClosed();
     const time = this.#timeOf(limits);
     if (what === undefined) return await commits.commitDone(assignment, time);
     if (what instanceof ConsumerRecord) return await commits.commit([what.next], time, false, what.lifetime);
@@ -262,8 +262,8 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   #chosen(partitions: readonly TopicPartition[] | undefined): AssignedPartition[] {
-    const { assignment, life } = this.#supply;
-    life.checkNotClosed();
+    const { assignment, lifecycle } = this.#supply;
+    lifecycle.checkNotClosed();
     if (partitions === undefined) return [...assignment];
     return partitions.map((partition) => assignment.require(partition));
   }
@@ -284,7 +284,7 @@ function checkOffsets(offsets: readonly OffsetToCommit[]): void {
   }
 }
 
-function timestampOf(place: Exclude<Place, number>): number {
+function timestampOf(place: Exclude<SeekTarget, number>): number {
   if (place === 'latest') return LATEST;
   if (place === 'earliest') return EARLIEST;
   // Avoid `instanceof Date`, which fails under test runners that run code in their own VM context.

@@ -6,7 +6,7 @@ import { runInNewContext } from 'node:vm';
 import type { Delivery } from '../core/consumer/assigned-partition.ts';
 import { HandlerPool } from './handler-pool.ts';
 import type { RecordSupply } from './record-supply.ts';
-import { WorkInHand } from './work-in-hand.ts';
+import { InProgressWork } from './in-progress-work.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -22,7 +22,7 @@ test('needs no memory for the records that it has handled', async () => {
     mayContinue: ({ records, done }: Delivery) => done < records.length,
     finish: () => ++finished === count && handled.resolve(),
     slice: {},
-    inHand: new WorkInHand(),
+    inHand: new InProgressWork(),
     checkReadable: () => {},
   };
   collectGarbage();
@@ -44,7 +44,7 @@ function supplyOf(count: number): RecordSupply {
     mayContinue: () => true,
     finish: () => {},
     slice: {},
-    inHand: new WorkInHand(),
+    inHand: new InProgressWork(),
     checkReadable: () => {},
   };
   return supply as unknown as RecordSupply;

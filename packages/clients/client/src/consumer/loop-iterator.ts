@@ -6,7 +6,7 @@
  */
 import { StateError } from '@skarab/base';
 import { readerOf } from './callers.ts';
-import type { Worker } from './work-in-hand.ts';
+import type { Worker } from './in-progress-work.ts';
 
 const END: IteratorReturnResult<undefined> = Object.freeze({ done: true, value: undefined });
 

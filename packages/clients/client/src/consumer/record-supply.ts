@@ -6,7 +6,7 @@ import { StateError, TimeSlice } from '@skarab/base';
 import { CoordinatorChannel, CoordinatorType } from '@skarab/connections';
 import { type ClientError, clientError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
-import { ClientLife } from '../cluster/client-life.ts';
+import { ClientLifecycle } from '../cluster/client-lifecycle.ts';
 import { KeepAlive } from '../cluster/keep-alive.ts';
 import { AssignedPartition, type Delivery } from '../core/consumer/assigned-partition.ts';
 import { Assignment, nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
@@ -24,15 +24,15 @@ import { positionResets } from './position-resets.ts';
 import { prepare } from './record-preparation.ts';
 import { StartingPositions } from './starting-positions.ts';
 import { Subscription } from './subscription.ts';
-import { type Worker, WorkInHand } from './work-in-hand.ts';
+import { type Worker, InProgressWork } from './in-progress-work.ts';
 
 /** How long the application may work on fetched records before heartbeats and responses get a turn of the event loop. */
 const SLICE_MS = 20;
 
 export class RecordSupply {
   readonly assignment: Assignment = new Assignment();
-  readonly inHand: WorkInHand = new WorkInHand();
-  readonly life: ClientLife;
+  readonly inHand: InProgressWork = new InProgressWork();
+  readonly lifecycle: ClientLifecycle;
   readonly listeners: PartitionListeners;
   readonly subscription: Subscription;
   readonly commits: Commits;
@@ -68,7 +68,7 @@ export class RecordSupply {
     this.#telemetry = telemetry;
     this.#loop = loop;
     this.#keepAlive = new KeepAlive(clock);
-    this.life = new ClientLife('consumer', clock);
+    this.lifecycle = new ClientLifecycle('consumer', clock);
     this.slice = new TimeSlice(clock, SLICE_MS);
     this.lookup = new OffsetLookup(context, { isolationLevel, timeoutMs });
     this.commits = new Commits(settings, { context, assignment, telemetry, offsets });
@@ -113,13 +113,13 @@ export class RecordSupply {
 
   /** Call this when a loop begins. Errors: StateError once `close` has been called, unless the signal has aborted: loops are then just empty. */
   checkReadable(): void {
-    if (this.#config.signal?.aborted !== true) this.life.checkOpen();
+    if (this.#config.signal?.aborted !== true) this.lifecycle.checkOpen();
   }
 
   /** Replaces the subscription. Errors: StateError without a `groupId`, and while the consumer has partitions from `assign`. */
   subscribe(topics: Topics): void {
     const { subscription } = this;
-    this.life.checkOpen();
+    this.lifecycle.checkOpen();
     if (subscription.groupMetadata === undefined)
       throw new StateError('subscribe() requires a groupId; use assign() to read without a group');
     if (!subscription.isMember && this.assignment.size > 0)
@@ -130,7 +130,7 @@ export class RecordSupply {
 
   /** Reads exactly these partitions, without the group's assignment. Errors: StateError if the consumer has topics. */
   assign(partitions: readonly TopicPartition[]): AssignedPartition[] {
-    this.life.checkOpen();
+    this.lifecycle.checkOpen();
     if (this.subscription.isMember || this.subscription.hasTopics)
       throw new StateError('the group assigns the partitions of this consumer: create one without topics for assign()');
     const wanted = new Set(partitions.map(nameOf));
@@ -219,12 +219,12 @@ export class RecordSupply {
     this.stop();
     this.inHand.exempt(callers);
     this.listeners.exemptCaller();
-    return this.life.close(timeoutMs, { finish: () => this.#leave(timeoutMs), end: () => this.#end() });
+    return this.lifecycle.close(timeoutMs, { finish: () => this.#leave(timeoutMs), end: () => this.#end() });
   }
 
   /** Returns the current stalls. */
   stalls(): Stall[] {
-    return this.life.isClosed ? [] : this.#watch.stalls.current(this.#context.clock.monotonicMs());
+    return this.lifecycle.isClosed ? [] : this.#watch.stalls.current(this.#context.clock.monotonicMs());
   }
 
   /** Starts reading. Joins the group if the consumer has topics. */
@@ -237,7 +237,7 @@ export class RecordSupply {
 
   async #leave(timeoutMs: number): Promise<void> {
     await this.inHand.finished(this.#context.clock, timeoutMs);
-    if (this.life.isClosed) return;
+    if (this.lifecycle.isClosed) return;
     // A member commits when it gives its partitions back.
     if (!this.subscription.isMember) await this.commits.commitAutomatically(this.assignment);
     await this.subscription.leave();

@@ -3,7 +3,7 @@ import { type KafkaError, StateError } from '@skarab/base';
 import { ClientError } from '../client-error.ts';
 import type { CallLimits } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
-import { ClientLife } from '../cluster/client-life.ts';
+import { ClientLifecycle } from '../cluster/client-lifecycle.ts';
 import { Sender, type SettledBatch } from '../core/producer/sender.ts';
 import type { ClientMetric } from '../telemetry/client-metrics.ts';
 import { ProducerTelemetry } from '../telemetry/producer-telemetry.ts';
@@ -23,7 +23,7 @@ import {
 import type { Entry, RecordDelivery } from './record-entry.ts';
 import { RecordIntake, type Serializers, type Turn } from './record-intake.ts';
 import { SendDelivery } from './send-delivery.ts';
-import { tiedDeliveries } from './tied-deliveries.ts';
+import { tiedDeliveries } from './grouped-deliveries.ts';
 import type { OpenTransaction, Transaction } from './transaction.ts';
 import { handleOfCurrent, type TransactionHandle, withoutEnd } from './transaction-handle.ts';
 import { Transactions } from './transactions.ts';
@@ -65,7 +65,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   #drains: (() => void)[] = [];
   #flushes: Flush[] = [];
   readonly #failures: WriteFailures;
-  readonly #life: ClientLife;
+  readonly #lifecycle: ClientLifecycle;
   /** The promise that all concurrent calls of `close` share. */
   #closeOutcome: Promise<void> | undefined;
   #isIdentifying = false;
@@ -75,7 +75,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   constructor(context: ClientContext, config: ProducerConfig) {
     this.#context = context;
     this.#config = config;
-    this.#life = new ClientLife('producer', context.clock);
+    this.#lifecycle = new ClientLifecycle('producer', context.clock);
     this.#failures = new WriteFailures(config.onError, context.logger);
     this.#sender = new Sender(config.sender, context.cluster.metadata, context.random);
     this.#intake = new RecordIntake(config.intake, context, this.#sender, () => this.#loop.schedule());
@@ -97,7 +97,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
         settled: () => this.#settled(),
         dropUnsent: (error) => this.#dropUnsent(error),
         schedule: () => this.#loop.schedule(),
-        checkOpen: () => this.#life.checkOpen(),
+        checkOpen: () => this.#lifecycle.checkOpen(),
       });
     if (config.signal?.aborted === true) this.#onAbort();
   }
@@ -174,7 +174,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
 
   /** Resolves when there is room for more records, or the producer is closed. */
   drained(): Promise<void> {
-    if (this.#buffered() < this.#fullAtBytes || this.#life.isClosed) return Promise.resolve();
+    if (this.#buffered() < this.#fullAtBytes || this.#lifecycle.isClosed) return Promise.resolve();
     return new Promise((resolve) => this.#drains.push(resolve));
   }
 
@@ -183,7 +183,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
    * Errors: WriteError if records of `write` have failed since the last call, unless there is an `onError`; StateError if the producer closes first.
    */
   async flush(): Promise<void> {
-    if (this.#life.isClosed) this.#failures.report();
+    if (this.#lifecycle.isClosed) this.#failures.report();
     await this.#settled();
     this.#failures.report();
   }
@@ -249,7 +249,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   async #begin(): Promise<TransactionHandle<Key, Value>> {
     const transactions = this.#transactions;
     if (transactions === undefined) throw new StateError('transactions require the option transactionalId');
-    this.#life.checkOpen();
+    this.#lifecycle.checkOpen();
     await transactions.begin();
     return handleOfCurrent<Key, Value>(transactions, this);
   }
@@ -257,7 +257,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   /** Closes the producer without reporting failed writes. Never rejects. */
   #close(timeoutMs: number): Promise<void> {
     const finish = (): Promise<void> => this.#transactions?.close() ?? this.#settled();
-    return this.#life.close(timeoutMs, { finish, end: () => this.#end() });
+    return this.#lifecycle.close(timeoutMs, { finish, end: () => this.#end() });
   }
 
   #end(): Promise<void> {
@@ -300,7 +300,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
 
   /** Returns the time for new records. Errors: StateError if the producer accepts no records now; the error that has failed the transaction. */
   #beginRecord(): Turn {
-    this.#life.checkOpen();
+    this.#lifecycle.checkOpen();
     this.#transactions?.checkOpen();
     const { clock } = this.#context;
     this.#turn ??= { timestamp: clock.nowMs(), nowMs: clock.monotonicMs() };
@@ -323,7 +323,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   /** Resolves when all records so far have their outcome. Errors: StateError if the producer is closed before. */
   #settled(): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#life.checkNotClosed();
+      this.#lifecycle.checkNotClosed();
       this.#flushes.push({ ticket: this.#intake.lastTicket, order: undefined, resolve, reject });
       this.#sender.isFlushing = true;
       this.#loop.schedule();

@@ -136,7 +136,7 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
 
   /** Returns the current stalls. The list is empty while the consumer makes progress. */
   stalls(): Stall[] {
-    return this.#supply.life.isClosed ? [] : this.#supply.stalls.current();
+    return this.#supply.lifecycle.isClosed ? [] : this.#supply.stalls.current();
   }
 
   /** The current metrics of this consumer, with the names of Java's clients. */

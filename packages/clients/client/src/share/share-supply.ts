@@ -5,11 +5,11 @@ import { ExponentialBackoff, getOrInsert, TimeSlice } from '@skarab/base';
 import { CoordinatorChannel, CoordinatorType, type MemberCall } from '@skarab/connections';
 import { type ClientError, clientError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
-import { ClientLife } from '../cluster/client-life.ts';
+import { ClientLifecycle } from '../cluster/client-lifecycle.ts';
 import { KeepAlive } from '../cluster/keep-alive.ts';
 import { ConsumeLoop } from '../consumer/consume-loop.ts';
 import { prepare } from '../consumer/record-preparation.ts';
-import { type Worker, WorkInHand } from '../consumer/work-in-hand.ts';
+import { type Worker, InProgressWork } from '../consumer/in-progress-work.ts';
 import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { RecordSource } from '../core/consumer/consumer-record.ts';
 import { ShareGroupMember } from '../core/share/share-group-member.ts';
@@ -41,8 +41,8 @@ const LEAVE_TIMEOUT_MS = 5000;
 export const DEFAULT_API_TIMEOUT_MS = 60_000;
 
 export class ShareSupply {
-  readonly inHand: WorkInHand = new WorkInHand();
-  readonly life: ClientLife;
+  readonly inHand: InProgressWork = new InProgressWork();
+  readonly lifecycle: ClientLifecycle;
   readonly slice: TimeSlice;
   readonly stalls: ShareStalls;
   readonly #context: ClientContext;
@@ -74,7 +74,7 @@ export class ShareSupply {
 
   constructor(context: ClientContext, config: ShareConfig, signal: AbortSignal | undefined) {
     const { cluster, random, clock, logger } = context;
-    this.life = new ClientLife('consumer', clock);
+    this.lifecycle = new ClientLifecycle('consumer', clock);
     this.slice = new TimeSlice(clock, SLICE_MS);
     this.#signal = signal;
     this.#held = new HeldRecords(logger, config.onAcknowledged);
@@ -209,7 +209,7 @@ export class ShareSupply {
   close(timeoutMs: number, callers: readonly string[]): Promise<void> {
     this.stop();
     this.inHand.exempt(callers);
-    return this.life.close(timeoutMs, { finish: () => this.#leave(timeoutMs), end: () => this.#end() });
+    return this.lifecycle.close(timeoutMs, { finish: () => this.#leave(timeoutMs), end: () => this.#end() });
   }
 
   #end(): Promise<void> {
@@ -221,7 +221,7 @@ export class ShareSupply {
 
   /** Errors: StateError once `close` has been called, unless the signal has aborted: reads then just return no records. */
   #checkReadable(): void {
-    if (this.#signal?.aborted !== true) this.life.checkOpen();
+    if (this.#signal?.aborted !== true) this.lifecycle.checkOpen();
   }
 
   #throwError(): void {

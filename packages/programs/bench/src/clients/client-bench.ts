@@ -60,7 +60,7 @@ export class ClientBench {
   }
 
   async #runCase(one: ClientCase, clients: readonly ClientName[]): Promise<void> {
-    const { rounds, seconds } = this.#options.effort;
+    const { rounds, seconds } = this.#options.runSize;
     const records = Math.ceil(one.records * (this.#options.isQuick ? QUICK_PART : 1));
     const shared = one.reads && (await this.#createTopic(`${one.name}-input`));
     if (shared !== undefined) await this.#fill(shared, one, records);

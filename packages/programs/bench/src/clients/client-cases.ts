@@ -31,7 +31,7 @@ export interface ClientCase {
 }
 
 /** Rows of the report, by the name of the value in a `CaseResult`. */
-export const figures: Readonly<Record<string, string>> = {
+export const results: Readonly<Record<string, string>> = {
   cpuUs: 'CPU µs/record',
   p50Ms: 'p50 ms',
   p99Ms: 'p99 ms',

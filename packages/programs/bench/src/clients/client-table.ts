@@ -4,7 +4,7 @@
 import { renderGrid } from '../report/grid.ts';
 import { formatValue } from '../report/metrics.ts';
 import { summarize } from '../stats/summary.ts';
-import { type CaseResult, type ClientCase, figures } from './client-cases.ts';
+import { type CaseResult, type ClientCase, results } from './client-cases.ts';
 import type { ClientName } from './client-driver.ts';
 
 export interface ClientRun {
@@ -21,8 +21,8 @@ export function renderClients(
   runs: readonly ClientRun[],
 ): string[] {
   const rows = cases.flatMap(({ name, about }) =>
-    Object.entries(figures).flatMap(([figure, label]) => {
-      const medians = clients.map((client) => medianOf(runs, name, client, figure));
+    Object.entries(results).flatMap(([metric, label]) => {
+      const medians = clients.map((client) => medianOf(runs, name, client, metric));
       const best = Math.min(...medians.map((median) => median ?? Number.POSITIVE_INFINITY));
       if (best === Number.POSITIVE_INFINITY) return [];
       const cells = medians.map((median) => {
@@ -35,12 +35,12 @@ export function renderClients(
   const notes = runs.flatMap(({ case: name, client, error }) =>
     error === undefined ? [] : [`- ${client}, ${name}: ${error}`],
   );
-  return ['', ...renderGrid([['load', 'figure', ...clients], ...rows]), '', ...new Set(notes)];
+  return ['', ...renderGrid([['load', 'metric', ...clients], ...rows]), '', ...new Set(notes)];
 }
 
 /** Returns undefined if a run has failed. */
-function medianOf(runs: readonly ClientRun[], name: string, client: ClientName, figure: string): number | undefined {
+function medianOf(runs: readonly ClientRun[], name: string, client: ClientName, metric: string): number | undefined {
   const own = runs.filter((run) => run.case === name && run.client === client);
   if (own.some(({ error }) => error !== undefined)) return undefined;
-  return summarize(own.flatMap(({ result }) => result[figure] ?? []))?.median;
+  return summarize(own.flatMap(({ result }) => result[metric] ?? []))?.median;
 }

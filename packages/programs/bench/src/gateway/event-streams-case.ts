@@ -36,7 +36,7 @@ export const eventStreamsCase: GatewayCase = {
         await streams.received((delays.count + 1) * STREAMS);
         delays.add(now() - start);
       }
-      const figures: Readonly<Record<string, number>> = {
+      const results: Readonly<Record<string, number>> = {
         'MiB without streams': startMiB,
         'MiB at rest': restMiB,
         'MiB after the load': residentMiB(),
@@ -45,8 +45,8 @@ export const eventStreamsCase: GatewayCase = {
         'ms until all have a record': delays.at(0.5),
       };
       return [
-        ['event streams', ...Object.keys(figures)],
-        [String(STREAMS), ...Object.values(figures).map(formatValue)],
+        ['event streams', ...Object.keys(results)],
+        [String(STREAMS), ...Object.values(results).map(formatValue)],
       ];
     } finally {
       streams.close();

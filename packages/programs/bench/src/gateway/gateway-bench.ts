@@ -26,7 +26,7 @@ const PROXY_URL = new URL('http://127.0.0.1:18083');
 /** Runs each case with a gateway and a topic of its own, and returns the report. `workDirectory` is removed by the caller. */
 export async function measureGateway(
   cases: readonly GatewayCase[],
-  { effort, proxyCommand }: BenchOptions,
+  { runSize, proxyCommand }: BenchOptions,
   progress: Progress,
   workDirectory: string,
 ): Promise<string[]> {
@@ -46,7 +46,7 @@ export async function measureGateway(
       await retry('the gateway', START_TIMEOUT_MS, 100, async () =>
         (await fetch(new URL('/readyz', url))).ok ? true : undefined,
       );
-      const rows = await run({ bootstrap, url, clusterId, topic: name }, gateway.pid, effort, progress);
+      const rows = await run({ bootstrap, url, clusterId, topic: name }, gateway.pid, runSize, progress);
       report.push(...renderGrid(rows), '');
     } finally {
       await gateway.kill();
@@ -63,7 +63,7 @@ export async function measureGateway(
       (await fetch(new URL('/topics', PROXY_URL))).ok ? true : undefined,
     );
     const target = { bootstrap, url: PROXY_URL, clusterId, topic };
-    const rows = await measureLoads(version2Loads, target, proxy.pid, effort, progress);
+    const rows = await measureLoads(version2Loads, target, proxy.pid, runSize, progress);
     return [...report, proxyCommand, '', ...renderGrid(rows), ''];
   } finally {
     await proxy.kill();

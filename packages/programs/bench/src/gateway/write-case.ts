@@ -5,14 +5,14 @@ import type { Progress } from '@skarab/command-line';
 import { now, Samples } from '@skarab/load';
 import { cpuSecondsOf, residentOf } from '../process/proc-stat.ts';
 import { formatValue } from '../report/metrics.ts';
-import type { Effort } from '../scenarios/scenario.ts';
+import type { RunSize } from '../scenarios/scenario.ts';
 import { summarize } from '../stats/summary.ts';
 import type { GatewayCase } from './gateway-case.ts';
 import { type GatewayLoad, gatewayLoads, type LoadClient, type LoadTarget } from './gateway-loads.ts';
 
-type Figures = Readonly<Record<(typeof FIGURES)[number], number>>;
+type Results = Readonly<Record<(typeof RESULT_NAMES)[number], number>>;
 
-const FIGURES = ['records/s', 'p50 ms', 'p99 ms', 'CPU µs/request', 'MiB'] as const;
+const RESULT_NAMES = ['records/s', 'p50 ms', 'p99 ms', 'CPU µs/request', 'MiB'] as const;
 const CLIENTS = [1, 16, 100];
 
 export const writeCase: GatewayCase = {
@@ -26,20 +26,20 @@ export async function measureLoads(
   loads: readonly GatewayLoad[],
   target: LoadTarget,
   pid: number,
-  { rounds, seconds }: Effort,
+  { rounds, seconds }: RunSize,
   progress: Progress,
 ): Promise<string[][]> {
   const rows: string[][] = [];
   for (const load of loads)
     for (const clients of CLIENTS) {
-      const runs: Figures[] = [];
+      const runs: Results[] = [];
       for (let round = 0; round < rounds; round++)
         runs.push(await measure(load, clients, target, load.isDirect ? process.pid : pid, seconds));
-      const medians = FIGURES.map((figure) => formatValue(summarize(runs.map((run) => run[figure]))!.median));
+      const medians = RESULT_NAMES.map((result) => formatValue(summarize(runs.map((run) => run[result]))!.median));
       rows.push([load.name, String(clients), ...medians]);
       progress.print(rows.at(-1)!.join(' | '));
     }
-  return [['load', 'clients', ...FIGURES], ...rows];
+  return [['load', 'clients', ...RESULT_NAMES], ...rows];
 }
 
 /** `pid` is that of the process whose cost is measured. */
@@ -49,7 +49,7 @@ async function measure(
   target: LoadTarget,
   pid: number,
   seconds: number,
-): Promise<Figures> {
+): Promise<Results> {
   const clients = await load.open(target, count);
   try {
     await writeFor(clients, seconds / 2);

@@ -1,5 +1,5 @@
 /**
- * Computes one proposal for an invented cluster, and prints its `ProposalFigures` as JSON. It is a process of its own, so that its peak memory is its own.
+ * Computes one proposal for an invented cluster, and prints its `ProposalResults` as JSON. It is a process of its own, so that its peak memory is its own.
  *
  * Usage: node proposal-process.ts BROKERS REPLICAS rebalance|add|remove
  */
@@ -13,7 +13,7 @@ import {
 } from '@skarab/rebalancer/engine';
 import { inputsFor, randomCluster } from '@skarab/rebalancer/testing';
 
-export interface ProposalFigures {
+export interface ProposalResults {
   readonly seconds: number;
   readonly cpuSeconds: number;
   readonly peakMiB: number;
@@ -74,7 +74,7 @@ function lowerBound({ brokers: reports }: Proposal): number {
 const [startMs, startUsage] = [performance.now(), process.cpuUsage()];
 const proposal = await finishInSlices(timed(propose(inputsFor(snapshot, operation))), systemClock);
 const { user, system } = process.cpuUsage(startUsage);
-const figures: ProposalFigures = {
+const results: ProposalResults = {
   seconds: (performance.now() - startMs) / 1000,
   cpuSeconds: (user + system) / 1e6,
   peakMiB: process.resourceUsage().maxRSS / 1024,
@@ -84,4 +84,4 @@ const figures: ProposalFigures = {
   problemsAfter: proposal.goals.reduce((sum, { after }) => sum + after.problems, 0),
   bytesRatio: proposal.totals.replicaBytes / lowerBound(proposal),
 };
-console.log(JSON.stringify(figures));
+console.log(JSON.stringify(results));

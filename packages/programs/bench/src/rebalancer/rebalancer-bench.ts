@@ -10,7 +10,7 @@ import { renderGrid } from '../report/grid.ts';
 import { skarabSystem } from '../systems/catalogue.ts';
 import { proposalProgram, skarabProgram } from '../systems/repository.ts';
 import { Server } from '../systems/server.ts';
-import type { ProposalFigures } from './proposal-process.ts';
+import type { ProposalResults } from './proposal-process.ts';
 
 const SIZES = [
   [100, 100_000],
@@ -42,10 +42,10 @@ export async function measureRebalancer(
   for (const size of isQuick ? SIZES.slice(0, 1) : SIZES) {
     for (const kind of ['rebalance', 'add', 'remove']) {
       progress.print(`${kind} with ${size[0]} brokers`);
-      const figures: ProposalFigures = JSON.parse(
+      const results: ProposalResults = JSON.parse(
         execFileSync(process.execPath, [proposalProgram, ...size.map(String), kind], { encoding: 'utf8' }),
       );
-      const { seconds, cpuSeconds, peakMiB, longestStepMs, moves, problemsBefore, problemsAfter, bytesRatio } = figures;
+      const { seconds, cpuSeconds, peakMiB, longestStepMs, moves, problemsBefore, problemsAfter, bytesRatio } = results;
       rows.push([
         kind,
         ...size.map(String),

@@ -4,19 +4,19 @@ import { renderGrid } from './grid.ts';
 import { formatValue } from './metrics.ts';
 
 /** The results of a run by their labels. */
-export type Figures = Readonly<Record<string, number>>;
+export type Results = Readonly<Record<string, number>>;
 
 /** Returns one line with all figures of a run. */
-export function describeFigures(figures: Figures): string {
-  return Object.entries(figures)
+export function describeResults(results: Results): string {
+  return Object.entries(results)
     .map(([label, value]) => `${formatValue(value)} ${label}`)
     .join(', ');
 }
 
 /** Returns a table with the median and the range of each figure. With two columns, it also has the ratio of the medians. */
-export function renderComparison(title: string, runs: ReadonlyMap<string, readonly Figures[]>): string {
+export function renderComparison(title: string, runs: ReadonlyMap<string, readonly Results[]>): string {
   const rows = Object.keys([...runs.values()][0]![0]!).map((label) => {
-    const summaries = [...runs.values()].map((figures) => summarize(figures.map((one) => one[label]!))!);
+    const summaries = [...runs.values()].map((results) => summarize(results.map((one) => one[label]!))!);
     const cells = summaries.map(
       ({ median, min, max }) => `${formatValue(median)} (${formatValue(min)}…${formatValue(max)})`,
     );

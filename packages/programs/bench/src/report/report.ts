@@ -5,13 +5,13 @@ import { ratioOf, type Summary, summarize } from '../stats/summary.ts';
 import { type Measurement, type MetricName, metrics } from './metrics.ts';
 
 /** State of the server before a run: just started (cold), after unmeasured warm-up runs (warm), or started by the run itself (once). */
-export type Warmth = 'cold' | 'warm' | 'once';
+export type WarmupState = 'cold' | 'warm' | 'once';
 
 /** One run of a scenario on one system. */
 export interface Run {
   readonly scenario: string;
   readonly system: string;
-  readonly warmth: Warmth;
+  readonly warmth: WarmupState;
   readonly round: number;
   /** Empty if the run failed. */
   readonly measurement: Measurement;
@@ -45,7 +45,7 @@ export function summaryOf(
   runs: readonly Run[],
   scenario: string,
   system: string,
-  warmth: Warmth,
+  warmth: WarmupState,
   metric: MetricName,
 ): Summary | undefined {
   return summarize(
@@ -60,7 +60,7 @@ export function summaryOf(
 /** An entry of `summary` in the JSON file. */
 interface SummaryRow {
   readonly scenario: string;
-  readonly warmth: Warmth;
+  readonly warmth: WarmupState;
   readonly metric: MetricName;
   readonly unit: string;
   readonly systems: Readonly<Record<string, Summary>>;
@@ -69,8 +69,8 @@ interface SummaryRow {
 }
 
 /** Returns the warmths of a scenario's runs, cold before warm. */
-export function warmthsOf(runs: readonly Run[], scenario: string): Warmth[] {
-  const order: readonly Warmth[] = ['cold', 'warm', 'once'];
+export function warmupStates(runs: readonly Run[], scenario: string): WarmupState[] {
+  const order: readonly WarmupState[] = ['cold', 'warm', 'once'];
   return order.filter((warmth) => runs.some((run) => run.scenario === scenario && run.warmth === warmth));
 }
 
@@ -78,14 +78,14 @@ export function warmthsOf(runs: readonly Run[], scenario: string): Warmth[] {
 export function reportAsJson(report: Report): string {
   const { runs, ...facts } = report;
   const summary = report.scenarios.flatMap(({ name }) =>
-    warmthsOf(runs, name).flatMap((warmth) =>
+    warmupStates(runs, name).flatMap((warmth) =>
       (Object.keys(metrics) as MetricName[]).flatMap((metric) => rowOf(report, name, warmth, metric) ?? []),
     ),
   );
   return `${JSON.stringify({ ...facts, summary, runs }, undefined, 1)}\n`;
 }
 
-function rowOf(report: Report, scenario: string, warmth: Warmth, metric: MetricName): SummaryRow | undefined {
+function rowOf(report: Report, scenario: string, warmth: WarmupState, metric: MetricName): SummaryRow | undefined {
   const systems = new Map<string, Summary>();
   for (const system of report.systems) {
     const summary = summaryOf(report.runs, scenario, system, warmth, metric);

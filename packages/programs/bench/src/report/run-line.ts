@@ -8,11 +8,11 @@ const DISTURBED_CORES = 0.3;
 
 /** Returns the first figures of a run, or its error. */
 export function runLine(info: ScenarioInfo, run: Run): string {
-  const figures = info.metrics.slice(0, SHOWN_METRICS).flatMap((name) => {
+  const results = info.metrics.slice(0, SHOWN_METRICS).flatMap((name) => {
     const value = run.measurement[name];
     return value === undefined ? [] : [`${metrics[name].label} ${formatValue(value)}`];
   });
-  const outcome = run.error === undefined ? figures.join(', ') : `FAILED: ${run.error}`;
+  const outcome = run.error === undefined ? results.join(', ') : `FAILED: ${run.error}`;
   const { otherCores = 0 } = run.measurement;
   const warning =
     otherCores > DISTURBED_CORES ? ` — DISTURBED: ${formatValue(otherCores)} cores busy with other processes` : '';

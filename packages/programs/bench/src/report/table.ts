@@ -6,7 +6,7 @@
 import { ratioOf, type Summary } from '../stats/summary.ts';
 import { renderGrid } from './grid.ts';
 import { formatValue, type Metric, metrics } from './metrics.ts';
-import { OURS, type Report, type Run, type ScenarioInfo, summaryOf, type Warmth, warmthsOf } from './report.ts';
+import { OURS, type Report, type Run, type ScenarioInfo, summaryOf, type WarmupState, warmupStates } from './report.ts';
 
 /** Smaller differences count as equal. */
 const NOISE = 0.03;
@@ -21,7 +21,7 @@ export function renderScenario(info: ScenarioInfo, systems: readonly string[], r
   const shown = systems.filter((system) => own.some((run) => run.system === system));
   const rivals = rivalsOf(shown);
   const header = ['', ...shown, ...rivals.map((rival) => `${OURS}/${rival}`)];
-  const rows = warmthsOf(own, info.name).flatMap((warmth) =>
+  const rows = warmupStates(own, info.name).flatMap((warmth) =>
     info.metrics.flatMap((name) => {
       const summaries = new Map(shown.map((system) => [system, summaryOf(own, info.name, system, warmth, name)]));
       if (![...summaries.values()].some((summary) => summary !== undefined)) return [];
@@ -50,9 +50,9 @@ export function renderScenario(info: ScenarioInfo, systems: readonly string[], r
 export function renderOverview(report: Report): string[] {
   const { systems, runs } = report;
   const rivals = rivalsOf(systems);
-  const header = ['scenario', 'figure', ...systems, ...rivals.map((rival) => `${OURS}/${rival}`)];
+  const header = ['scenario', 'metric', ...systems, ...rivals.map((rival) => `${OURS}/${rival}`)];
   const rows = report.scenarios.flatMap(({ name, metrics: [headline] }) => {
-    const warmth = warmthsOf(runs, name).at(-1);
+    const warmth = warmupStates(runs, name).at(-1);
     if (headline === undefined || warmth === undefined) return [];
     const summaries = new Map(systems.map((system) => [system, summaryOf(runs, name, system, warmth, headline)]));
     const cells = systems.map((system) => formatMedian(summaries.get(system)));
@@ -64,7 +64,7 @@ export function renderOverview(report: Report): string[] {
   return ['## Overview', '', ...renderGrid([header, ...rows]), ''];
 }
 
-const labelOf = (metric: Metric, warmth: Warmth): string =>
+const labelOf = (metric: Metric, warmth: WarmupState): string =>
   warmth === 'once' ? metric.label : `${metric.label}, ${warmth}`;
 
 const formatMedian = (summary: Summary | undefined): string =>

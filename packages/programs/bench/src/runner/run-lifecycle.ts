@@ -16,7 +16,7 @@ export async function runLifecycle(
   context: Omit<LifecycleContext, 'system'>,
   onRun: (run: Run) => void,
 ): Promise<void> {
-  const { lifeRounds, pauseMs } = context.effort;
+  const { lifeRounds, pauseMs } = context.runSize;
   const failed = new Set<SystemUnderTest>();
   for (let round = scenario.hasWarmup ? 0 : 1; round <= lifeRounds; round++) {
     for (const system of systems) {

@@ -6,17 +6,17 @@
  * A failed run is part of the report. The system's server is then replaced, because its state is unknown, and skips the rest of the scenario.
  */
 import type { Measurement } from '../report/metrics.ts';
-import type { Run, Warmth } from '../report/report.ts';
-import type { Effort, LoadProcesses, LoadScenario } from '../scenarios/scenario.ts';
+import type { Run, WarmupState } from '../report/report.ts';
+import type { RunSize, LoadProcesses, LoadScenario } from '../scenarios/scenario.ts';
 import type { SystemUnderTest } from '../systems/system.ts';
-import type { Fleet } from './fleet.ts';
+import type { ServerPool } from './server-pool.ts';
 import { settle } from './settle.ts';
 import { isImproving } from './warm-up.ts';
 
 export interface LoadContext {
-  readonly fleet: Fleet;
+  readonly servers: ServerPool;
   readonly loads: LoadProcesses;
-  readonly effort: Effort;
+  readonly runSize: RunSize;
   readonly onRun: (run: Run) => void;
   /** Called after the warm-up of a system. `hasSettled` is false if its figures were still improving. */
   readonly onWarm?: (system: SystemUnderTest, runs: number, hasSettled: boolean) => void;
@@ -26,7 +26,7 @@ export interface LoadContext {
 const FIRST_WARMUP_SECONDS = 5;
 
 interface Step {
-  readonly warmth: Warmth | 'warm-up';
+  readonly warmth: WarmupState | 'warm-up';
   readonly round: number;
   readonly seconds: number;
 }
@@ -37,9 +37,9 @@ export async function runLoad(
   systems: readonly SystemUnderTest[],
   context: LoadContext,
 ): Promise<void> {
-  const { fleet, effort } = context;
-  const { seconds } = effort;
-  if (effort.freshServers) await fleet.discardAll();
+  const { servers, runSize } = context;
+  const { seconds } = runSize;
+  if (runSize.freshServers) await servers.discardAll();
   const failed = new Set<SystemUnderTest>();
   const filled = new Map<SystemUnderTest, string>();
   const take = async (system: SystemUnderTest, step: Step): Promise<Measurement> => {
@@ -47,34 +47,34 @@ export async function runLoad(
     const run = await runStep(scenario, system, step, filled, context);
     if (run.error !== undefined) {
       failed.add(system);
-      await fleet.discard(system);
+      await servers.discard(system);
     }
     if (step.warmth !== 'warm-up' || run.error !== undefined) context.onRun(run);
-    await settle(step.warmth === 'warm-up' ? 0 : effort.pauseMs);
+    await settle(step.warmth === 'warm-up' ? 0 : runSize.pauseMs);
     return run.measurement;
   };
   // The null broker only shows the upper limit of the clients.
   for (const system of systems.filter(({ storesRecords }) => storesRecords)) {
-    const isNew = !fleet.isRunning(system, scenario.server);
-    if (effort.freshServers) await take(system, { warmth: 'cold', round: 1, seconds });
+    const isNew = !servers.isRunning(system, scenario.server);
+    if (runSize.freshServers) await take(system, { warmth: 'cold', round: 1, seconds });
     const runs: Measurement[] = [];
-    let dueSeconds = isNew && effort.awaitsMinWarmup ? (system.minWarmupSeconds ?? 0) : 0;
+    let dueSeconds = isNew && runSize.awaitsMinWarmup ? (system.minWarmupSeconds ?? 0) : 0;
     while (dueSeconds > 0) {
       const run = await take(system, { warmth: 'warm-up', round: runs.length + 1, seconds: FIRST_WARMUP_SECONDS });
       dueSeconds -= run.seconds || FIRST_WARMUP_SECONDS;
       runs.push(run);
     }
-    while (!failed.has(system) && runs.length < effort.maxWarmups && isImproving(runs, scenario.metrics[0]!)) {
-      runs.push(await take(system, { warmth: 'warm-up', round: runs.length + 1, seconds: effort.warmupSeconds }));
+    while (!failed.has(system) && runs.length < runSize.maxWarmups && isImproving(runs, scenario.metrics[0]!)) {
+      runs.push(await take(system, { warmth: 'warm-up', round: runs.length + 1, seconds: runSize.warmupSeconds }));
     }
     context.onWarm?.(system, runs.length, !isImproving(runs, scenario.metrics[0]!));
-    await settle(effort.pauseMs);
+    await settle(runSize.pauseMs);
   }
-  for (let round = 1; round <= effort.rounds; round++) {
+  for (let round = 1; round <= runSize.rounds; round++) {
     for (const system of orderFor(systems, round)) await take(system, { warmth: 'warm', round, seconds });
   }
   for (const [system, topic] of filled) {
-    if (!failed.has(system)) await (await fleet.get(system, scenario.server)).deleteTopic(topic);
+    if (!failed.has(system)) await (await servers.get(system, scenario.server)).deleteTopic(topic);
   }
 }
 
@@ -93,9 +93,9 @@ async function runStep(
   const warmth = step.warmth === 'warm-up' ? 'warm' : step.warmth;
   const identity = { scenario: scenario.name, system: system.name, warmth, round: step.round };
   try {
-    const server = await context.fleet.get(system, scenario.server);
+    const server = await context.servers.get(system, scenario.server);
     const topic = filled.get(system) ?? `${scenario.name}-${step.warmth}-${step.round}`;
-    const target = { server, topic, loads: context.loads, seconds: step.seconds, fillBytes: context.effort.fillBytes };
+    const target = { server, topic, loads: context.loads, seconds: step.seconds, fillBytes: context.runSize.fillBytes };
     if (!filled.has(system)) {
       await server.createTopic(topic, scenario.partitions, server.nodes.length);
       await scenario.fill?.(target);

@@ -109,7 +109,7 @@ const memory: LifecycleScenario = {
       const idle = residentOf(server.pids[0]!);
       await createTopic(server.client, TOPIC, 12);
       await awaitLeaders(server.client, TOPIC, 12);
-      const { seconds } = context.effort;
+      const { seconds } = context.runSize;
       const options = { bootstrap: server.bootstrap, topic: TOPIC, partitions: 12, clients: 4, seconds: seconds * 2 };
       await context.loads.driver.run('tail', options, 600_000);
       await pause(SETTLE_MS);

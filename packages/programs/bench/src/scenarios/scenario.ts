@@ -17,7 +17,7 @@ export interface LoadProcesses {
 }
 
 /** Sizes, durations and numbers of runs. */
-export interface Effort {
+export interface RunSize {
   /** Duration of a measured run. */
   readonly seconds: number;
   /** Duration of a warm-up run. */
@@ -69,7 +69,7 @@ export interface LifecycleContext {
   readonly system: SystemUnderTest;
   readonly workDirectory: string;
   readonly loads: LoadProcesses;
-  readonly effort: Effort;
+  readonly runSize: RunSize;
 }
 
 /** A scenario that starts and stops its own servers. */

@@ -19,8 +19,8 @@ function securedServer(protocol: 'SSL' | 'SASL_SSL'): ServerKind {
       const authority = new CertificateAuthority('benchmark');
       const { cert, key } = authority.issue('broker', [HOST]);
       const port = await freePort();
-      const authorityFile = join(workDirectory, `authority-${port}.pem`);
-      await writeFile(authorityFile, authority.cert);
+      const caFile = join(workDirectory, `authority-${port}.pem`);
+      await writeFile(caFile, authority.cert);
       const inline = (pem: string): string => pem.trim().replaceAll('\n', ' ');
       const server = await Server.create(system, workDirectory, 1, (listeners) => ({
         listeners: `${listeners},SECURED://${HOST}:${port}`,
@@ -34,7 +34,7 @@ function securedServer(protocol: 'SSL' | 'SASL_SSL'): ServerKind {
         'ssl.keystore.certificate.chain': inline(cert),
       }));
       const login = protocol === 'SASL_SSL' && { user: USER, password: PASSWORD };
-      server.securedAccess = { bootstrap: `${HOST}:${port}`, authority: authorityFile, ...login };
+      server.securedAccess = { bootstrap: `${HOST}:${port}`, authority: caFile, ...login };
       return server;
     },
     prepare: (server) => createUser(server.client),

@@ -1,6 +1,6 @@
 /** `skarab load`: runs the benchmark's load generator against any cluster. */
 import { type Command, parseOptions, UsageError } from '@skarab/command-line';
-import type { Figures } from '@skarab/load/cluster-load';
+import type { Results } from '@skarab/load/cluster-load';
 
 const options = {
   'bootstrap-server': { value: 'HOST:PORT,…', default: 'localhost:9092', help: 'The Kafka cluster.' },
@@ -58,12 +58,12 @@ export const loadCommand: Command = {
       requests: count('requests', Number.POSITIVE_INFINITY),
       signal: end.signal,
     });
-    for await (const figures of loads) stdout.write(`${values.json ? JSON.stringify(figures) : textOf(figures)}\n`);
+    for await (const results of loads) stdout.write(`${values.json ? JSON.stringify(results) : textOf(results)}\n`);
     return 0;
   },
 };
 
-function textOf({ load, requests, bytes, seconds, p50Ms, p99Ms, maxMs }: Figures): string {
+function textOf({ load, requests, bytes, seconds, p50Ms, p99Ms, maxMs }: Results): string {
   const rates = `${(bytes / seconds / 1e6).toFixed(1)} MB/s, ${Math.round(requests / seconds)} requests/s`;
   return `${load}: ${rates}; p50 ${p50Ms.toFixed(2)} ms, p99 ${p99Ms.toFixed(2)} ms, max ${maxMs.toFixed(2)} ms`;
 }

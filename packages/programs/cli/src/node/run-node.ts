@@ -9,7 +9,7 @@ import { type BrokerConfig, ConfigResourceType, defaultConfigText, isSensitiveCo
 import manifest from '../../package.json' with { type: 'json' };
 import type { ServiceManager } from '../systemd/service-manager.ts';
 import type { RunningNode, StartNode, StartNodeOptions } from './running-node.ts';
-import { watchStrayFaults } from './stray-faults.ts';
+import { watchStrayFaults } from './uncaught-errors.ts';
 
 /** The Kafka release whose protocol, files and configurations these are. */
 export const KAFKA_VERSION = '4.3.1';

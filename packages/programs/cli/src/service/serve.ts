@@ -2,7 +2,7 @@
 import { type Logger, logSlowPaths } from '@skarab/base';
 import type { ProgramContext } from '@skarab/command-line';
 import type { Service } from '@skarab/service';
-import { watchStrayFaults } from '../node/stray-faults.ts';
+import { watchStrayFaults } from '../node/uncaught-errors.ts';
 import { ServiceManager } from '../systemd/service-manager.ts';
 
 /** A service without an HTTP server has no URL and no certificates. */

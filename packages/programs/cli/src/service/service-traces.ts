@@ -18,7 +18,7 @@ export interface ServiceTraces {
 export function serviceTraces(name: string, env: ProgramContext['env'], logger: Logger): ServiceTraces | undefined {
   const settings = traceSettings(env, logger, name);
   if (settings === undefined) return undefined;
-  const surroundings = { clock: systemClock, random: systemRandom };
-  const tracer = new Tracer({ spans: new SpanQueue({ ...settings, ...surroundings, logger }), ...surroundings });
+  const environment = { clock: systemClock, random: systemRandom };
+  const tracer = new Tracer({ spans: new SpanQueue({ ...settings, ...environment, logger }), ...environment });
   return { requests: requestTracing(tracer), records: openTelemetry(tracer) };
 }

@@ -4,7 +4,7 @@
 import { type ShareConsumer, text } from '@skarab/client';
 import type { Simulation } from '../cluster/simulation.ts';
 import { RunningClient } from './running-client.ts';
-import type { ShareBook } from './share-book.ts';
+import type { ShareDeliveryTracker } from './share-delivery-tracker.ts';
 import type { ShareMemberOptions } from './share-member.ts';
 
 const RELEASE_SHARE = 0.15;
@@ -15,7 +15,7 @@ const MANY_DELIVERIES = 4;
 
 export class ApplicationShareMember extends RunningClient {
   readonly #consumer: ShareConsumer<Buffer, string>;
-  readonly #book: ShareBook;
+  readonly #book: ShareDeliveryTracker;
   readonly #stop = new AbortController();
 
   constructor(simulation: Simulation, process: number, { groupId, topic, book }: ShareMemberOptions) {

@@ -19,7 +19,7 @@ import {
   TransactionalProducer,
   type Transactor,
 } from './transactional-producer.ts';
-import type { TransferBook } from './transfer-book.ts';
+import type { TransferTracker } from './transfer-tracker.ts';
 
 export interface Task {
   readonly inputTopic: string;
@@ -30,7 +30,7 @@ export interface Task {
 }
 
 export interface ProcessorOptions {
-  readonly book: TransferBook;
+  readonly book: TransferTracker;
   readonly transactionVersion: number;
   /** Whether the producer is that of @skarab/client. */
   readonly usesClient: boolean;
@@ -47,7 +47,7 @@ export class Processor extends RunningClient {
   /** True once its successor exists or is about to start. */
   isSuperseded = false;
   readonly #task: Task;
-  readonly #book: TransferBook;
+  readonly #book: TransferTracker;
   readonly #producer: Transactor;
   readonly #fetcher: PartitionFetcher;
   readonly #offsets: GroupOffsets;

@@ -17,7 +17,7 @@ import { iterateBatches } from '@skarab/records';
 import type { Simulation } from '../cluster/simulation.ts';
 import { CoordinatorClient, TRANSIENT_ERRORS } from './coordinator-client.ts';
 import { RunningClient } from './running-client.ts';
-import type { ShareBook } from './share-book.ts';
+import type { ShareDeliveryTracker } from './share-delivery-tracker.ts';
 import { type Acknowledgements, type SessionResult, ShareSession } from './share-session.ts';
 
 const HEARTBEAT_INTERVAL_MS = 500;
@@ -55,7 +55,7 @@ const NOTHING_DONE: ReadonlySet<number> = new Set([ErrorCode.INVALID_RECORD_STAT
 export interface ShareMemberOptions {
   readonly groupId: string;
   readonly topic: string;
-  readonly book: ShareBook;
+  readonly book: ShareDeliveryTracker;
 }
 
 export class ShareMember extends RunningClient {

@@ -60,7 +60,7 @@ export class SimClient {
   }
 
   /** The network, time and randomness of this process. */
-  get surroundings(): Pick<KafkaOptions, 'dialer' | 'clock' | 'random'> {
+  get environment(): Pick<KafkaOptions, 'dialer' | 'clock' | 'random'> {
     const { network, random } = this.simulation;
     return { dialer: network.dialerOf(this.#process), clock: this.#clock, random };
   }
@@ -68,7 +68,7 @@ export class SimClient {
   /** Returns the client for applications, in this process. */
   kafka(): Kafka {
     const { bootstrapServers } = this;
-    return new Kafka({ ...this.surroundings, ...CLIENT_TIMES, bootstrapServers, clientId: `client-${this.#process}` });
+    return new Kafka({ ...this.environment, ...CLIENT_TIMES, bootstrapServers, clientId: `client-${this.#process}` });
   }
 
   /** Kills the process: nothing that it waits for ever happens. What it has sent arrives. */

@@ -8,7 +8,7 @@ import { between, deaths, someLeader, someNode } from './victims.ts';
 
 const ROUNDS = 10;
 
-type Trouble = (simulation: Simulation) => void;
+type Disruption = (simulation: Simulation) => void;
 
 const victims: readonly ((simulation: Simulation) => SimNode | undefined)[] = [
   someNode,
@@ -16,7 +16,7 @@ const victims: readonly ((simulation: Simulation) => SimNode | undefined)[] = [
   ({ activeController }) => activeController,
 ];
 
-const faults: readonly Trouble[] = [
+const faults: readonly Disruption[] = [
   (simulation) => someNode(simulation)?.pause(),
   (simulation) => {
     for (const node of simulation.nodes) node.resume();

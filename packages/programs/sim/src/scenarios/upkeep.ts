@@ -5,7 +5,7 @@ import { LogAdmin } from '../clients/log-admin.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { Simulation } from '../cluster/simulation.ts';
 import { logsOf } from '../cluster/validation.ts';
-import { BRIEF_RETENTION_MS, UPKEEP_PROPERTIES, UPKEEP_TOPICS, Upkeep } from '../workloads/upkeep.ts';
+import { BRIEF_RETENTION_MS, UPKEEP_PROPERTIES, UPKEEP_TOPICS, RetentionWorkload } from '../workloads/retention.ts';
 import { FIRST_CLIENT } from '../workloads/workload.ts';
 import { damage } from './damage.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';
@@ -21,7 +21,7 @@ const MOVED_BYTES_PER_SECOND = 50_000;
 const shared = {
   properties: UPKEEP_PROPERTIES,
   hasLongTurns: true,
-  workload: (...world) => new Upkeep(...world),
+  workload: (...world) => new RetentionWorkload(...world),
 } satisfies Partial<Scenario>;
 
 /** Slows syncs down, so that records are not durable until long after they were written. */

@@ -12,7 +12,7 @@ export interface Service {
   close(): Promise<void>;
 }
 
-export interface Life<Running> {
+export interface Incarnation<Running> {
   readonly process: SimProcess;
   /** It is undefined while the process starts or shuts down. */
   service: Running | undefined;
@@ -26,7 +26,7 @@ export interface Caller {
   readonly clock: Clock;
 }
 
-type Strike = (process: SimProcess) => void;
+type FaultAction = (process: SimProcess) => void;
 
 const FIRST_MACHINE = 200;
 const RESTART_MS = 500;
@@ -51,9 +51,9 @@ export class Fleet<Running extends Service = Service> {
   lateUntilMs = 0;
   readonly #simulation: Simulation;
   readonly #launch: (process: SimProcess, logger: Logger) => Promise<Running>;
-  readonly #lives = new Map<number, Life<Running>>();
+  readonly #lives = new Map<number, Incarnation<Running>>();
   #events = 0;
-  readonly #traps = new Map<number, Strike>();
+  readonly #traps = new Map<number, FaultAction>();
   #atStep: ((process: SimProcess, step: Step) => void) | undefined;
 
   constructor(simulation: Simulation, size: number, launch: (process: SimProcess, logger: Logger) => Promise<Running>) {
@@ -77,12 +77,12 @@ export class Fleet<Running extends Service = Service> {
   }
 
   /** Calls `strike` after so many more events, with the process that has the last one. */
-  afterEvents(count: number, strike: Strike): void {
+  afterEvents(count: number, strike: FaultAction): void {
     this.#traps.set(this.#events + count, strike);
   }
 
   /** Calls `strike` once, with the process that takes the first step that is due. */
-  atStep(isDue: (step: Step) => boolean, strike: Strike): void {
+  atStep(isDue: (step: Step) => boolean, strike: FaultAction): void {
     this.#atStep = (process, step) => {
       if (!isDue(step)) return;
       this.#atStep = undefined;
@@ -110,7 +110,7 @@ export class Fleet<Running extends Service = Service> {
     if (known !== undefined) return known.process;
     const { network, logger } = this.#simulation;
     const process = new SimProcess(network, machine, this.#watcher);
-    const life: Life<Running> = { process, service: undefined, pending: 0 };
+    const life: Incarnation<Running> = { process, service: undefined, pending: 0 };
     this.#lives.set(machine, life);
     this.note('start', machine);
     this.#launch(process, logger.child({ machine })).then(
@@ -160,7 +160,7 @@ export class Fleet<Running extends Service = Service> {
     const send = (from: Caller, to: Caller, arrive: () => void): void => {
       if (!network.isBlocked(from.id, to.id)) to.clock.after(random.next() * MAX_LATENCY_MS, arrive);
     };
-    const receive = async (to: Life<Running>): Promise<void> => {
+    const receive = async (to: Incarnation<Running>): Promise<void> => {
       const response = (async () => serve(to.service ?? unreachable()))();
       await response.catch(() => {});
       to.pending--;

@@ -9,7 +9,7 @@ import type { Admin } from '../clients/admin.ts';
 import { CommittedReader } from '../clients/committed-reader.ts';
 import { Processor, type Task } from '../clients/processor.ts';
 import { Producer } from '../clients/producer.ts';
-import { TransferBook } from '../clients/transfer-book.ts';
+import { TransferTracker } from '../clients/transfer-tracker.ts';
 import type { Simulation } from '../cluster/simulation.ts';
 import { allEqual, areAllDecided, endOf } from '../cluster/validation.ts';
 import { PARTITIONS, REPLICATION_FACTOR, TOPIC } from '../scenarios/scenario.ts';
@@ -35,7 +35,7 @@ export interface BankOptions {
 
 export class Bank extends WritingWorkload implements Workload {
   readonly #options: BankOptions;
-  readonly #book = new TransferBook();
+  readonly #book = new TransferTracker();
   readonly #tasks: readonly Task[];
   readonly #readers: CommittedReader[] = [];
   /** The current processor of each task, and previous ones that may still be running. */

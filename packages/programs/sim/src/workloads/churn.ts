@@ -12,7 +12,7 @@ import { Producer } from '../clients/producer.ts';
 import type { Simulation } from '../cluster/simulation.ts';
 import { allEqual } from '../cluster/validation.ts';
 import { REPLICATION_FACTOR, TOPIC } from '../scenarios/scenario.ts';
-import { Turnover } from './turnover.ts';
+import { MemberChurn } from './member-churn.ts';
 import { FIRST_CLIENT, RECOVERY_MS, type TopicConfigs, type Workload } from './workload.ts';
 import { WritingWorkload } from './writing-workload.ts';
 
@@ -40,7 +40,7 @@ const ASSIGNORS: readonly (string | null)[] = ['uniform', 'range', null];
 
 export class Churn extends WritingWorkload implements Workload {
   readonly #owners: Owners;
-  readonly #turnover: Turnover<ChurnMember>;
+  readonly #turnover: MemberChurn<ChurnMember>;
   readonly #leaving = new Set<Promise<void>>();
   #nextProcess = FIRST_CLIENT + 11;
   readonly #isCooperative: boolean;
@@ -54,7 +54,7 @@ export class Churn extends WritingWorkload implements Workload {
     this.#owners = new Owners(TOPIC, PARTITIONS, () => simulation.clock.monotonicMs());
     for (let i = 0; i < PARTITIONS; i++)
       this.producers.push(new Producer(simulation, FIRST_CLIENT + 1 + i, TOPIC, i, { maxPauseMs: MAX_PAUSE_MS }));
-    this.#turnover = new Turnover(simulation, {
+    this.#turnover = new MemberChurn(simulation, {
       maxMembers: MAX_MEMBERS,
       maxPauseMs: MAX_CHANGE_MS,
       join: () => this.#join(),

@@ -4,12 +4,12 @@
 import type { Admin } from '../clients/admin.ts';
 import type { ApplicationShareMember } from '../clients/application-share-member.ts';
 import { Producer } from '../clients/producer.ts';
-import { ShareBook } from '../clients/share-book.ts';
+import { ShareDeliveryTracker } from '../clients/share-delivery-tracker.ts';
 import { ShareMember } from '../clients/share-member.ts';
 import type { Simulation } from '../cluster/simulation.ts';
 import { allEqual } from '../cluster/validation.ts';
 import { PARTITIONS, REPLICATION_FACTOR, TOPIC } from '../scenarios/scenario.ts';
-import { Turnover } from './turnover.ts';
+import { MemberChurn } from './member-churn.ts';
 import { FIRST_CLIENT, RECOVERY_MS, type TopicConfigs, type Workload } from './workload.ts';
 import { WritingWorkload } from './writing-workload.ts';
 
@@ -28,8 +28,8 @@ const ACCEPTED_MS = 3 * RECOVERY_MS;
 const CONFIG_MS = 2000;
 
 export class Shared extends WritingWorkload implements Workload {
-  readonly #book = new ShareBook(TOPIC, PARTITIONS);
-  readonly #turnover: Turnover<ShareMember | ApplicationShareMember>;
+  readonly #book = new ShareDeliveryTracker(TOPIC, PARTITIONS);
+  readonly #turnover: MemberChurn<ShareMember | ApplicationShareMember>;
   readonly #Members: typeof ShareMember | typeof ApplicationShareMember;
   #nextProcess = FIRST_CLIENT + 11;
 
@@ -44,7 +44,7 @@ export class Shared extends WritingWorkload implements Workload {
     this.#Members = Members;
     for (let i = 0; i < PARTITIONS; i++)
       this.producers.push(new Producer(simulation, FIRST_CLIENT + 1 + i, TOPIC, i, { maxPauseMs: MAX_PAUSE_MS }));
-    this.#turnover = new Turnover(simulation, {
+    this.#turnover = new MemberChurn(simulation, {
       maxMembers: MAX_MEMBERS,
       maxPauseMs: MAX_CHANGE_MS,
       join: () => this.#join(),

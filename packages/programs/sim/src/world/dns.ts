@@ -5,7 +5,7 @@
  */
 import type { Clock } from '@skarab/base';
 import type { NameService } from '@skarab/broker';
-import type { Conversation, ConversationEvents } from '@skarab/connections';
+import type { SocketChannel, SocketEvents } from '@skarab/connections';
 
 export class SimDns {
   readonly #clock: Clock;
@@ -40,7 +40,7 @@ export class SimDns {
   }
 
   /** Nothing responds at an old address. The attempt ends when the name has moved, as with the real dialers. */
-  dialStale(host: string, events: ConversationEvents): Conversation {
+  dialStale(host: string, events: SocketEvents): SocketChannel {
     let isClosed = false;
     const close = (): void => {
       if (isClosed) return;

@@ -6,7 +6,7 @@
  */
 import { type Clock, type Random, TransportError } from '@skarab/base';
 import { type BoundPort, MemoryListener } from '@skarab/broker/testing';
-import type { Address, Conversation, ConversationEvents, Dialer } from '@skarab/connections';
+import type { Address, SocketChannel, SocketEvents, Dialer } from '@skarab/connections';
 import type { ListenerOptions, ServerListener } from '@skarab/network';
 import { SimDns } from './dns.ts';
 import type { NetworkConditions } from './lane.ts';
@@ -113,7 +113,7 @@ export class SimNetwork {
     this.#wires.delete(wire);
   }
 
-  #dial(from: number, { host, port }: Address, events: ConversationEvents): Conversation {
+  #dial(from: number, { host, port }: Address, events: SocketEvents): SocketChannel {
     if (this.dns.isStale(host)) return this.dns.dialStale(host, events);
     const wire = new Wire(this, { from, to: Math.floor(port / 10) - 2000, port }, events);
     this.#wires.add(wire);

@@ -5,7 +5,7 @@
  */
 import type { Clock } from '@skarab/base';
 import { ProcessClock } from '@skarab/broker/testing';
-import type { Address, Conversation, ConversationEvents, Dialer } from '@skarab/connections';
+import type { Address, SocketChannel, SocketEvents, Dialer } from '@skarab/connections';
 import { Changes } from './changes.ts';
 import type { SimNetwork } from './network.ts';
 
@@ -115,7 +115,7 @@ export class SimProcess {
     else this.#held.push(event);
   }
 
-  #dial(address: Address, events: ConversationEvents): Conversation {
+  #dial(address: Address, events: SocketEvents): SocketChannel {
     if (!this.#isAlive) return { write: () => {}, close: () => {} };
     let isClosed = false;
     const { port } = address;
@@ -131,7 +131,7 @@ export class SimProcess {
       },
       onClosed: (...cause) => isClosed || this.#event(() => isClosed || onClosed(...cause)),
     });
-    const onClosed: ConversationEvents['onClosed'] = (...cause) => {
+    const onClosed: SocketEvents['onClosed'] = (...cause) => {
       isClosed = true;
       events.onClosed(...cause);
     };

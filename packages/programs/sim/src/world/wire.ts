@@ -5,7 +5,7 @@
 import { Buffer } from 'node:buffer';
 import type { Clock, Random } from '@skarab/base';
 import type { MemoryConnection, MemoryListener } from '@skarab/broker/testing';
-import type { Conversation, ConversationEvents } from '@skarab/connections';
+import type { SocketChannel, SocketEvents } from '@skarab/connections';
 import { Lane, type Link, type NetworkConditions } from './lane.ts';
 import type { Trace } from './trace.ts';
 
@@ -24,11 +24,11 @@ interface Network {
   forget(wire: Wire): void;
 }
 
-export class Wire implements Conversation {
+export class Wire implements SocketChannel {
   readonly from: number;
   readonly to: number;
   readonly #network: Network;
-  readonly #events: ConversationEvents;
+  readonly #events: SocketEvents;
   readonly #there: Lane;
   readonly #back: Lane;
   #peer: MemoryConnection | undefined;
@@ -38,7 +38,7 @@ export class Wire implements Conversation {
   constructor(
     network: Network,
     { from, to, port }: { readonly from: number; readonly to: number; readonly port: number },
-    events: ConversationEvents,
+    events: SocketEvents,
   ) {
     this.from = from;
     this.to = to;

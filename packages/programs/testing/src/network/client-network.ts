@@ -1,7 +1,7 @@
 /**
  * The network between clients and brokers, with faults that a test switches on and off.
  */
-import type { Address, Conversation, ConversationEvents, Dialer } from '@skarab/connections';
+import type { Address, SocketChannel, SocketEvents, Dialer } from '@skarab/connections';
 import { type ListenerOptions, type ServerListener, tcpTransport } from '@skarab/network';
 import { checkFields } from '../options/known-fields.ts';
 import { backgroundNetwork } from './background-network.ts';
@@ -54,7 +54,7 @@ export class ClientNetwork implements NetworkFaults, Dialer {
   }
 
   /** Connects to other brokers. */
-  dial(address: Address, events: ConversationEvents): Conversation {
+  dial(address: Address, events: SocketEvents): SocketChannel {
     return backgroundNetwork.dial(address, events);
   }
 

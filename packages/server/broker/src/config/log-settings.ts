@@ -1,6 +1,6 @@
 /** Translates the configuration of the broker to the settings of its logs. */
 import type { BrokerConfig } from '@skarab/config';
-import type { LogSettings, UpkeepIntervals } from '@skarab/log';
+import type { LogSettings, MaintenanceIntervals } from '@skarab/log';
 
 /** Durations and limits from this value on mean "never". */
 const NEVER = Number.MAX_SAFE_INTEGER;
@@ -15,7 +15,7 @@ export function logSettingsOf(broker: BrokerConfig): LogSettings {
 }
 
 /** Returns the intervals of the log's periodic tasks. */
-export function upkeepIntervalsOf(broker: BrokerConfig): Partial<UpkeepIntervals> {
+export function buildMaintenanceIntervals(broker: BrokerConfig): Partial<MaintenanceIntervals> {
   const flushCheckMs = broker.get('log.flush.scheduler.interval.ms');
   return {
     retentionCheckMs: broker.get('log.retention.check.interval.ms'),

@@ -6,7 +6,7 @@
  * broker that is too busy for that does not refuse connections, because the operating system accepts them. Shape: host over the dialer port.
  */
 import { type Clock, sleep } from '@skarab/base';
-import { type Dialer, presenceAt } from '@skarab/connections';
+import { type Dialer, probeAddress } from '@skarab/connections';
 import type { BrokerIdAndEpoch, MetadataImage } from '@skarab/metadata';
 
 /** Within this time, a live broker sends its next heartbeat, and a dying one closes its listeners. */
@@ -72,7 +72,7 @@ export class BrokerFailureDetector {
   async #refuses({ id }: BrokerIdAndEpoch): Promise<boolean> {
     const listeners = [...(this.#controller.image.cluster.brokers.get(id)?.listeners.values() ?? [])];
     const presences = await Promise.all(
-      listeners.map((address) => presenceAt(address, this.#dialer, this.#clock, CONNECT_TIMEOUT_MS)),
+      listeners.map((address) => probeAddress(address, this.#dialer, this.#clock, CONNECT_TIMEOUT_MS)),
     );
     return presences.length > 0 && presences.every((presence) => presence === 'absent');
   }

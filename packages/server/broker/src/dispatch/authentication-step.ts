@@ -10,10 +10,10 @@ import { ErrorCode } from '@skarab/protocol';
 import type { AuthenticationResult, SaslAuthenticator } from '@skarab/security';
 
 /** Where a client has logged in, or tried to. */
-export type LoginSource = Pick<PeerConnection, 'remoteAddress' | 'listenerName'>;
+export type AuthenticationSource = Pick<PeerConnection, 'remoteAddress' | 'listenerName'>;
 
 /** Called after each authentication with SASL or TLS; `failure` is undefined if it was successful. */
-export type OnAuthenticated = (client: LoginSource, failure: string | undefined) => void;
+export type OnAuthenticated = (client: AuthenticationSource, failure: string | undefined) => void;
 
 const FAULTS = {
   unauthenticated: 'request without a login; the client needs security.protocol=SASL_PLAINTEXT or SASL_SSL',

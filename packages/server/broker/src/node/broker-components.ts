@@ -27,7 +27,7 @@ import { BrokerCoordinators } from './broker-coordinators.ts';
 import { type BrokerLogs, openBrokerLogs } from './broker-logs.ts';
 import { BrokerReplication } from './broker-replication.ts';
 import type { BrokerOptions, CoordinatorDependencies, ReplicaDependencies } from './broker-stages.ts';
-import { NodeLinks } from './node-links.ts';
+import { InterNodeChannels } from './inter-node-channels.ts';
 import { NodeListeners } from './node-listeners.ts';
 
 /** Stage 4: the APIs and listeners for clients. */
@@ -147,9 +147,9 @@ function newClientMetrics({ clientMetricsUrl: url, config, ...options }: BrokerO
 }
 
 /** Creates the connections to other brokers. */
-function newLinks({ config, logins = new LoginContexts(), tls, ...options }: BrokerOptions): NodeLinks {
+function newLinks({ config, logins = new LoginContexts(), tls, ...options }: BrokerOptions): InterNodeChannels {
   const dialer = tls.dialerTo(config.current.listeners.interBroker.name);
-  return new NodeLinks('brokers', { ...options, config: () => config.current, logins, dialer });
+  return new InterNodeChannels('brokers', { ...options, config: () => config.current, logins, dialer });
 }
 
 function newLifecycle(

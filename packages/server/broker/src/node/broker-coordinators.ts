@@ -44,7 +44,7 @@ import { ShareConsumers } from '../share/share-consumers.ts';
 import { shareGroupSettings } from '../share/share-group-settings.ts';
 import { SharePartitionManager } from '../share/share-partition-manager.ts';
 import { SharePersister } from '../share/share-persister.ts';
-import type { NodeLinks } from './node-links.ts';
+import type { InterNodeChannels } from './inter-node-channels.ts';
 
 interface CoordinatorDependencies {
   readonly config: DynamicBrokerConfig;
@@ -57,7 +57,7 @@ interface CoordinatorDependencies {
   readonly producerIds: ProducerIds;
   readonly autoTopicCreation: AutoTopicCreation;
   /** For connections to other brokers. */
-  readonly links: NodeLinks;
+  readonly links: InterNodeChannels;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;

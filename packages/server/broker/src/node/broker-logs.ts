@@ -12,7 +12,7 @@ import {
 import { cleanerSettingsOf, LogManager, type PartitionLog } from '@skarab/log';
 import type { MetadataImage, TopicsImage } from '@skarab/metadata';
 import type { Storage } from '@skarab/storage';
-import { logSettingsOf, upkeepIntervalsOf } from '../config/log-settings.ts';
+import { logSettingsOf, buildMaintenanceIntervals } from '../config/log-settings.ts';
 import { applyBrokerConfigs } from '../metadata/dynamic-config-publisher.ts';
 import { canBeTiered } from '../metadata/internal-topics.ts';
 import { MetadataCache } from '../metadata/metadata-cache.ts';
@@ -82,7 +82,7 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
     isStray: (log) => registrationOf(log)?.replicas.includes(nodeId) !== true,
     isAssigned: (log, id) => [id, undefined].includes(assignedDirectory(registrationOf(log)!, nodeId)),
     settings: logSettingsOf(config.current),
-    intervals: upkeepIntervalsOf(config.current),
+    intervals: buildMaintenanceIntervals(config.current),
     cleaner: cleanerSettingsOf((name) => config.current.get(name)),
     fileDeleteDelayMs: () => config.current.get('log.segment.delete.delay.ms'),
     onLogDirFailure: (directory, error) => {

@@ -20,7 +20,7 @@ import { ReplicaManager } from '../replica/replica-manager.ts';
 import { ReplicaSet } from '../replica/replica-set.ts';
 import type { IsrUpdate, ReplicationEnvironment } from '../replica/replication-environment.ts';
 import { ReplicationQuota, type ReplicationQuotas } from '../replica/replication-quota.ts';
-import type { NodeLinks } from './node-links.ts';
+import type { InterNodeChannels } from './inter-node-channels.ts';
 import { socketBufferBytes } from './socket-buffer-sizes.ts';
 
 interface BrokerReplicationOptions {
@@ -34,7 +34,7 @@ interface BrokerReplicationOptions {
   readonly controller: ControllerApi;
   readonly requests: BrokerRequests;
   readonly lifecycle: BrokerLifecycle;
-  readonly links: NodeLinks;
+  readonly links: InterNodeChannels;
   readonly remote: ReplicationEnvironment['remote'];
   /** Memory for the responses of leaders. */
   readonly frameMemory: FrameMemory;

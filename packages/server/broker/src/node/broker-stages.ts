@@ -18,7 +18,7 @@ import type { BrokerCoordinators } from './broker-coordinators.ts';
 import type { BrokerLogs } from './broker-logs.ts';
 import type { BrokerReplication } from './broker-replication.ts';
 import type { NodeEnvironment } from './node-environment.ts';
-import type { NodeLinks } from './node-links.ts';
+import type { InterNodeChannels } from './inter-node-channels.ts';
 
 export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'dialer' | 'logins'> {
   readonly controller: ControllerApi;
@@ -55,7 +55,7 @@ export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'd
 export interface ReplicaDependencies extends BrokerLogs {
   readonly framePool: FramePool;
   readonly requests: BrokerRequests;
-  readonly links: NodeLinks;
+  readonly links: InterNodeChannels;
   readonly lifecycle: BrokerLifecycle;
   readonly replication: BrokerReplication;
   /** undefined unless tiered storage is enabled. */

@@ -23,14 +23,14 @@ import { DiskStorage, type Storage, separateDisks } from '@skarab/storage';
 import { MetricsRegistry } from '@skarab/telemetry';
 import type { TraceSettings } from '@skarab/telemetry/export';
 import type { RequestInterceptor } from '../dispatch/dispatcher.ts';
-import type { NameService } from '../readiness/own-names.ts';
+import type { NameService } from '../readiness/advertised-name-check.ts';
 import { LoginContexts } from '../security/login-contexts.ts';
 import { NodeTls } from '../security/node-tls.ts';
 import { BrokerServer } from './broker-server.ts';
 import { createOwnTopic } from './create-own-topic.ts';
 import type { NodeEnvironment } from './node-environment.ts';
 import { identifyDirectories } from './node-identity.ts';
-import { NodeLifetime } from './node-lifetime.ts';
+import { NodeLifecycle } from './node-lifecycle.ts';
 import { joinQuorum, type NodeQuorum } from './node-quorum.ts';
 import { nodeReadiness } from './node-readiness.ts';
 import { MIN_CORES_FOR_THREADS, NodeThreads } from './node-threads.ts';
@@ -89,7 +89,7 @@ export class KafkaNode {
   /** undefined for a node without the broker role. */
   readonly broker: BrokerServer | undefined;
   readonly #tls: NodeTls;
-  readonly #lifetime: NodeLifetime;
+  readonly #lifetime: NodeLifecycle;
 
   /**
    * Starts the node that `config` describes. If that fails, nothing is left running.
@@ -100,7 +100,7 @@ export class KafkaNode {
     const { clock = systemClock, random = systemRandom } = options;
     const logger = LevelledLogger.over(options.logger);
     checkRestrictions(config);
-    const lifetime = new NodeLifetime(clock, logger);
+    const lifetime = new NodeLifecycle(clock, logger);
     const storage = options.storage ?? openStorage(config, lifetime);
     const identity = await identifyDirectories({ storage, clock, random }, config);
     const dynamicConfig = new DynamicBrokerConfig(config, options.configProviders);
@@ -136,7 +136,7 @@ export class KafkaNode {
   private constructor(
     { clusterId, metrics, tls }: NodeEnvironment,
     { metadata, broker }: NodeComponents,
-    lifetime: NodeLifetime,
+    lifetime: NodeLifecycle,
   ) {
     this.clusterId = clusterId;
     this.metrics = metrics;
@@ -207,7 +207,7 @@ interface NodeComponents {
 async function startComponents(
   options: KafkaNodeOptions,
   environment: NodeEnvironment,
-  lifetime: NodeLifetime,
+  lifetime: NodeLifecycle,
 ): Promise<NodeComponents> {
   const { processRoles, logDirs, metadataLogDir } = environment.config.current;
   const releaseMetadata = lockMetadata(environment, lifetime);
@@ -226,7 +226,7 @@ async function startComponents(
 }
 
 /** With one directory, small writes stay on the event loop, which is faster. With several, none may wait for the disk of another. */
-function openStorage({ processRoles, logDirs, metadataLogDir }: BrokerConfig, lifetime: NodeLifetime): Storage {
+function openStorage({ processRoles, logDirs, metadataLogDir }: BrokerConfig, lifetime: NodeLifecycle): Storage {
   const directories = [...new Set([metadataLogDir, ...logDirs])];
   if (directories.length === 1 || !processRoles.has('broker')) return new DiskStorage();
   const storage = separateDisks(directories);
@@ -235,7 +235,7 @@ function openStorage({ processRoles, logDirs, metadataLogDir }: BrokerConfig, li
 }
 
 /** Keeps other processes from the metadata log, even while this node finds out that it cannot start. Errors: `StateError`. */
-function lockMetadata({ storage, config }: NodeEnvironment, lifetime: NodeLifetime): () => void {
+function lockMetadata({ storage, config }: NodeEnvironment, lifetime: NodeLifecycle): () => void {
   const { metadataLogDir } = config.current;
   const release = storage.lock(metadataLogDir, LOCK_FILE);
   if (release === null) {
@@ -255,7 +255,7 @@ function lockMetadata({ storage, config }: NodeEnvironment, lifetime: NodeLifeti
 async function startBroker(
   environment: NodeEnvironment,
   { metadata, controller, isQuorumPossible }: NodeQuorum,
-  lifetime: NodeLifetime,
+  lifetime: NodeLifecycle,
   { intercept, dataClock, clientMetricsUrl, traces, topicsOnDemand = false }: KafkaNodeOptions,
 ): Promise<BrokerServer> {
   const broker = await BrokerServer.create({
@@ -284,7 +284,7 @@ async function startBroker(
 async function startObservability(
   { observability, config: { listeners } }: KafkaNodeOptions,
   { metrics, logger }: NodeEnvironment,
-  lifetime: NodeLifetime,
+  lifetime: NodeLifecycle,
 ): Promise<void> {
   if (observability === undefined) return;
   // Imported on demand: HTTP and process metrics cost several megabytes.

@@ -12,13 +12,13 @@ import { remoteCommittedOffset } from '../controller/remote-committed-offset.ts'
 import { remoteController } from '../controller/remote-controller.ts';
 import { withRepeatedHeartbeats } from '../controller/repeated-heartbeats.ts';
 import { routedController } from '../controller/routed-controller.ts';
-import type { NodeLinks } from './node-links.ts';
+import type { InterNodeChannels } from './inter-node-channels.ts';
 
 interface NodeControllerOptions {
   readonly metadata: MetadataNode;
   /** The controller of this node. */
   readonly own: ControllerApi;
-  readonly links: NodeLinks;
+  readonly links: InterNodeChannels;
   readonly config: () => BrokerConfig;
   readonly clock: Clock;
   readonly logger: Logger;

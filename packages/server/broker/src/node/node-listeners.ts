@@ -20,7 +20,7 @@ import {
 } from '@skarab/network';
 import type { MetricsRegistry } from '@skarab/telemetry';
 import { type ApiFrameHandler, AuthenticationStep, type OnAuthenticated } from '../dispatch/authentication-step.ts';
-import { FailedLogins } from '../dispatch/failed-logins.ts';
+import { FailedAuthentications } from '../dispatch/failed-authentications.ts';
 import { countAuthentications } from '../metrics/authentication-metrics.ts';
 import { addConnectionMetrics } from '../metrics/connection-metrics.ts';
 import { limitsByAddress } from '../quota/address-limits.ts';
@@ -90,7 +90,7 @@ export class NodeListeners {
       options.metrics,
       endpoints.map(({ listener }) => listener),
     );
-    const failures = new FailedLogins(options.clock, options.logger);
+    const failures = new FailedAuthentications(options.clock, options.logger);
     this.#onAuthenticated = (client, failure) => {
       count(client, failure);
       if (failure !== undefined) failures.add(client, failure);

@@ -19,8 +19,8 @@ import { RaftChannels } from '../quorum/raft-channels.ts';
 import { ControllerServer } from './controller-server.ts';
 import { NodeController } from './node-controller.ts';
 import type { NodeEnvironment } from './node-environment.ts';
-import type { NodeLifetime } from './node-lifetime.ts';
-import { NodeLinks } from './node-links.ts';
+import type { NodeLifecycle } from './node-lifecycle.ts';
+import { InterNodeChannels } from './inter-node-channels.ts';
 import { openNodeMetadata } from './node-metadata.ts';
 
 export interface NodeQuorum {
@@ -36,7 +36,7 @@ const DENIAL_INTERVAL_MS = 10_000;
 const RAFT_RECONNECT = { initialMs: 20, maxMs: 500 };
 
 /** Resolves once the committed metadata is loaded and the quorum has a leader. Errors: `CorruptDataError`, `StateError`, `StorageError`, `TransportError`. */
-export async function joinQuorum(environment: NodeEnvironment, lifetime: NodeLifetime): Promise<NodeQuorum> {
+export async function joinQuorum(environment: NodeEnvironment, lifetime: NodeLifecycle): Promise<NodeQuorum> {
   const { config, dialer, clock } = environment;
   const { nodeId } = config.current;
   const controllerServer = await bindController(environment, lifetime);
@@ -84,7 +84,7 @@ export async function joinQuorum(environment: NodeEnvironment, lifetime: NodeLif
 /** Returns undefined for a node without the controller role. */
 async function bindController(
   environment: NodeEnvironment,
-  lifetime: NodeLifetime,
+  lifetime: NodeLifecycle,
 ): Promise<ControllerServer | undefined> {
   if (!environment.config.current.processRoles.has('controller')) return undefined;
   const server = new ControllerServer(environment);
@@ -97,7 +97,7 @@ async function bindController(
 function watchController(
   { config, metrics, clock, logger }: NodeEnvironment,
   metadata: MetadataNode,
-  lifetime: NodeLifetime,
+  lifetime: NodeLifecycle,
 ): ControllerApi {
   const { current } = config;
   const controllerMetrics = new ControllerMetrics(metrics, {
@@ -127,10 +127,10 @@ function watchController(
   return withChangeLog(events.withHeartbeats(performance.timed(metadata.controller)), clusterLogger);
 }
 
-function linksToControllers(environment: NodeEnvironment, observed = (dialer: Dialer): Dialer => dialer): NodeLinks {
+function linksToControllers(environment: NodeEnvironment, observed = (dialer: Dialer): Dialer => dialer): InterNodeChannels {
   const { config, tls } = environment;
   const [listener = ''] = config.current.listeners.controllerNames;
-  return new NodeLinks('controllers', {
+  return new InterNodeChannels('controllers', {
     ...environment,
     config: () => config.current,
     dialer: observed(tls.dialerTo(listener)),

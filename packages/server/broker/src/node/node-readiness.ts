@@ -2,7 +2,7 @@
  * Connects the conditions of readiness to the parts of a started node.
  */
 import type { LocalReplica, MetadataNode } from '@skarab/metadata';
-import { type NameService, OwnNames, systemNameService } from '../readiness/own-names.ts';
+import { type NameService, AdvertisedNameCheck, systemNameService } from '../readiness/advertised-name-check.ts';
 import { rejoining } from '../readiness/rejoining.ts';
 import type { BrokerServer } from './broker-server.ts';
 import type { NodeEnvironment } from './node-environment.ts';
@@ -16,7 +16,7 @@ export function nodeReadiness(
 ): () => string | undefined {
   const { nodeId, metadataLogDir } = config.current;
   const asVoter = metadata.voterAddresses.filter((voter) => voter.nodeId === nodeId);
-  const names = new OwnNames({
+  const names = new AdvertisedNameCheck({
     hosts: [...asVoter, ...(broker?.listeners.advertised() ?? [])].map(({ host }) => host),
     isNewCluster: metadata.image.topics.byId.size === 0,
     directory: metadataLogDir,

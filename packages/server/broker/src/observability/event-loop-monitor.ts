@@ -39,7 +39,7 @@ export function watchEventLoop(metrics: MetricsRegistry): () => void {
     dueMs = nowMs + RESOLUTION_MS;
   }, RESOLUTION_MS).unref();
   metrics.gauge(
-    'skarab_event_loop_held_max_seconds',
+    'skarab_event_loop_blocked_max_seconds',
     'Longest time for which its own work blocked the event loop since the last scrape: the CPU time within a delay.',
     () => blocking.takeLongest() / 1000,
   );

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
-import type { ConversationEvents, Dialer } from '@skarab/connections';
+import type { SocketEvents, Dialer } from '@skarab/connections';
 import { ChannelTraffic } from './channel-traffic.ts';
 
 test('counts the bytes of a conversation in both directions and passes everything on', () => {
   const log: string[] = [];
-  let remote: ConversationEvents | undefined;
+  let remote: SocketEvents | undefined;
   const dialer: Dialer = {
     dial: (address, events) => {
       remote = events;
@@ -14,7 +14,7 @@ test('counts the bytes of a conversation in both directions and passes everythin
     },
   };
   const traffic = new ChannelTraffic();
-  const conversation = traffic.counted(dialer).dial(
+  const socket = traffic.counted(dialer).dial(
     { host: 'peer', port: 1 },
     {
       onOpen: () => log.push('open'),
@@ -24,10 +24,10 @@ test('counts the bytes of a conversation in both directions and passes everythin
     },
   );
   remote!.onOpen();
-  conversation.write([new Uint8Array(3), new Uint8Array(4)]);
+  socket.write([new Uint8Array(3), new Uint8Array(4)]);
   remote!.onBytes(Buffer.alloc(10), 5);
   remote!.onFilled!(6);
-  conversation.close();
+  socket.close();
   remote!.onClosed('gone');
   assert.deepEqual(log, ['open', 'peer 2', 'bytes 5', 'filled 6', 'close', 'gone']);
   assert.deepEqual([traffic.bytesOut, traffic.bytesIn], [7, 11]);

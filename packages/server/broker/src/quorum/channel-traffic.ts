@@ -12,7 +12,7 @@ export class ChannelTraffic {
     return {
       dial: (address, events) => {
         const { onFilled } = events;
-        const conversation = dialer.dial(address, {
+        const socket = dialer.dial(address, {
           ...events,
           onBytes: (chunk, length) => {
             this.bytesIn += length;
@@ -28,9 +28,9 @@ export class ChannelTraffic {
         return {
           write: (chunks) => {
             for (const chunk of chunks) this.bytesOut += chunk.byteLength;
-            conversation.write(chunks);
+            socket.write(chunks);
           },
-          close: () => conversation.close(),
+          close: () => socket.close(),
         };
       },
     };

@@ -4,7 +4,7 @@
  * Shape: host over the dialer port.
  */
 import type { Clock } from '@skarab/base';
-import { type Dialer, presenceAt } from '@skarab/connections';
+import { type Dialer, probeAddress } from '@skarab/connections';
 import type { VoterAddress } from '@skarab/metadata';
 
 interface QuorumProbeOptions {
@@ -31,7 +31,7 @@ export class QuorumProbe {
   async isQuorumPossible(): Promise<boolean> {
     const { nodeId, voterCount, addresses, dialer, clock } = this.#options;
     const others = addresses().filter((voter) => voter.nodeId !== nodeId);
-    const presences = await Promise.all(others.map((voter) => presenceAt(voter, dialer, clock, CONNECT_TIMEOUT_MS)));
+    const presences = await Promise.all(others.map((voter) => probeAddress(voter, dialer, clock, CONNECT_TIMEOUT_MS)));
     const absent = presences.filter((presence) => presence === 'absent').length;
     return absent < Math.ceil(voterCount() / 2) || absent === 0;
   }

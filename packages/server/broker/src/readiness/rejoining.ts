@@ -5,13 +5,13 @@
  */
 import type { Clock } from '@skarab/base';
 import { CatchUp, type LocalReplica } from './catch-up.ts';
-import type { OwnNames } from './own-names.ts';
+import type { AdvertisedNameCheck } from './advertised-name-check.ts';
 
 interface RejoiningOptions {
   readonly nodeId: number;
   /** Returns whether the cluster has no other node. */
   readonly isAlone: () => boolean;
-  readonly names: Pick<OwnNames, 'reasonToWait'>;
+  readonly names: Pick<AdvertisedNameCheck, 'reasonToWait'>;
   readonly replicas: () => Iterable<LocalReplica>;
   readonly clock: Clock;
 }

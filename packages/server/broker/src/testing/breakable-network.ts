@@ -5,7 +5,7 @@
  * A paused node receives its pending events when it resumes.
  */
 import { Buffer } from 'node:buffer';
-import type { Address, Conversation, ConversationEvents, Dialer } from '@skarab/connections';
+import type { Address, SocketChannel, SocketEvents, Dialer } from '@skarab/connections';
 
 /** One connection between two nodes. */
 interface Wire {
@@ -60,7 +60,7 @@ export class BreakableNetwork {
     for (const wire of [...this.#wires]) if (wire.from === node) for (const deliver of wire.held.splice(0)) deliver();
   }
 
-  #dial(from: number, address: Address, events: ConversationEvents): Conversation {
+  #dial(from: number, address: Address, events: SocketEvents): SocketChannel {
     const to = this.#nodeAt(address) ?? -1;
     let isClosed = false;
     const close = (reason: string, isRefused = false): void => {
@@ -76,7 +76,7 @@ export class BreakableNetwork {
       held: [],
       break: (reason) => {
         close(reason);
-        conversation?.close();
+        socket?.close();
       },
     };
     this.#wires.add(wire);
@@ -86,7 +86,7 @@ export class BreakableNetwork {
       else if (this.#paused.has(from)) wire.held.push(() => !isClosed && event());
       else event();
     };
-    const conversation = wire.hasLostBytes
+    const socket = wire.hasLostBytes
       ? undefined
       : this.#dialer.dial(address, {
           onOpen: (descriptor) => deliver(() => events.onOpen(descriptor)),
@@ -99,7 +99,7 @@ export class BreakableNetwork {
     return {
       write: (chunks, onWritten) => {
         if (this.isCut(from, to)) wire.hasLostBytes = true;
-        if (!wire.hasLostBytes) conversation?.write(chunks);
+        if (!wire.hasLostBytes) socket?.write(chunks);
         onWritten?.();
       },
       close: () => wire.break('closed by this side'),

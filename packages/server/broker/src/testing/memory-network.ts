@@ -5,7 +5,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { type Clock, TransportError } from '@skarab/base';
-import type { Address, Conversation, ConversationEvents, Dialer } from '@skarab/connections';
+import type { Address, SocketChannel, SocketEvents, Dialer } from '@skarab/connections';
 import type { ListenerOptions, ServerListener } from '@skarab/network';
 import { DelayLine } from './delay-line.ts';
 import type { MemoryConnection } from './memory-connection.ts';
@@ -29,7 +29,7 @@ export class MemoryNetwork implements Dialer {
     return new MemoryListener(options, (listener, port) => this.#bind(listener, port));
   }
 
-  dial({ port }: Address, events: ConversationEvents): Conversation {
+  dial({ port }: Address, events: SocketEvents): SocketChannel {
     const latency = { clock: this.#clock, latencyMs: this.#latencyMs };
     const toServer = new DelayLine(latency);
     const toClient = new DelayLine(latency);

@@ -21,7 +21,7 @@ import {
 import type { BrokerRequests } from '../controller/broker-requests.ts';
 import type { BrokerLogs } from '../node/broker-logs.ts';
 import type { NodeEnvironment } from '../node/node-environment.ts';
-import type { NodeLinks } from '../node/node-links.ts';
+import type { InterNodeChannels } from '../node/inter-node-channels.ts';
 import type { Partition } from '../replica/partition.ts';
 import { ReplicationQuota } from '../replica/replication-quota.ts';
 import { type MetadataTopicSettings, metadataTopicSettings } from './metadata-topic-settings.ts';
@@ -34,7 +34,7 @@ export interface BrokerTieringOptions
       'config' | 'clusterId' | 'storage' | 'objectStore' | 'metrics' | 'clock' | 'random' | 'logger'
     > {
   readonly requests: BrokerRequests;
-  readonly links: NodeLinks;
+  readonly links: InterNodeChannels;
 }
 
 /** The parts of the broker that exist only once it serves clients. */

@@ -11,7 +11,7 @@ import {
 } from '../../../../../tests/harness/raw-client/brokers.ts';
 import { recordedFromJvm } from '../../../../../tests/harness/recordings.ts';
 import { aivenBrokerProperties } from '../../../../../tests/harness/tiered/aiven-plugin.ts';
-import { requireForeign } from '../../../../../tests/interop/harness.ts';
+import { requireThirdParty } from '../../../../../tests/interop/harness.ts';
 import { TieringScript } from './jvm-script.ts';
 
 const refusals = (name: string, value: number): string[][] =>
@@ -50,7 +50,7 @@ async function notesOf(t: TestContext, distribution: Distribution, classPath: st
 test('validates the configurations of tiered storage, and lists offsets in every phase, as JVM Kafka does', async (t) => {
   const inputs = [new URL('jvm-script.ts', import.meta.url), notesOf];
   const theirs = await recordedFromJvm(t, inputs, async (jvm) =>
-    notesOf(t, jvm, (await requireForeign({ skip: (reason) => assert.fail(reason) }, 'aiven'))!.aiven),
+    notesOf(t, jvm, (await requireThirdParty({ skip: (reason) => assert.fail(reason) }, 'aiven'))!.aiven),
   );
   const ours = await notesOf(t, skarab, '/no/plugin/*');
   assert.deepEqual(ours, { ...theirs, ...DIFFERENCES });

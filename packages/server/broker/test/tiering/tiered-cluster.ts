@@ -45,12 +45,12 @@ const PROPERTIES = {
 };
 const CONFIGS = { 'remote.storage.enable': 'true', 'internal.segment.bytes': '1024', 'local.retention.bytes': '0' };
 
-type Texts = Readonly<Record<string, string>>;
+type StringMap = Readonly<Record<string, string>>;
 
 interface TieredClusterOptions {
   readonly brokers?: number;
-  readonly properties?: Texts;
-  readonly configs?: Texts;
+  readonly properties?: StringMap;
+  readonly configs?: StringMap;
   /** The brokers of each partition. Default: one partition on all brokers. */
   readonly replicas?: readonly (readonly number[])[];
 }
@@ -213,7 +213,7 @@ export class TieredCluster {
   }
 
   /** Sets configurations of the topic, of all brokers, or of a named resource. */
-  async alter(texts: Texts, resourceType: number = ConfigResourceType.TOPIC, name = ''): Promise<void> {
+  async alter(texts: StringMap, resourceType: number = ConfigResourceType.TOPIC, name = ''): Promise<void> {
     const configs = Object.entries(texts).map(([name, value]) => ({ name, value, configOperation: 0 }));
     const resourceName = resourceType === ConfigResourceType.TOPIC ? TOPIC : name;
     const request = newIncrementalAlterConfigsRequest({ resources: [{ resourceType, resourceName, configs }] });

@@ -10,22 +10,22 @@ import { Coordinator } from '../runtime/coordinator.ts';
 import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts';
 import type { RuntimeEffect, TransactionEnd } from '../runtime/effects.ts';
 import { assignorsFrom } from './assignor/assignors.ts';
-import type { Front, Handler } from './front/call.ts';
-import { consumerGroupDescribe, consumerGroupHeartbeat } from './front/consumer-groups.ts';
-import { errorResponse } from './front/error-response.ts';
-import { deleteGroups, describeGroups, listGroups } from './front/groups.ts';
-import { heartbeat, joinGroup, leaveGroup, syncGroup } from './front/membership.ts';
-import { offsetCommit, offsetDelete, offsetFetch } from './front/offsets.ts';
+import type { GroupRouter, Handler } from './router/call.ts';
+import { consumerGroupDescribe, consumerGroupHeartbeat } from './router/consumer-groups.ts';
+import { errorResponse } from './router/error-response.ts';
+import { deleteGroups, describeGroups, listGroups } from './router/groups.ts';
+import { heartbeat, joinGroup, leaveGroup, syncGroup } from './router/membership.ts';
+import { offsetCommit, offsetDelete, offsetFetch } from './router/offsets.ts';
 import {
   deleteShareGroupStates,
   shareGroupDescribe,
   shareGroupHeartbeat,
   shareGroupStates,
   statesInitialized,
-} from './front/share-groups.ts';
-import { alterShareGroupOffsets, beginShareOffsetsDeletion, endShareOffsetsDeletion } from './front/share-offsets.ts';
-import { streamsGroupDescribe, streamsGroupHeartbeat } from './front/streams-groups.ts';
-import { txnOffsetCommit } from './front/txn-offset-commit.ts';
+} from './router/share-groups.ts';
+import { alterShareGroupOffsets, beginShareOffsetsDeletion, endShareOffsetsDeletion } from './router/share-offsets.ts';
+import { streamsGroupDescribe, streamsGroupHeartbeat } from './router/streams-groups.ts';
+import { txnOffsetCommit } from './router/txn-offset-commit.ts';
 import type { Group } from './group.ts';
 import { brokerGroupConfigs, type GroupConfigs } from './group-configs.ts';
 import type { GroupCoordinatorConfig } from './group-coordinator-config.ts';
@@ -121,7 +121,7 @@ const handlers: { [K in GroupRequestKind]: Handler<K> } = {
 
 export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, GroupCoordinatorEffect> {
   protected override readonly runtime: CoordinatorRuntime<GroupShard, GroupRecord>;
-  readonly #front: Front;
+  readonly #router: GroupRouter;
   readonly #partitionCount: number;
   #image: ClusterImage;
 
@@ -143,7 +143,7 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
       emit: (effect) => this.emit(effect),
       logger,
     });
-    this.#front = {
+    this.#router = {
       runtime: this.runtime,
       config,
       assignors,
@@ -186,37 +186,37 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
     });
     if (this.isShutDown)
       reply.send(errorResponse(kind, request, ErrorCode.COORDINATOR_NOT_AVAILABLE, context.apiVersion));
-    else handlers[kind](this.#front, { context, request, reply, nowMs });
+    else handlers[kind](this.#router, { context, request, reply, nowMs });
   }
 
   /** Lists the partitions that have a share state; a 'shareStates' effect with this token follows. */
   shareGroupStates(groupId: string, token: number, nowMs: number): void {
-    shareGroupStates(this.#front, groupId, (result) => this.#emitStates(token, result), nowMs);
+    shareGroupStates(this.#router, groupId, (result) => this.#emitStates(token, result), nowMs);
   }
 
   /** Starts to delete a group; a 'shareStates' effect lists the states that must be deleted first (none unless it is a share group). */
   beginShareGroupDeletion(groupId: string, token: number, nowMs: number): void {
-    deleteShareGroupStates(this.#front, groupId, (result) => this.#emitStates(token, result), nowMs);
+    deleteShareGroupStates(this.#router, groupId, (result) => this.#emitStates(token, result), nowMs);
   }
 
   /** Sets the start offsets of a share group; a 'shareStates' effect with `AlteredOffsets` follows. */
   alterShareOffsets(request: AlterShareGroupOffsetsRequest, token: number, nowMs: number): void {
-    alterShareGroupOffsets(this.#front, request, (altered) => this.#emitStates(token, altered), nowMs);
+    alterShareGroupOffsets(this.#router, request, (altered) => this.#emitStates(token, altered), nowMs);
   }
 
   /** Starts to delete offsets of a share group; a 'shareStates' effect with `OffsetsToDelete` follows. */
   beginShareOffsetsDeletion(request: DeleteShareGroupOffsetsRequest, token: number, nowMs: number): void {
-    beginShareOffsetsDeletion(this.#front, request, (begun) => this.#emitStates(token, begun), nowMs);
+    beginShareOffsetsDeletion(this.#router, request, (begun) => this.#emitStates(token, begun), nowMs);
   }
 
   /** Call when the share coordinator has deleted the states of topics; a 'shareStates' effect with NONE or an error follows. */
   endShareOffsetsDeletion(forgotten: ForgottenTopics, token: number, nowMs: number): void {
-    endShareOffsetsDeletion(this.#front, forgotten, (errorCode) => this.#emitStates(token, errorCode), nowMs);
+    endShareOffsetsDeletion(this.#router, forgotten, (errorCode) => this.#emitStates(token, errorCode), nowMs);
   }
 
   /** Call with the result of an 'initializeShareStates' effect. */
   onShareStatesInitialized(states: ShareStates, isDone: boolean, nowMs: number): void {
-    statesInitialized(this.#front, states, isDone, nowMs);
+    statesInitialized(this.#router, states, isDone, nowMs);
   }
 
   #emitStates(token: number, result: ShareStatesEffect['result']): void {

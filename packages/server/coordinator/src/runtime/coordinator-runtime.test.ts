@@ -5,7 +5,7 @@ import { ErrorCode, errorName } from '@skarab/protocol';
 import { buildBatch, RecordBatch } from '@skarab/records';
 import { CoordinatorRuntime } from './coordinator-runtime.ts';
 import type { CoordinatorShard, ReplaySource, ShardEnvironment } from './coordinator-shard.ts';
-import { answered, checkpointed, decided, decidedInParts, nothing, refused } from './decision.ts';
+import { answered, checkpointed, decided, decidedInParts, nothing, rejected } from './decision.ts';
 import type { LoadEffect, RuntimeEffect } from './effects.ts';
 import { TimelineMap } from './timeline-map.ts';
 
@@ -159,7 +159,7 @@ test('a response without records waits for earlier writes', () => {
   runtime.write(0, () => answered('at once'), note('reader'), 1);
   say('word', 2);
   runtime.write(0, () => answered('later'), note('reader'), 3);
-  runtime.write(0, () => refused(ErrorCode.UNKNOWN_MEMBER_ID), note('refused'), 4);
+  runtime.write(0, () => rejected(ErrorCode.UNKNOWN_MEMBER_ID), note('refused'), 4);
   assert.deepEqual(outcomes, ['reader NONE at once at 1', 'refused UNKNOWN_MEMBER_ID null at 4']);
   take();
   runtime.onAppended(0, 2, 1, 5);

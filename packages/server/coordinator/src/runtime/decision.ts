@@ -26,14 +26,14 @@ export interface Decision<R, U> {
 export type WriteListener = (error: ErrorCode, nowMs: number) => void;
 
 /** The request failed: nothing is appended and the caller gets the error immediately. */
-export interface Refusal {
-  readonly kind: 'refusal';
+export interface Rejection {
+  readonly kind: 'rejection';
   readonly error: ErrorCode;
   /** The error message for responses that have a field for it. */
   readonly message: string | null;
 }
 
-export type Verdict<R, U> = Decision<R, U> | Refusal;
+export type Verdict<R, U> = Decision<R, U> | Rejection;
 
 /** Appends and replays `records`, all in one batch, then responds. */
 export function decided<R, U>(records: readonly U[], response: R): Decision<R, U> {
@@ -65,8 +65,8 @@ export function answered<R>(response: R): Decision<R, never> {
 }
 
 /** Responds with an error immediately. */
-export function refused(error: ErrorCode, message: string | null = null): Refusal {
-  return { kind: 'refusal', error, message };
+export function rejected(error: ErrorCode, message: string | null = null): Rejection {
+  return { kind: 'rejection', error, message };
 }
 
 /** Appends nothing and has no response. */

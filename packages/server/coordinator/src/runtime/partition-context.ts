@@ -172,7 +172,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
       } else this.#complete(complete, ErrorCode.UNKNOWN_SERVER_ERROR, null, nowMs);
       return;
     }
-    if (verdict.kind === 'refusal') {
+    if (verdict.kind === 'rejection') {
       this.#complete(complete, verdict.error, null, nowMs, verdict.message);
       return;
     }

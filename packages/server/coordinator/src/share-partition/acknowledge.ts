@@ -6,7 +6,7 @@
 import type { InFlightBatch } from './in-flight-batch.ts';
 import { type InFlightState, NO_MEMBER } from './in-flight-state.ts';
 import { AcknowledgeType, isTerminal, RecordState, stateAfter } from './record-state.ts';
-import { type ShareLedger, type StateChange, stateChange } from './share-ledger.ts';
+import { type InFlightRecords, type StateChange, stateChange } from './in-flight-records.ts';
 import { invalidRequest, invalidState, type ShareProblem } from './share-problem.ts';
 
 /** One type for all offsets of a range, or one per offset. */
@@ -22,7 +22,7 @@ const types: ReadonlySet<number> = new Set(Object.values(AcknowledgeType));
 
 /** Starts the changes of one batch and adds them to `changes`. Returns a problem if the whole acknowledgement fails. */
 export function acknowledgeBatch(
-  ledger: ShareLedger,
+  inFlightRecords: InFlightRecords,
   memberId: string,
   acknowledged: AcknowledgementBatch,
   changes: StateChange[],
@@ -32,17 +32,17 @@ export function acknowledgeBatch(
   if (acknowledgeTypes.some((type) => !types.has(type)))
     return invalidRequest(`Invalid acknowledge type: [${acknowledgeTypes.join(', ')}]`);
   // The whole batch is already gone from the log.
-  if (lastOffset < ledger.startOffset) return null;
-  const batches = batchesOf(ledger, acknowledged);
+  if (lastOffset < inFlightRecords.startOffset) return null;
+  const batches = batchesOf(inFlightRecords, acknowledged);
   if (!Array.isArray(batches)) return batches;
   for (const batch of batches) {
-    if (batch.lastOffset < ledger.startOffset) continue;
-    const problem = acknowledgeInBatch(ledger, memberId, acknowledged, batch, changes, nowMs);
+    if (batch.lastOffset < inFlightRecords.startOffset) continue;
+    const problem = acknowledgeInBatch(inFlightRecords, memberId, acknowledged, batch, changes, nowMs);
     if (problem !== null) return problem;
   }
   return null;
 
-  function batchesOf(from: ShareLedger, { firstOffset: first }: AcknowledgementBatch): InFlightBatch[] | ShareProblem {
+  function batchesOf(from: InFlightRecords, { firstOffset: first }: AcknowledgementBatch): InFlightBatch[] | ShareProblem {
     const isCut = from.batches.floor(first) === undefined && from.startsInside(firstOffset, lastOffset);
     const found = from.batchesFrom(isCut ? from.startOffset : first, lastOffset);
     if (found === undefined)
@@ -57,7 +57,7 @@ export function acknowledgeBatch(
 }
 
 function acknowledgeInBatch(
-  ledger: ShareLedger,
+  inFlightRecords: InFlightRecords,
   memberId: string,
   acknowledged: AcknowledgementBatch,
   batch: InFlightBatch,
@@ -74,22 +74,22 @@ function acknowledgeInBatch(
     const isSimple =
       batch.isWithin(firstOffset, lastOffset) &&
       acknowledgeTypes.length === 1 &&
-      !ledger.startsInside(batch.firstOffset, batch.lastOffset);
+      !inFlightRecords.startsInside(batch.firstOffset, batch.lastOffset);
     if (isSimple) {
       if (whole.state !== RecordState.ACQUIRED)
         return invalidState('The batch cannot be acknowledged. The batch is not in the acquired state.');
-      return acknowledgeState(ledger, whole, batch.firstOffset, batch.lastOffset, acknowledgeTypes[0]!, changes, nowMs);
+      return acknowledgeState(inFlightRecords, whole, batch.firstOffset, batch.lastOffset, acknowledgeTypes[0]!, changes, nowMs);
     }
     if (whole.state !== RecordState.ACQUIRED)
       return invalidState('The batch cannot be acknowledged. The subset batch is not in the acquired state.');
-    batch.split(ledger.locks);
+    batch.split(inFlightRecords.locks);
   }
   for (const { firstOffset: offset, state } of batch.states()) {
-    if (offset < firstOffset || offset < ledger.startOffset) continue;
+    if (offset < firstOffset || offset < inFlightRecords.startOffset) continue;
     if (offset > lastOffset) break;
     const type = acknowledgeTypes.length > 1 ? acknowledgeTypes[offset - firstOffset]! : acknowledgeTypes[0]!;
     const problem =
-      checkOffset(state, memberId) ?? acknowledgeState(ledger, state, offset, offset, type, changes, nowMs);
+      checkOffset(state, memberId) ?? acknowledgeState(inFlightRecords, state, offset, offset, type, changes, nowMs);
     if (problem !== null) return problem;
   }
   return null;
@@ -103,7 +103,7 @@ function checkOffset(state: InFlightState, memberId: string): ShareProblem | nul
 }
 
 function acknowledgeState(
-  ledger: ShareLedger,
+  inFlightRecords: InFlightRecords,
   state: InFlightState,
   firstOffset: number,
   lastOffset: number,
@@ -111,16 +111,16 @@ function acknowledgeState(
   changes: StateChange[],
   nowMs: number,
 ): ShareProblem | null {
-  const { deliveryCountLimit, renewAcknowledgeEnable, recordLockDurationMs } = ledger.settings;
+  const { deliveryCountLimit, renewAcknowledgeEnable, recordLockDurationMs } = inFlightRecords.settings;
   if (type === AcknowledgeType.RENEW) {
     if (!renewAcknowledgeEnable) return invalidState('Renewing acquisition locks is not enabled for the group.');
     state.dropLock();
-    state.setLock(ledger.locks.add(state.memberId, firstOffset, lastOffset, nowMs + recordLockDurationMs));
+    state.setLock(inFlightRecords.locks.add(state.memberId, firstOffset, lastOffset, nowMs + recordLockDurationMs));
     return null;
   }
   if (!state.startLeaving(stateAfter[type]!, deliveryCountLimit))
     return invalidState('Unable to acknowledge records for the batch');
   changes.push(stateChange(firstOffset, lastOffset, state));
-  if (isTerminal(state.state)) ledger.deliveryCompleteCount += lastOffset - firstOffset + 1;
+  if (isTerminal(state.state)) inFlightRecords.deliveryCompleteCount += lastOffset - firstOffset + 1;
   return null;
 }

@@ -12,18 +12,18 @@ import { RecordState } from './record-state.ts';
 
 /** Acquires from `firstOffset` up to `lastOffset` or, if `maxRecords` is reached before, the end of the log batch where that happens. */
 export function acquireNew(run: AcquisitionRun, firstOffset: number, lastOffset: number, maxRecords: number): Acquired {
-  const { ledger, batches } = run;
-  const first = ledger.batches.size === 0 ? Math.max(firstOffset, ledger.endOffset) : firstOffset;
+  const { inFlightRecords, batches } = run;
+  const first = inFlightRecords.batches.size === 0 ? Math.max(firstOffset, inFlightRecords.endOffset) : firstOffset;
   let last = lastOffset;
   if (maxRecords < last - first + 1) {
     last = batchEnd(batches, first + maxRecords - 1);
-    if (ledger.isGapOpen) last = Math.min(last, lastOffset);
+    if (inFlightRecords.isGapOpen) last = Math.min(last, lastOffset);
   }
   const acquired = run.isRecordLimit ? addLimited(run, first, last, maxRecords) : addBatches(run, first, last);
-  if (ledger.batches.first!.firstOffset === first) ledger.startOffset = first;
-  ledger.endOffset = Math.max(ledger.endOffset, last);
+  if (inFlightRecords.batches.first!.firstOffset === first) inFlightRecords.startOffset = first;
+  inFlightRecords.endOffset = Math.max(inFlightRecords.endOffset, last);
   const lastAcquired = run.isRecordLimit ? acquired[0]!.lastOffset : last;
-  ledger.closeGapTo(lastAcquired + 1);
+  inFlightRecords.closeGapTo(lastAcquired + 1);
   return { records: acquired.map((range) => ({ ...range, deliveryCount: 1 })), count: lastAcquired - first + 1 };
 }
 
@@ -39,16 +39,16 @@ function addLimited(run: AcquisitionRun, firstOffset: number, lastOffset: number
     addBatch(run, firstOffset, lastOffset);
     return [{ firstOffset, lastOffset }];
   }
-  const { ledger, memberId, nowMs } = run;
+  const { inFlightRecords, memberId, nowMs } = run;
   const lastAcquired = firstOffset + maxRecords - 1;
   const batch = new InFlightBatch(
     firstOffset,
     lastOffset,
-    new InFlightState(ledger.locks, RecordState.ACQUIRED, 1, memberId, null),
+    new InFlightState(inFlightRecords.locks, RecordState.ACQUIRED, 1, memberId, null),
   );
-  batch.splitAfter(ledger.locks, lastAcquired, nowMs + ledger.settings.recordLockDurationMs);
-  ledger.batches.put(batch);
-  ledger.mayHaveAvailable = true;
+  batch.splitAfter(inFlightRecords.locks, lastAcquired, nowMs + inFlightRecords.settings.recordLockDurationMs);
+  inFlightRecords.batches.put(batch);
+  inFlightRecords.mayHaveAvailable = true;
   return [{ firstOffset, lastOffset: lastAcquired }];
 }
 
@@ -70,9 +70,9 @@ function addBatches(run: AcquisitionRun, firstOffset: number, lastOffset: number
   return ranges;
 }
 
-function addBatch({ ledger, memberId, nowMs }: AcquisitionRun, firstOffset: number, lastOffset: number): void {
-  const expirationMs = nowMs + ledger.settings.recordLockDurationMs;
-  const lock = ledger.locks.add(memberId, firstOffset, lastOffset, expirationMs);
-  const state = new InFlightState(ledger.locks, RecordState.ACQUIRED, 1, memberId, lock);
-  ledger.batches.put(new InFlightBatch(firstOffset, lastOffset, state));
+function addBatch({ inFlightRecords, memberId, nowMs }: AcquisitionRun, firstOffset: number, lastOffset: number): void {
+  const expirationMs = nowMs + inFlightRecords.settings.recordLockDurationMs;
+  const lock = inFlightRecords.locks.add(memberId, firstOffset, lastOffset, expirationMs);
+  const state = new InFlightState(inFlightRecords.locks, RecordState.ACQUIRED, 1, memberId, lock);
+  inFlightRecords.batches.put(new InFlightBatch(firstOffset, lastOffset, state));
 }

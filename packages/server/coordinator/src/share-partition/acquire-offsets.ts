@@ -10,13 +10,13 @@ import type { InFlightBatch } from './in-flight-batch.ts';
 
 /** Acquires the available offsets from `firstOffset` to `lastOffset`, fewer at a time if they have already been delivered often. */
 export function acquireOffsets(
-  { ledger, memberId, isRecordLimit, nowMs }: AcquisitionRun,
+  { inFlightRecords, memberId, isRecordLimit, nowMs }: AcquisitionRun,
   batch: InFlightBatch,
   firstOffset: number,
   lastOffset: number,
   maxRecords: number,
 ): Acquired {
-  const { deliveryCountLimit, recordLockDurationMs } = ledger.settings;
+  const { deliveryCountLimit, recordLockDurationMs } = inFlightRecords.settings;
   const limit = throttleLimit(deliveryCountLimit);
   const single: AcquiredRecords[] = [];
   let throttledTo: number | null = null;
@@ -29,7 +29,7 @@ export function acquireOffsets(
     if (isLast && single.length > 0) break;
     if (before >= limit) throttledTo ??= throttledCount(batch.length, before, limit);
     if (!state.tryAcquire(memberId)) continue;
-    state.setLock(ledger.locks.add(memberId, offset, offset, nowMs + recordLockDurationMs));
+    state.setLock(inFlightRecords.locks.add(memberId, offset, offset, nowMs + recordLockDurationMs));
     single.push({ firstOffset: offset, lastOffset: offset, deliveryCount: state.deliveryCount });
     if (isLast || (isRecordLimit && single.length === maxRecords) || single.length === throttledTo) break;
   }

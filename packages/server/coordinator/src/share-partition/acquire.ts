@@ -12,10 +12,10 @@ import { isThrottled, throttleLimit } from './delivery-limits.ts';
 import { abortedRanges, type FetchedRecords } from './fetched-records.ts';
 import type { InFlightBatch } from './in-flight-batch.ts';
 import { RecordState } from './record-state.ts';
-import type { ShareLedger } from './share-ledger.ts';
+import type { InFlightRecords } from './in-flight-records.ts';
 
 export function acquire(
-  ledger: ShareLedger,
+  inFlightRecords: InFlightRecords,
   acquisition: Acquisition,
   fetched: FetchedRecords,
   nowMs: number,
@@ -23,38 +23,38 @@ export function acquire(
   const first = fetched.batches[0];
   const last = fetched.batches.at(-1);
   if (acquisition.maxRecords <= 0 || first === undefined || last === undefined) return nothingAcquired;
-  if (last.lastOffset < ledger.startOffset) return nothingAcquired;
-  const { maxRecords, lastOffset } = limits(ledger, acquisition, last.lastOffset);
+  if (last.lastOffset < inFlightRecords.startOffset) return nothingAcquired;
+  const { maxRecords, lastOffset } = limits(inFlightRecords, acquisition, last.lastOffset);
   if (maxRecords <= 0) return nothingAcquired;
-  const run = { ...acquisition, maxRecords, ledger, batches: fetched.batches, nowMs };
-  archiveStale(ledger, acquisition.fetchOffset, first.baseOffset);
-  const baseOffset = adjustedBase(ledger, first.baseOffset);
+  const run = { ...acquisition, maxRecords, inFlightRecords, batches: fetched.batches, nowMs };
+  archiveStale(inFlightRecords, acquisition.fetchOffset, first.baseOffset);
+  const baseOffset = adjustedBase(inFlightRecords, first.baseOffset);
   // Only records in flight may be acquired, and the fetch did not return them: they are gone from the log.
   if (lastOffset < baseOffset) return nothingAcquired;
-  const inFlight = ledger.batches.range(Math.min(first.baseOffset, baseOffset), lastOffset);
+  const inFlight = inFlightRecords.batches.range(Math.min(first.baseOffset, baseOffset), lastOffset);
   if (inFlight.length === 0)
-    return withoutAborted(ledger, acquireNew(run, baseOffset, lastOffset, maxRecords), fetched);
+    return withoutAborted(inFlightRecords, acquireNew(run, baseOffset, lastOffset, maxRecords), fetched);
   const acquired = acquireAmong(run, inFlight, first.baseOffset, baseOffset, lastOffset);
   if (acquired.records.length === 0) return acquired;
-  ledger.closeGapTo(acquired.records.at(-1)!.lastOffset + 1);
-  return withoutAborted(ledger, acquired, fetched);
+  inFlightRecords.closeGapTo(acquired.records.at(-1)!.lastOffset + 1);
+  return withoutAborted(inFlightRecords, acquired, fetched);
 }
 
 /** Returns how many records may be acquired, and up to which offset. */
 function limits(
-  ledger: ShareLedger,
+  inFlightRecords: InFlightRecords,
   { maxRecords, fetchOffset }: Acquisition,
   lastOffset: number,
 ): { maxRecords: number; lastOffset: number } {
-  const allowed = Math.min(maxRecords, ledger.settings.maxRecordLocks - ledger.inFlightRecordCount);
-  if (allowed > 0 || fetchOffset > ledger.endOffset) return { maxRecords: allowed, lastOffset };
+  const allowed = Math.min(maxRecords, inFlightRecords.settings.maxRecordLocks - inFlightRecords.inFlightRecordCount);
+  if (allowed > 0 || fetchOffset > inFlightRecords.endOffset) return { maxRecords: allowed, lastOffset };
   // No more records may be in flight, but those already in flight may be available again.
-  const before = ledger.endOffset - fetchOffset + 1;
-  return { maxRecords: Math.min(maxRecords, before), lastOffset: Math.min(lastOffset, ledger.endOffset) };
+  const before = inFlightRecords.endOffset - fetchOffset + 1;
+  return { maxRecords: Math.min(maxRecords, before), lastOffset: Math.min(lastOffset, inFlightRecords.endOffset) };
 }
 
 /** Returns the first offset to acquire: at least the start offset, and the beginning of an in-flight batch if it is inside one. */
-function adjustedBase({ batches, startOffset }: ShareLedger, baseOffset: number): number {
+function adjustedBase({ batches, startOffset }: InFlightRecords, baseOffset: number): number {
   const floor = batches.floor(baseOffset);
   if (floor === undefined) return Math.max(baseOffset, startOffset);
   return floor.lastOffset >= baseOffset ? floor.firstOffset : baseOffset;
@@ -67,14 +67,14 @@ function acquireAmong(
   baseOffset: number,
   lastOffset: number,
 ): Acquired {
-  const { ledger } = run;
+  const { inFlightRecords } = run;
   const records: AcquiredRecords[] = [];
   let { maxRecords } = run;
   let count = 0;
   let gapOffset = baseOffset;
   for (const batch of inFlight) {
     if (count >= maxRecords) break;
-    if (ledger.isGapOpen) {
+    if (inFlightRecords.isGapOpen) {
       if (gapOffset < batch.firstOffset) {
         const found = acquireNew(run, gapOffset, batch.firstOffset - 1, maxRecords - count);
         records.push(...found.records);
@@ -83,7 +83,7 @@ function acquireAmong(
       gapOffset = batch.lastOffset + 1;
       if (count >= maxRecords) break;
     }
-    const limit = throttleLimit(ledger.settings.deliveryCountLimit);
+    const limit = throttleLimit(inFlightRecords.settings.deliveryCountLimit);
     const isThrottledBatch = isThrottled(batch, firstOffset, lastOffset, limit);
     if (isThrottledBatch && count > 0) {
       maxRecords = 0;
@@ -94,7 +94,7 @@ function acquireAmong(
     if (isPart || batch.whole === null || isThrottledBatch) {
       if (batch.whole !== null) {
         if (!batch.whole.isAcquirable) continue;
-        batch.split(ledger.locks);
+        batch.split(inFlightRecords.locks);
       }
       const found = acquireOffsets(run, batch, firstOffset, lastOffset, remaining);
       records.push(...found.records);
@@ -122,20 +122,20 @@ function acquireAmong(
   return { records, count };
 }
 
-function acquireWhole({ ledger, memberId, nowMs }: AcquisitionRun, batch: InFlightBatch): boolean {
+function acquireWhole({ inFlightRecords, memberId, nowMs }: AcquisitionRun, batch: InFlightBatch): boolean {
   const state = batch.whole!;
   if (!state.tryAcquire(memberId)) return false;
-  const { recordLockDurationMs } = ledger.settings;
-  state.setLock(ledger.locks.add(memberId, batch.firstOffset, batch.lastOffset, nowMs + recordLockDurationMs));
+  const { recordLockDurationMs } = inFlightRecords.settings;
+  state.setLock(inFlightRecords.locks.add(memberId, batch.firstOffset, batch.lastOffset, nowMs + recordLockDurationMs));
   return true;
 }
 
-function withoutAborted(ledger: ShareLedger, acquired: Acquired, fetched: FetchedRecords): Acquired {
+function withoutAborted(inFlightRecords: InFlightRecords, acquired: Acquired, fetched: FetchedRecords): Acquired {
   if (fetched.abortedTransactions.length === 0) return acquired;
   const aborted = abortedRanges(fetched);
   for (const { firstOffset, lastOffset } of aborted) {
-    const batches = ledger.batchesFrom(firstOffset, lastOffset) ?? ledger.batches.range(firstOffset, lastOffset);
-    archiveRecords(ledger, batches, firstOffset, lastOffset, RecordState.ACQUIRED, true);
+    const batches = inFlightRecords.batchesFrom(firstOffset, lastOffset) ?? inFlightRecords.batches.range(firstOffset, lastOffset);
+    archiveRecords(inFlightRecords, batches, firstOffset, lastOffset, RecordState.ACQUIRED, true);
   }
   const records = without(acquired.records, aborted);
   return { records, count: offsetCount(records) };

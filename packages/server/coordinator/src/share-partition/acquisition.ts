@@ -3,7 +3,7 @@
  */
 import type { AcquiredRecords } from './acquired-records.ts';
 import type { FetchedBatch } from './fetched-records.ts';
-import type { ShareLedger } from './share-ledger.ts';
+import type { InFlightRecords } from './in-flight-records.ts';
 
 export interface Acquisition {
   readonly memberId: string;
@@ -26,7 +26,7 @@ export const nothingAcquired: Acquired = { records: [], count: 0 };
 
 /** An acquisition with the state it works on. */
 export interface AcquisitionRun extends Acquisition {
-  readonly ledger: ShareLedger;
+  readonly inFlightRecords: InFlightRecords;
   readonly batches: readonly FetchedBatch[];
   readonly nowMs: number;
 }

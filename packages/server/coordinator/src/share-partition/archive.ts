@@ -5,11 +5,11 @@
  */
 import type { InFlightBatch } from './in-flight-batch.ts';
 import { isTerminal, RecordState } from './record-state.ts';
-import type { ShareLedger } from './share-ledger.ts';
+import type { InFlightRecords } from './in-flight-records.ts';
 
 /** Archives the offsets from `firstOffset` to `lastOffset` that are in state `from`. Returns whether there were any. */
 export function archiveRecords(
-  ledger: ShareLedger,
+  inFlightRecords: InFlightRecords,
   batches: Iterable<InFlightBatch>,
   firstOffset: number,
   lastOffset: number,
@@ -21,12 +21,12 @@ export function archiveRecords(
     if (batch.firstOffset > lastOffset) break;
     if (batch.whole !== null) {
       if (batch.whole.state !== from) continue;
-      if (!batch.isWithin(firstOffset, lastOffset)) batch.split(ledger.locks);
+      if (!batch.isWithin(firstOffset, lastOffset)) batch.split(inFlightRecords.locks);
     }
     for (const one of batch.states()) {
       if (one.state.state !== from || one.firstOffset < firstOffset || one.lastOffset > lastOffset) continue;
       one.state.archive();
-      if (isCounted) ledger.deliveryCompleteCount += one.lastOffset - one.firstOffset + 1;
+      if (isCounted) inFlightRecords.deliveryCompleteCount += one.lastOffset - one.firstOffset + 1;
       isAny = true;
     }
   }
@@ -34,36 +34,36 @@ export function archiveRecords(
 }
 
 /** Archives available records between `fetchOffset` and `baseOffset`: a fetch found no batch there, so they are gone from the log. */
-export function archiveStale(ledger: ShareLedger, fetchOffset: number, baseOffset: number): void {
-  const { batches } = ledger;
+export function archiveStale(inFlightRecords: InFlightRecords, fetchOffset: number, baseOffset: number): void {
+  const { batches } = inFlightRecords;
   if (batches.size === 0 || fetchOffset >= baseOffset) return;
   const floor = batches.floor(fetchOffset);
   const from = floor !== undefined && floor.lastOffset >= fetchOffset ? floor.firstOffset : fetchOffset;
   const stale = batches.range(from, baseOffset - 1);
-  if (archiveRecords(ledger, stale, fetchOffset, baseOffset - 1, RecordState.AVAILABLE, true))
-    ledger.mayHaveAvailable = true;
+  if (archiveRecords(inFlightRecords, stale, fetchOffset, baseOffset - 1, RecordState.AVAILABLE, true))
+    inFlightRecords.mayHaveAvailable = true;
 }
 
 /** Moves the start offset to the new start of the log. Records that are acquired keep their state. */
-export function moveToLogStart(ledger: ShareLedger, logStartOffset: number): void {
-  if (logStartOffset <= ledger.startOffset) return;
-  if (ledger.batches.size === 0) {
-    ledger.startOffset = logStartOffset;
-    ledger.endOffset = logStartOffset;
-    ledger.deliveryCompleteCount = 0;
+export function moveToLogStart(inFlightRecords: InFlightRecords, logStartOffset: number): void {
+  if (logStartOffset <= inFlightRecords.startOffset) return;
+  if (inFlightRecords.batches.size === 0) {
+    inFlightRecords.startOffset = logStartOffset;
+    inFlightRecords.endOffset = logStartOffset;
+    inFlightRecords.deliveryCompleteCount = 0;
     return;
   }
-  const goneCount = countTerminal(ledger, logStartOffset);
-  const { batches, startOffset } = ledger;
-  if (archiveRecords(ledger, batches, startOffset, logStartOffset - 1, RecordState.AVAILABLE, false))
-    ledger.mayHaveAvailable = true;
-  ledger.startOffset = logStartOffset;
-  ledger.deliveryCompleteCount -= goneCount;
-  ledger.endOffset = Math.max(ledger.endOffset, logStartOffset);
+  const goneCount = countTerminal(inFlightRecords, logStartOffset);
+  const { batches, startOffset } = inFlightRecords;
+  if (archiveRecords(inFlightRecords, batches, startOffset, logStartOffset - 1, RecordState.AVAILABLE, false))
+    inFlightRecords.mayHaveAvailable = true;
+  inFlightRecords.startOffset = logStartOffset;
+  inFlightRecords.deliveryCompleteCount -= goneCount;
+  inFlightRecords.endOffset = Math.max(inFlightRecords.endOffset, logStartOffset);
 }
 
 /** Counts the completed offsets between the start offset and `endOffset`, exclusive. */
-function countTerminal({ batches, startOffset }: ShareLedger, endOffset: number): number {
+function countTerminal({ batches, startOffset }: InFlightRecords, endOffset: number): number {
   let count = 0;
   for (const batch of batches) {
     if (batch.firstOffset >= endOffset) break;

@@ -7,7 +7,7 @@ import { ErrorCode } from '@skarab/protocol';
 import { InFlightBatch } from './in-flight-batch.ts';
 import { InFlightState, NO_MEMBER } from './in-flight-state.ts';
 import { isRecordState, isTerminal } from './record-state.ts';
-import type { ShareLedger } from './share-ledger.ts';
+import type { InFlightRecords } from './in-flight-records.ts';
 import type { ShareProblem } from './share-problem.ts';
 
 /** Both offsets are inclusive. */
@@ -27,12 +27,12 @@ export interface PersistedState {
 
 /** Adds the persisted batches to the ledger. Returns a problem if they are invalid. */
 export function restoreLedger(
-  ledger: ShareLedger,
+  inFlightRecords: InFlightRecords,
   startOffset: number,
   stateBatches: readonly PersistedBatch[],
 ): ShareProblem | null {
-  ledger.startOffset = startOffset;
-  ledger.endOffset = startOffset;
+  inFlightRecords.startOffset = startOffset;
+  inFlightRecords.endOffset = startOffset;
   let gapOffset = -1;
   let lastOffset = startOffset - 1;
   for (const batch of stateBatches) {
@@ -44,15 +44,15 @@ export function restoreLedger(
       };
     if (gapOffset === -1 && batch.firstOffset > lastOffset + 1) gapOffset = lastOffset + 1;
     ({ lastOffset } = batch);
-    const state = new InFlightState(ledger.locks, deliveryState, batch.deliveryCount, NO_MEMBER, null);
+    const state = new InFlightState(inFlightRecords.locks, deliveryState, batch.deliveryCount, NO_MEMBER, null);
     const inFlight = new InFlightBatch(batch.firstOffset, lastOffset, state);
-    ledger.batches.put(inFlight);
-    if (isTerminal(deliveryState)) ledger.deliveryCompleteCount += inFlight.length;
+    inFlightRecords.batches.put(inFlight);
+    if (isTerminal(deliveryState)) inFlightRecords.deliveryCompleteCount += inFlight.length;
   }
-  if (ledger.batches.size === 0) return null;
-  ledger.mayHaveAvailable = true;
-  ledger.endOffset = lastOffset;
-  if (gapOffset !== -1) ledger.gap = { endOffset: lastOffset, startOffset: gapOffset };
-  ledger.moveStart();
+  if (inFlightRecords.batches.size === 0) return null;
+  inFlightRecords.mayHaveAvailable = true;
+  inFlightRecords.endOffset = lastOffset;
+  if (gapOffset !== -1) inFlightRecords.gap = { endOffset: lastOffset, startOffset: gapOffset };
+  inFlightRecords.moveStart();
   return null;
 }

@@ -20,7 +20,7 @@ import { type PersistedState, restoreLedger } from './persisted-state.ts';
 import { persisterProblem } from './persister-problem.ts';
 import { isTerminal, RecordState } from './record-state.ts';
 import { releaseExpired, releaseOf } from './release.ts';
-import { ShareLedger, type SharePartitionSettings, type StateChange } from './share-ledger.ts';
+import { InFlightRecords, type SharePartitionSettings, type StateChange } from './in-flight-records.ts';
 import type { ShareProblem } from './share-problem.ts';
 
 /** Read the persisted state as the leader of the partition's epoch, then call `onRead`. */
@@ -67,7 +67,7 @@ export interface SharePartitionOptions {
 }
 
 export class SharePartition {
-  readonly #ledger: ShareLedger;
+  readonly #inFlightRecords: InFlightRecords;
   readonly #options: SharePartitionOptions;
   readonly #writes = new Map<number, PendingWrite>();
   #effects: SharePartitionEffect[] = [];
@@ -77,7 +77,7 @@ export class SharePartition {
 
   constructor(options: SharePartitionOptions) {
     this.#options = options;
-    this.#ledger = new ShareLedger(options.settings);
+    this.#inFlightRecords = new InFlightRecords(options.settings);
   }
 
   get status(): SharePartitionStatus {
@@ -86,31 +86,31 @@ export class SharePartition {
 
   /** The first offset that is not completed. */
   get startOffset(): number {
-    return this.#ledger.startOffset;
+    return this.#inFlightRecords.startOffset;
   }
 
   /** The last offset in flight, or the next one to fetch if none is. */
   get endOffset(): number {
-    return this.#ledger.endOffset;
+    return this.#inFlightRecords.endOffset;
   }
 
   get deliveryCompleteCount(): number {
-    return this.#ledger.deliveryCompleteCount;
+    return this.#inFlightRecords.deliveryCompleteCount;
   }
 
   /** Whether a fetch may acquire records, if the log has any. */
   get canAcquire(): boolean {
-    return this.#status === 'active' && this.#ledger.canAcquire;
+    return this.#status === 'active' && this.#inFlightRecords.canAcquire;
   }
 
   /** Returns the offset to fetch from. */
   nextFetchOffset(): number {
-    return this.#ledger.nextFetchOffset();
+    return this.#inFlightRecords.nextFetchOffset();
   }
 
   /** Returns the states of the offsets in flight, in order. */
   *inFlight(): Generator<StateBatch & { readonly memberId: string }> {
-    for (const batch of this.#ledger.batches)
+    for (const batch of this.#inFlightRecords.batches)
       for (const { firstOffset, lastOffset, state } of batch.states())
         yield {
           firstOffset: BigInt(firstOffset),
@@ -141,13 +141,13 @@ export class SharePartition {
     const start = state.startOffset === -1 ? this.#options.resetOffset() : state.startOffset;
     if (typeof start !== 'number') return start;
     this.#stateEpoch = state.stateEpoch;
-    return restoreLedger(this.#ledger, start, state.stateBatches);
+    return restoreLedger(this.#inFlightRecords, start, state.stateBatches);
   }
 
   /** Acquires fetched records for a member. */
   acquire(acquisition: Acquisition, fetched: FetchedRecords, nowMs: number): Acquired {
     if (this.#status !== 'active') return nothingAcquired;
-    return acquire(this.#ledger, acquisition, fetched, nowMs);
+    return acquire(this.#inFlightRecords, acquisition, fetched, nowMs);
   }
 
   /** Completes, releases or renews records of a member: all of them or, if there is a problem, none. */
@@ -159,7 +159,7 @@ export class SharePartition {
   ): void {
     const changes: StateChange[] = [];
     for (const batch of batches) {
-      const problem = acknowledgeBatch(this.#ledger, memberId, batch, changes, nowMs);
+      const problem = acknowledgeBatch(this.#inFlightRecords, memberId, batch, changes, nowMs);
       if (problem === null) continue;
       this.#revert(changes);
       complete(problem);
@@ -170,22 +170,22 @@ export class SharePartition {
 
   /** Releases all records of a member that has left. */
   release(memberId: string, complete: ChangeCompletion): void {
-    this.#persist(releaseOf(this.#ledger, memberId), complete);
+    this.#persist(releaseOf(this.#inFlightRecords, memberId), complete);
   }
 
   /** Called when the start of the partition's log moves. */
   onLogStart(logStartOffset: number): void {
-    moveToLogStart(this.#ledger, logStartOffset);
+    moveToLogStart(this.#inFlightRecords, logStartOffset);
   }
 
   /** Releases the records of expired locks. */
   onTimer(nowMs: number): void {
     for (
-      let lock = this.#ledger.locks.takeExpired(nowMs);
+      let lock = this.#inFlightRecords.locks.takeExpired(nowMs);
       lock !== null;
-      lock = this.#ledger.locks.takeExpired(nowMs)
+      lock = this.#inFlightRecords.locks.takeExpired(nowMs)
     ) {
-      const changes = releaseExpired(this.#ledger, lock);
+      const changes = releaseExpired(this.#inFlightRecords, lock);
       if (changes.length === 0) continue;
       this.#write(changes, null);
       this.#effects.push({ type: 'wake' });
@@ -193,13 +193,13 @@ export class SharePartition {
   }
 
   nextDeadlineMs(): number | null {
-    return this.#status === 'fenced' ? null : this.#ledger.locks.nextDeadlineMs();
+    return this.#status === 'fenced' ? null : this.#inFlightRecords.locks.nextDeadlineMs();
   }
 
   /** Ends this instance, because the partition has a new leader or the group was deleted. */
   fence(): void {
     this.#status = 'fenced';
-    this.#ledger.locks.clear();
+    this.#inFlightRecords.locks.clear();
     this.#effects.push({ type: 'wake' });
   }
 
@@ -215,8 +215,8 @@ export class SharePartition {
       type: 'write',
       writeId,
       stateEpoch: this.#stateEpoch,
-      startOffset: this.#ledger.startOffset,
-      deliveryCompleteCount: this.#ledger.deliveryCompleteCount,
+      startOffset: this.#inFlightRecords.startOffset,
+      deliveryCompleteCount: this.#inFlightRecords.deliveryCompleteCount,
       stateBatches: changes.map(({ firstOffset, lastOffset, deliveryState, deliveryCount }) => ({
         firstOffset: BigInt(firstOffset),
         lastOffset: BigInt(lastOffset),
@@ -235,7 +235,7 @@ export class SharePartition {
     const problem = failure === null ? null : persisterProblem(failure);
     if (complete === null) {
       // Records released by an expired lock stay released, whether or not the change was persisted.
-      this.#ledger.moveStart();
+      this.#inFlightRecords.moveStart();
       return;
     }
     let hasAvailable = false;
@@ -244,8 +244,8 @@ export class SharePartition {
         state.endChange(true);
         hasAvailable ||= state.state === RecordState.AVAILABLE;
       }
-      if (hasAvailable) this.#ledger.mayHaveAvailable = true;
-      const hasMoved = this.#ledger.moveStart();
+      if (hasAvailable) this.#inFlightRecords.mayHaveAvailable = true;
+      const hasMoved = this.#inFlightRecords.moveStart();
       if (hasMoved || hasAvailable) this.#effects.push({ type: 'wake' });
     } else this.#revert(changes);
     complete(problem);
@@ -254,9 +254,9 @@ export class SharePartition {
   #revert(changes: readonly StateChange[]): void {
     for (const { state, firstOffset, lastOffset, deliveryState } of changes) {
       state.endChange(false);
-      if (state.state === RecordState.AVAILABLE) this.#ledger.mayHaveAvailable = true;
+      if (state.state === RecordState.AVAILABLE) this.#inFlightRecords.mayHaveAvailable = true;
       if (isTerminal(deliveryState as RecordState) && !isTerminal(state.state))
-        this.#ledger.deliveryCompleteCount -= this.#ledger.countFromStart(firstOffset, lastOffset);
+        this.#inFlightRecords.deliveryCompleteCount -= this.#inFlightRecords.countFromStart(firstOffset, lastOffset);
     }
   }
 

@@ -20,7 +20,7 @@ export function abortTimedOut(deps: TransactionDependencies, nowMs: number): Dec
     if (!isTimedOut(view, nowMs)) continue;
     const verdict = fenceAndAbort(deps, transactionalId, view, null, nowMs);
     // No producer ID is available: retried in the next round.
-    if (verdict.kind === 'refusal') continue;
+    if (verdict.kind === 'rejection') continue;
     deps.logger.info({ transactionalId, producerId: view.metadata.producerId }, 'aborting timed-out transaction');
     records.push(...verdict.records);
     listeners.push(verdict.onWritten);

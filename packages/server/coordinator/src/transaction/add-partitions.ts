@@ -5,7 +5,7 @@
  * Source: TransactionCoordinator.handleAddPartitionsToTransaction, handleVerifyPartitionsInTransaction.
  */
 import { ErrorCode } from '@skarab/protocol';
-import { decided, refused, type Verdict } from '../runtime/decision.ts';
+import { decided, rejected, type Verdict } from '../runtime/decision.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
 import { extended } from './transaction-metadata.ts';
 import { recordOf, type TransactionDependencies } from './transaction-dependencies.ts';
@@ -20,14 +20,14 @@ export function addPartitions(
 ): Verdict<ErrorCode, TransactionRecord> {
   const { transactionalId, producerId, producerEpoch, partitions, transactionVersion } = call;
   const view = deps.store.get(transactionalId);
-  if (view === undefined) return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+  if (view === undefined) return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   const { metadata, isPending } = view;
   // Checked first, so that a pending change can complete: the producer may have received its new ID before the change is committed.
-  if (isPending) return refused(ErrorCode.CONCURRENT_TRANSACTIONS);
-  if (metadata.producerId !== producerId) return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-  if (metadata.producerEpoch !== producerEpoch) return refused(ErrorCode.PRODUCER_FENCED);
+  if (isPending) return rejected(ErrorCode.CONCURRENT_TRANSACTIONS);
+  if (metadata.producerId !== producerId) return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+  if (metadata.producerEpoch !== producerEpoch) return rejected(ErrorCode.PRODUCER_FENCED);
   if (metadata.state === 'Ongoing' && partitions.every((partition) => metadata.partitions.has(partition)))
-    return refused(ErrorCode.NONE);
+    return rejected(ErrorCode.NONE);
   const after = extended(metadata, partitions, transactionVersion, nowMs);
   return decided([recordOf(deps, transactionalId, after)], ErrorCode.NONE);
 }

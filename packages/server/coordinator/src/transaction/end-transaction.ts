@@ -13,7 +13,7 @@
  * Source: TransactionCoordinator.endTransaction, endTransactionWithTV1.
  */
 import { ErrorCode, errorName } from '@skarab/protocol';
-import { answered, refused, type Verdict } from '../runtime/decision.ts';
+import { answered, rejected, type Verdict } from '../runtime/decision.ts';
 import { decideEnd } from './complete-transaction.ts';
 import { noProducer } from './init-producer-id.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
@@ -41,10 +41,10 @@ function endWithoutEpochBump(deps: TransactionDependencies, call: EndTransaction
   const { transactionalId, producerId, producerEpoch, isCommit } = call;
   const view = deps.store.get(transactionalId);
   if (view === undefined || view.metadata.producerId !== producerId)
-    return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+    return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   const { metadata, isPending } = view;
-  if (producerEpoch !== metadata.producerEpoch) return refused(ErrorCode.PRODUCER_FENCED);
-  if (isPending) return refused(ErrorCode.CONCURRENT_TRANSACTIONS);
+  if (producerEpoch !== metadata.producerEpoch) return rejected(ErrorCode.PRODUCER_FENCED);
+  if (isPending) return rejected(ErrorCode.CONCURRENT_TRANSACTIONS);
   if (metadata.state === 'Ongoing') {
     const end = { isCommit, transactionVersion: 0, nextProducerId: NO_PRODUCER_ID, isWithoutPartition: false };
     const after = prepared(metadata, end, nowMs);
@@ -57,10 +57,10 @@ function endWithoutEpochBump(deps: TransactionDependencies, call: EndTransaction
 function endWithEpochBump(deps: TransactionDependencies, call: EndTransactionCall, nowMs: number): EndVerdict {
   const { transactionalId, producerId, producerEpoch, isCommit } = call;
   const view = deps.store.get(transactionalId);
-  if (view === undefined) return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+  if (view === undefined) return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   const { metadata, isPending } = view;
   // Checked first, so that a pending change can complete: the producer may have received its new ID before the change is committed.
-  if (isPending) return refused(ErrorCode.CONCURRENT_TRANSACTIONS);
+  if (isPending) return rejected(ErrorCode.CONCURRENT_TRANSACTIONS);
   const isEnded = metadata.state === 'CompleteCommit' || metadata.state === 'CompleteAbort';
   const isRepeatedOverReplacement =
     metadata.previousProducerId === producerId &&
@@ -68,8 +68,8 @@ function endWithEpochBump(deps: TransactionDependencies, call: EndTransactionCal
     metadata.producerEpoch === 0;
   const isRepeated = metadata.producerEpoch === producerEpoch + 1 || isRepeatedOverReplacement;
   if (metadata.producerId !== producerId && !isRepeatedOverReplacement)
-    return refused(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-  if (producerEpoch !== metadata.producerEpoch && !(isEnded && isRepeated)) return refused(ErrorCode.PRODUCER_FENCED);
+    return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+  if (producerEpoch !== metadata.producerEpoch && !(isEnded && isRepeated)) return rejected(ErrorCode.PRODUCER_FENCED);
   if (metadata.state === 'Ongoing') return bumpAndEnd(deps, call, metadata, nowMs);
   if (isRepeated && hasOutcome(metadata, isCommit)) {
     return answered({
@@ -90,7 +90,7 @@ function bumpAndEnd(
   nowMs: number,
 ): EndVerdict {
   const nextProducerId = isEpochExhausted(metadata.producerEpoch) ? deps.takeProducerId() : NO_PRODUCER_ID;
-  if (nextProducerId === null) return refused(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+  if (nextProducerId === null) return rejected(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
   const isWithoutPartition = metadata.state !== 'Ongoing';
   const after = prepared(metadata, { isCommit, transactionVersion, nextProducerId, isWithoutPartition }, nowMs);
   const { producerId, producerEpoch } = completed(after, nowMs);
@@ -111,5 +111,5 @@ function refuseState(
     { transactionalId, state, isCommit, error: errorName(error) },
     'cannot end transaction in its current state',
   );
-  return refused(error);
+  return rejected(error);
 }

@@ -6,7 +6,7 @@
  * Source: TransactionMetadata.prepareFenceProducerEpoch, TransactionCoordinator.endTransaction (isFromClient = false).
  */
 import { ErrorCode } from '@skarab/protocol';
-import { type Decision, type Refusal, refused } from '../runtime/decision.ts';
+import { type Decision, type Rejection, rejected } from '../runtime/decision.ts';
 import { decideEnd } from './complete-transaction.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
 import {
@@ -27,7 +27,7 @@ export function fenceAndAbort<R>(
   { metadata, hasFailedFence }: TransactionView,
   response: R,
   nowMs: number,
-): Decision<R, TransactionRecord> | Refusal {
+): Decision<R, TransactionRecord> | Rejection {
   const transactionVersion = deps.transactionVersion();
   const end = { isCommit: false, isWithoutPartition: false };
   if (!supportsEpochBump(transactionVersion)) {
@@ -39,7 +39,7 @@ export function fenceAndAbort<R>(
     return decideEnd(deps, transactionalId, after, response, onFailed);
   }
   const nextProducerId = isEpochExhausted(metadata.producerEpoch) ? deps.takeProducerId() : NO_PRODUCER_ID;
-  if (nextProducerId === null) return refused(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+  if (nextProducerId === null) return rejected(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
   const after = prepared(metadata, { ...end, transactionVersion, nextProducerId }, nowMs);
   return decideEnd(deps, transactionalId, after, response);
 }

@@ -5,7 +5,7 @@
  * exhausted, a new ID replaces it. Shape: decider. Source: kafka.coordinator.transaction.TransactionCoordinator.handleInitProducerId.
  */
 import { ErrorCode } from '@skarab/protocol';
-import { decided, refused, type Verdict } from '../runtime/decision.ts';
+import { decided, rejected, type Verdict } from '../runtime/decision.ts';
 import { fenceAndAbort } from './fence-and-abort.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
 import {
@@ -34,14 +34,14 @@ export function initProducerId(
   const { transactionalId, expected } = call;
   const timeoutMs = call.enableTwoPhaseCommit ? NO_TIMEOUT_MS : call.timeoutMs;
   const known = deps.store.get(transactionalId);
-  if (known?.isPending) return refused(ErrorCode.CONCURRENT_TRANSACTIONS);
+  if (known?.isPending) return rejected(ErrorCode.CONCURRENT_TRANSACTIONS);
   const metadata = known?.metadata ?? created(deps, timeoutMs, nowMs);
-  if (metadata === null) return refused(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
-  if (expected !== null && !isOwnProducer(metadata, expected)) return refused(ErrorCode.PRODUCER_FENCED);
+  if (metadata === null) return rejected(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+  if (expected !== null && !isOwnProducer(metadata, expected)) return rejected(ErrorCode.PRODUCER_FENCED);
   if (known !== undefined && metadata.state === 'Ongoing')
     return fenceAndAbort(deps, transactionalId, known, noProducer(ErrorCode.CONCURRENT_TRANSACTIONS), nowMs);
   const next = nextProducer(deps, metadata, expected);
-  if (typeof next === 'number') return refused(next);
+  if (typeof next === 'number') return rejected(next);
   const { producerId, producerEpoch } = next;
   const after = initialized(metadata, { ...next, timeoutMs }, nowMs);
   deps.logger.info({ transactionalId, producerId, producerEpoch }, 'initialized a transactional producer');

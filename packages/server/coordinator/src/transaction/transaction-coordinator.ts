@@ -11,7 +11,7 @@ import { partitionForGroup } from '../group/group-partition.ts';
 import { Coordinator } from '../runtime/coordinator.ts';
 import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts';
 import { onMarkersWritten } from './complete-transaction.ts';
-import { type TransactionFront, transactionHandlers } from './front.ts';
+import { type TransactionRouter, transactionHandlers } from './router.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
 import { transactionRecordSerde } from './records/transaction-record-serde.ts';
 import type { TransactionCoordinatorConfig } from './transaction-coordinator-config.ts';
@@ -38,7 +38,7 @@ export class TransactionCoordinator extends Coordinator<
   TransactionCoordinatorEffect
 > {
   protected override readonly runtime: CoordinatorRuntime<TransactionShard, TransactionRecord>;
-  readonly #front: TransactionFront;
+  readonly #router: TransactionRouter;
   readonly #partitionCount: () => number;
 
   constructor(options: TransactionCoordinatorOptions) {
@@ -59,7 +59,7 @@ export class TransactionCoordinator extends Coordinator<
       logger,
     });
     const partitionFor = (transactionalId: string): number => this.partitionFor(transactionalId);
-    this.#front = { runtime: this.runtime, config, partitionFor };
+    this.#router = { runtime: this.runtime, config, partitionFor };
   }
 
   /** Returns the partition of `__transaction_state` whose leader coordinates `transactionalId`. */
@@ -81,7 +81,7 @@ export class TransactionCoordinator extends Coordinator<
     };
     const fail = (error: ErrorCode): void => respond(failure(request, error));
     if (this.isShutDown) fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-    else handle({ front: this.#front, nowMs, respond, fail }, request);
+    else handle({ router: this.#router, nowMs, respond, fail }, request);
   }
 
   /** Reports the results of a 'writeMarkers' effect, one per partition. */

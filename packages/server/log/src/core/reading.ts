@@ -95,7 +95,7 @@ function readFrom(state: LogState, start: Start, bound: LogOffsetMetadata, optio
  */
 function bytesOf(state: LogState, { segment, place }: Start, length: number, mayCopy: boolean): RecordsPayload {
   const isCopied = mayCopy && length <= MAX_COPIED_BYTES;
-  const cached = 'stretch' in place ? (isCopied ? copyOfCachedBytes : cachedBytes)(place, length) : null;
+  const cached = 'range' in place ? (isCopied ? copyOfCachedBytes : cachedBytes)(place, length) : null;
   if (cached !== null) return cached;
   const view = segment.log.view(place.position, length);
   if (view !== undefined) return view;
@@ -111,7 +111,7 @@ function bytesOf(state: LogState, { segment, place }: Start, length: number, may
 function findStart(state: LogState, offset: number): Start | null {
   let segment = state.segments.floor(offset);
   const cached = state.tail.find(offset);
-  if (cached !== null && cached.stretch.segmentBaseOffset === segment?.baseOffset) return { segment, place: cached };
+  if (cached !== null && cached.range.segmentBaseOffset === segment?.baseOffset) return { segment, place: cached };
   while (segment !== undefined) {
     const place = segment.findBatch(offset);
     if (place !== null) return { segment, place };
@@ -151,7 +151,7 @@ export function findOffset(state: LogState, offset: number): LogOffsetMetadata {
   const segment = state.segments.floor(offset);
   if (segment === undefined) return unknownPlace(offset);
   const cached = state.tail.find(offset);
-  const place = cached?.stretch.segmentBaseOffset === segment.baseOffset ? cached : segment.findBatch(offset);
+  const place = cached?.range.segmentBaseOffset === segment.baseOffset ? cached : segment.findBatch(offset);
   return { offset, segmentBaseOffset: segment.baseOffset, position: place?.position ?? segment.size };
 }
 

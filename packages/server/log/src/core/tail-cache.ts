@@ -31,7 +31,7 @@ export const DEFAULT_TAIL_CACHE_BYTES = 16 * 1024 * 1024;
 /** The stretches of all logs and their total size. */
 export class TailCache {
   readonly #maxBytes: number;
-  readonly #stretches = new Set<Stretch>();
+  readonly #ranges = new Set<CachedRange>();
   /** Evicted buffers by their size. */
   readonly #spare = new Map<number, Uint8Array[]>();
   #spareBytes = 0;
@@ -51,11 +51,11 @@ export class TailCache {
   }
 
   /** Adds a new stretch and evicts the oldest ones if the budget is exceeded. */
-  add(stretch: Stretch): void {
-    this.#stretches.add(stretch);
-    this.#bytes += stretch.cost;
-    for (const oldest of this.#stretches) {
-      if (this.#bytes <= this.#maxBytes || oldest === stretch) break;
+  add(range: CachedRange): void {
+    this.#ranges.add(range);
+    this.#bytes += range.cost;
+    for (const oldest of this.#ranges) {
+      if (this.#bytes <= this.#maxBytes || oldest === range) break;
       oldest.tail.dropOldest();
     }
     for (const spare of this.#spare.values()) {
@@ -64,11 +64,11 @@ export class TailCache {
     }
   }
 
-  remove(stretch: Stretch): void {
-    if (!this.#stretches.delete(stretch)) return;
-    this.#bytes -= stretch.cost;
-    const { buffer } = stretch;
-    if (buffer === null || !stretch.isReusable) return;
+  remove(range: CachedRange): void {
+    if (!this.#ranges.delete(range)) return;
+    this.#bytes -= range.cost;
+    const { buffer } = range;
+    if (buffer === null || !range.isReusable) return;
     const spare = this.#spare.get(buffer.length) ?? [];
     spare.push(buffer);
     this.#spareBytes += buffer.length;
@@ -85,7 +85,7 @@ export class TailCache {
 }
 
 /** Adjacent batches of a segment, with or without their bytes. */
-class Stretch {
+class CachedRange {
   readonly tail: LogTail;
   readonly segmentBaseOffset: number;
   /** Position of the first batch in the segment. */
@@ -161,17 +161,17 @@ class Stretch {
 
 /** A cached batch and its stretch. */
 export interface CachedPlace extends BatchPlace {
-  readonly stretch: Stretch;
+  readonly range: CachedRange;
 }
 
 /** Returns `length` bytes from the start of a cached batch on, or null if not all of them are cached. */
-export function cachedBytes({ stretch, position }: CachedPlace, length: number): Uint8Array | null {
-  return stretch.read(position - stretch.startPosition, length);
+export function cachedBytes({ range, position }: CachedPlace, length: number): Uint8Array | null {
+  return range.read(position - range.startPosition, length);
 }
 
 /** Like `cachedBytes`, but returns a copy, so that the buffer of the stretch can still be reused. */
-export function copyOfCachedBytes({ stretch, position }: CachedPlace, length: number): Uint8Array | null {
-  const view = stretch.peek(position - stretch.startPosition, length);
+export function copyOfCachedBytes({ range, position }: CachedPlace, length: number): Uint8Array | null {
+  const view = range.peek(position - range.startPosition, length);
   return view && Buffer.from(view);
 }
 
@@ -179,7 +179,7 @@ export function copyOfCachedBytes({ stretch, position }: CachedPlace, length: nu
 export class LogTail {
   readonly #cache: TailCache;
   readonly #writtenEndOffset: () => number;
-  #stretches: Stretch[] = [];
+  #ranges: CachedRange[] = [];
 
   /** `writtenEndOffset` returns the offset up to which the log is written to its files, and no write needs the cached bytes any more. */
   constructor(cache: TailCache, writtenEndOffset: () => number) {
@@ -200,48 +200,48 @@ export class LogTail {
     position: number,
   ): Uint8Array {
     if (!this.#cache.isEnabled) return bytes;
-    const stretch = this.#stretchFor(bytes.length, segmentBaseOffset, position);
-    const start = stretch.size;
-    stretch.add(baseOffset, lastOffset, bytes.length);
-    if (stretch.buffer === null) return bytes;
-    stretch.buffer.set(bytes, start);
-    return stretch.buffer.subarray(start, stretch.size);
+    const range = this.#stretchFor(bytes.length, segmentBaseOffset, position);
+    const start = range.size;
+    range.add(baseOffset, lastOffset, bytes.length);
+    if (range.buffer === null) return bytes;
+    range.buffer.set(bytes, start);
+    return range.buffer.subarray(start, range.size);
   }
 
   /** Returns the cached batch that contains `offset`, or null. */
   find(offset: number): CachedPlace | null {
-    for (let i = this.#stretches.length - 1; i >= 0; i--) {
-      const stretch = this.#stretches[i]!;
-      if (stretch.baseOffsets[0]! > offset) continue;
-      if (stretch.lastOffset < offset) return null;
-      const index = stretch.indexOf(offset);
-      const start = stretch.starts[index]!;
-      const size = (stretch.starts[index + 1] ?? stretch.size) - start;
-      return { stretch, baseOffset: stretch.baseOffsets[index]!, position: stretch.startPosition + start, size };
+    for (let i = this.#ranges.length - 1; i >= 0; i--) {
+      const range = this.#ranges[i]!;
+      if (range.baseOffsets[0]! > offset) continue;
+      if (range.lastOffset < offset) return null;
+      const index = range.indexOf(offset);
+      const start = range.starts[index]!;
+      const size = (range.starts[index + 1] ?? range.size) - start;
+      return { range, baseOffset: range.baseOffsets[index]!, position: range.startPosition + start, size };
     }
     return null;
   }
 
   /** Removes everything, because positions have changed or the log is closed. */
   clear(): void {
-    for (const stretch of this.#stretches) this.#cache.remove(stretch);
-    this.#stretches = [];
+    for (const range of this.#ranges) this.#cache.remove(range);
+    this.#ranges = [];
   }
 
   dropOldest(): void {
-    const oldest = this.#stretches.shift();
+    const oldest = this.#ranges.shift();
     if (oldest !== undefined) this.#cache.remove(oldest);
   }
 
-  #stretchFor(size: number, segmentBaseOffset: number, position: number): Stretch {
+  #stretchFor(size: number, segmentBaseOffset: number, position: number): CachedRange {
     const isCopied = size <= MAX_COPIED_BATCH;
-    const last = this.#stretches.at(-1);
+    const last = this.#ranges.at(-1);
     if (last?.canAppend(size, isCopied, segmentBaseOffset, position)) return last;
     const grown = Math.min(Math.max(2 * (last?.buffer?.length ?? 0), MIN_BUFFER_BYTES), MAX_BUFFER_BYTES);
     const memory = this.#cache.memory(isCopied ? grown : 0);
-    const stretch = new Stretch(this, memory, segmentBaseOffset, position);
-    this.#stretches.push(stretch);
-    this.#cache.add(stretch);
-    return stretch;
+    const range = new CachedRange(this, memory, segmentBaseOffset, position);
+    this.#ranges.push(range);
+    this.#cache.add(range);
+    return range;
   }
 }

@@ -6,7 +6,7 @@ import type { LogConfig } from '@skarab/config';
 import type { CleanerSettings } from '../core/cleaner/cleaner-settings.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import type { LogHostOptions } from './log-host.ts';
-import type { UpkeepIntervals } from './log-upkeep.ts';
+import type { MaintenanceIntervals } from './log-maintenance.ts';
 
 export interface LogManagerOptions extends LogHostOptions {
   /** `log.dirs`. */
@@ -19,7 +19,7 @@ export interface LogManagerOptions extends LogHostOptions {
   readonly isStray?: (log: PartitionLog) => boolean;
   /** Returns false if the metadata has the replica of a loaded log in another log directory. */
   readonly isAssigned?: (log: PartitionLog, directoryId: Uuid | null) => boolean;
-  readonly intervals?: Partial<UpkeepIntervals>;
+  readonly intervals?: Partial<MaintenanceIntervals>;
   /** `log.cleaner.…`. */
   readonly cleaner?: CleanerSettings;
   /** Returns `log.segment.delete.delay.ms`: how long the directory of a deleted log is kept. Default: one minute. */

@@ -22,11 +22,11 @@ import { LogHost } from './log-host.ts';
 import type { CreateLogOptions, LogManagerOptions } from './log-manager-options.ts';
 import { LogMoves } from './log-moves.ts';
 import { LogTable } from './log-table.ts';
-import { defaultUpkeepIntervals, LogUpkeep, type UpkeepOwner } from './log-upkeep.ts';
+import { defaultUpkeepIntervals, LogMaintenance, type MaintenanceOwner } from './log-maintenance.ts';
 import { closePartitionLog } from './open-log.ts';
 import { PartitionDirectories } from './partition-directories.ts';
 
-export class LogManager implements UpkeepOwner {
+export class LogManager implements MaintenanceOwner {
   readonly host: LogHost;
   /** The moves of logs to other log directories. */
   readonly moves: LogMoves;
@@ -35,7 +35,7 @@ export class LogManager implements UpkeepOwner {
   readonly #current = new LogTable();
   readonly #future = new LogTable();
   readonly #partitionDirectories: PartitionDirectories;
-  #upkeep: LogUpkeep | null = null;
+  #maintenance: LogMaintenance | null = null;
   #cleaner: LogCleaner | null = null;
 
   private constructor(options: LogManagerOptions) {
@@ -101,7 +101,7 @@ export class LogManager implements UpkeepOwner {
 
   /** Starts retention, compaction, periodic flushes and checkpoints. All logs must have the current configuration of their topics. */
   start(): void {
-    this.#upkeep = new LogUpkeep(this, { ...defaultUpkeepIntervals, ...this.#options.intervals });
+    this.#maintenance = new LogMaintenance(this, { ...defaultUpkeepIntervals, ...this.#options.intervals });
     this.#cleaner?.start();
   }
 
@@ -230,8 +230,8 @@ export class LogManager implements UpkeepOwner {
 
   /** Applies retention and removes expired producers now. */
   async deleteExpired(): Promise<void> {
-    await this.#upkeep?.deleteOldSegments();
-    await this.#upkeep?.removeExpiredProducers();
+    await this.#maintenance?.deleteOldSegments();
+    await this.#maintenance?.removeExpiredProducers();
   }
 
   /** Writes the checkpoints of all logs and directories now. */
@@ -242,7 +242,7 @@ export class LogManager implements UpkeepOwner {
 
   /** Shuts down cleanly: flushes all logs, writes the checkpoints, and marks the log directories so that the next start needs no recovery. */
   async close(brokerEpoch = -1): Promise<void> {
-    this.#upkeep?.stop();
+    this.#maintenance?.stop();
     await this.#cleaner?.stop();
     this.host.writer.flushStaged();
     await Promise.all(this.onlineLogDirectories().map((directory) => this.#closeDirectory(directory, brokerEpoch)));

@@ -115,7 +115,7 @@ async function writeFirstSnapshot(
   await storage.replaceFileDurably(path, Buffer.concat([header, batches.footer(nowMs)]));
 }
 
-interface Examination {
+interface DirectoryInspection {
   readonly formatted: ReadonlyMap<string, MetaProperties>;
   readonly empty: readonly string[];
 }
@@ -126,7 +126,7 @@ function examine(
   directories: readonly string[],
   request: FormatRequest,
   print: (line: string) => void,
-): Examination {
+): DirectoryInspection {
   const formatted = new Map<string, MetaProperties>();
   const empty: string[] = [];
   const unreadable: string[] = [];

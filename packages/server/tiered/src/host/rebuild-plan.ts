@@ -9,7 +9,7 @@ import { lastEpochOf } from '../core/lost-history.ts';
 import { type RemoteSegment, SegmentState } from '../core/remote-segment.ts';
 import type { NamedSegment, SegmentStore } from '../objects/segment-store.ts';
 import { type InspectedCluster, type InspectedTopic, type LogOffsets, MetadataHistory } from './inspected-cluster.ts';
-import { outlookOf, type PartitionOutlook } from './partition-outlook.ts';
+import { previewRebuild, type RebuildPreview } from './rebuild-preview.ts';
 import { OBJECTS_PER_SEGMENT } from './store-audit.ts';
 
 export interface RebuildOptions {
@@ -23,7 +23,7 @@ export interface RebuildOptions {
   readonly signal: AbortSignal;
 }
 
-export interface PartitionPlan extends PartitionOutlook {
+export interface PartitionPlan extends RebuildPreview {
   readonly partition: number;
   /** The segments that must be written to the metadata topic. */
   readonly added: readonly RemoteSegment[];
@@ -143,7 +143,7 @@ async function planPartition(
 
   added.sort((a, b) => a.startOffset - b.startOffset);
   for (const segment of added) metadata.state.applyEvent(segment);
-  const outlook = await outlookOf(metadata.state.tableOf(listed[0]!), log, store);
+  const outlook = await previewRebuild(metadata.state.tableOf(listed[0]!), log, store);
   const notes = [...outlook.notes];
   if (counts.unfinished > 0) notes.push(`${counts.unfinished} unfinished copies have no manifest, and are left out`);
   if (counts.passed > 0)

@@ -1,6 +1,6 @@
 /** Logs Kafka's own users in. The first cluster judges the password. */
 import { type Clock, ConcurrencyLimit, ConfigError, KafkaError } from '@skarab/base';
-import { PasswordLogins } from '@skarab/http';
+import { PasswordAuthenticator } from '@skarab/http';
 import { USER_TYPE } from '@skarab/security';
 import type { PasswordMechanism } from '@skarab/service/callers';
 import type { ClusterOptions } from '../host/cluster.ts';
@@ -15,7 +15,7 @@ const isWrongPassword = (error: unknown): boolean =>
 export class PasswordLogin {
   readonly #cluster: ClusterOptions;
   readonly #clock: Clock;
-  readonly #logins: PasswordLogins;
+  readonly #logins: PasswordAuthenticator;
   readonly #limit = new ConcurrencyLimit(8);
 
   /** Errors: ConfigError. */
@@ -28,7 +28,7 @@ export class PasswordLogin {
       );
     this.#cluster = cluster;
     this.#clock = clock;
-    this.#logins = new PasswordLogins({ knows: () => false, matches: (...login) => this.#matches(...login) }, clock);
+    this.#logins = new PasswordAuthenticator({ knows: () => false, matches: (...login) => this.#matches(...login) }, clock);
   }
 
   /** Errors: Refusal 401, 502; HttpError 429, 503; KafkaError. */

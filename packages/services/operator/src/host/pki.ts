@@ -100,7 +100,7 @@ export class Pki {
     previous?: Signer,
   ): Promise<Signer> {
     const key = await this.#newKey(3072);
-    const request = { subject, publicKey: createPublicKey(key), isAuthority: true };
+    const request = { subject, publicKey: createPublicKey(key), isCa: true };
     const own = certificateOf(
       writeCertificate({ ...request, ...this.#validity(validityMs) }, { key: createPrivateKey(key) }),
     );
@@ -120,7 +120,7 @@ export class Pki {
   /** Returns the signer with a new self-signed certificate for the same subject and key. */
   renew(signer: Signer, validityMs: number): Signer {
     const subject = new X509Certificate(signer.pem);
-    const request = { ...this.#validity(validityMs), subject, publicKey: subject.publicKey, isAuthority: true };
+    const request = { ...this.#validity(validityMs), subject, publicKey: subject.publicKey, isCa: true };
     return { ...signer, ...certificateOf(writeCertificate(request, { key: createPrivateKey(signer.key) })) };
   }
 

@@ -28,7 +28,7 @@ import {
 import type { SaslClient } from '@skarab/security';
 import { ApiVersionsTable } from '../core/api-versions-table.ts';
 import { RequestsInFlight } from '../core/requests-in-flight.ts';
-import type { Address, Conversation, Dialer } from '../ports.ts';
+import type { Address, SocketChannel, Dialer } from '../ports.ts';
 import { SaslSession } from './sasl-session.ts';
 
 export interface ClientConnectionOptions {
@@ -85,7 +85,7 @@ const UNPOOLED: FrameMemory = { acquire: (length) => Buffer.allocUnsafe(length),
 export class ClientConnection {
   readonly #options: ClientConnectionOptions;
   readonly #address: Address;
-  readonly #conversation: Conversation;
+  readonly #socket: SocketChannel;
   readonly #assembler: FrameAssembler;
   readonly #frameMemory: FrameMemory;
   readonly #requests: RequestsInFlight<Caller>;
@@ -137,7 +137,7 @@ export class ClientConnection {
     }
     this.#frameMemory = options.frameMemory ?? UNPOOLED;
     this.#assembler = new FrameAssembler(options.maxResponseBytes, this.#frameMemory, (frame) => this.#onFrame(frame));
-    this.#conversation = options.dialer.dial(address, {
+    this.#socket = options.dialer.dial(address, {
       onOpen: () => {
         this.#isOpen = true;
         this.#opened.resolve();
@@ -203,7 +203,7 @@ export class ClientConnection {
     if (pending !== undefined) await this.#ended(pending);
     if (this.#failure !== undefined) throw this.#failure;
     const chunks = this.#encode(api, this.versionOf(api), this.#requests.nextCorrelationId(), request);
-    await new Promise<void>((resolve) => this.#conversation.write(chunks, resolve));
+    await new Promise<void>((resolve) => this.#socket.write(chunks, resolve));
     // A connection that fails drops what it has not written.
     if (this.#failure !== undefined) throw this.#failure;
   }
@@ -287,7 +287,7 @@ export class ClientConnection {
       // First, because a request that cannot be encoded gets no response.
       const chunks = this.#encode(api, version, correlationId, request);
       this.#requests.add({ correlationId, apiKey: api.key, apiVersion: version, deadlineMs, context: caller });
-      this.#conversation.write(chunks);
+      this.#socket.write(chunks);
       this.#arm(deadlineMs);
     });
   }
@@ -365,7 +365,7 @@ export class ClientConnection {
     this.#timer?.cancel();
     this.#opened.reject(failure);
     for (const { context } of this.#requests.drain()) context.reject(failure);
-    this.#conversation?.close(code);
+    this.#socket?.close(code);
     if (this.#isInUse) this.#options.onLost?.();
     return failure;
   }

@@ -2,18 +2,18 @@
  * A conversation over a Node socket, whether plain or secured.
  *
  * All connections of a process receive into one shared buffer, from which the owner of a conversation copies what it keeps. Most of a large frame
- * is received directly into the frame's own buffer (`ConversationEvents.space`).
+ * is received directly into the frame's own buffer (`SocketEvents.space`).
  */
 import { Buffer } from 'node:buffer';
 import type { OnReadOpts, Socket } from 'node:net';
-import type { Conversation, ConversationEvents } from '../ports.ts';
+import type { SocketChannel, SocketEvents } from '../ports.ts';
 
 const RECEIVE_BUFFER_BYTES = 128 * 1024;
 
 let sharedReceiveBuffer: Buffer | undefined;
 
 /** Returns the option with which a socket must be created. */
-export function onreadOption(events: ConversationEvents): OnReadOpts {
+export function onreadOption(events: SocketEvents): OnReadOpts {
   sharedReceiveBuffer ??= Buffer.allocUnsafeSlow(RECEIVE_BUFFER_BYTES);
   const shared = sharedReceiveBuffer;
   return {
@@ -27,11 +27,11 @@ export function onreadOption(events: ConversationEvents): OnReadOpts {
 }
 
 /** `openEvent` is the event after which the socket carries frames. */
-export function socketConversation(
+export function wrapSocket(
   socket: Socket,
   openEvent: 'connect' | 'secureConnect',
-  events: ConversationEvents,
-): Conversation {
+  events: SocketEvents,
+): SocketChannel {
   let failure = 'the other side closed the connection';
   let isRefused = false;
   let isUntrusted = false;

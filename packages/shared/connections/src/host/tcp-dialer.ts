@@ -5,17 +5,17 @@ import { Socket } from 'node:net';
 import { systemClock } from '@skarab/base';
 import type { Dialer } from '../ports.ts';
 import { abandonWhenMoved } from './moved-name.ts';
-import { onreadOption, socketConversation } from './socket-conversation.ts';
+import { onreadOption, wrapSocket } from './socket-conversation.ts';
 
 const dialer = (keepsProcessAlive: boolean): Dialer => ({
   dial({ host, port }, events) {
     const options = { allowHalfOpen: false, onread: onreadOption(events) };
     const socket = new Socket(options as ConstructorParameters<typeof Socket>[0]);
-    const conversation = socketConversation(socket, 'connect', events);
+    const channel = wrapSocket(socket, 'connect', events);
     abandonWhenMoved(socket, host, systemClock);
     socket.connect({ host, port });
     if (!keepsProcessAlive) socket.unref();
-    return conversation;
+    return channel;
   },
 });
 

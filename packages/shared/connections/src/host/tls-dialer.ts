@@ -6,7 +6,7 @@ import type { ConnectionOptions, SecureContext } from 'node:tls';
 import { systemClock } from '@skarab/base';
 import type { Dialer } from '../ports.ts';
 import { abandonWhenMoved } from './moved-name.ts';
-import { onreadOption, socketConversation } from './socket-conversation.ts';
+import { onreadOption, wrapSocket } from './socket-conversation.ts';
 
 export interface ClientTls {
   /** Trusted certificates and, if the client has one, its own. */
@@ -35,7 +35,7 @@ export function tlsDialer(tls: () => ClientTls, addressOf = (host: string, _port
       };
       const socket = connect(options);
       abandonWhenMoved(socket, address, systemClock);
-      return socketConversation(socket, 'secureConnect', events);
+      return wrapSocket(socket, 'secureConnect', events);
     },
   };
 }

@@ -9,7 +9,7 @@ import { HttpError } from '../http-error.ts';
 import type { Incoming } from '../http-port.ts';
 import { networkOf } from './client-network.ts';
 import { isOnBehalf, type NodeTrust } from './node-trust.ts';
-import { type PasswordLogin, PasswordLogins } from './password-logins.ts';
+import { type PasswordCredentials, PasswordAuthenticator } from './password-authenticator.ts';
 import type { UserFile } from './user-file.ts';
 
 export interface AuthenticationOptions {
@@ -41,7 +41,7 @@ type Checked = Parameters<Parameters<BearerCheck>[1]>[0];
 
 export class Authentication {
   readonly #options: AuthenticationOptions;
-  #passwords: PasswordLogins | undefined;
+  #passwords: PasswordAuthenticator | undefined;
   /** The pending checks, by token. Requests with the same token share one check. */
   readonly #tokenChecks = new Map<string, Promise<Caller | undefined>>();
 
@@ -87,7 +87,7 @@ export class Authentication {
     if (login === undefined) throw this.#unauthorized();
     // Take the snapshot for revocation first, because the user file may change during the check.
     const isRevoked = users.revocationOf(login.username);
-    this.#passwords ??= new PasswordLogins(users, this.#options.clock);
+    this.#passwords ??= new PasswordAuthenticator(users, this.#options.clock);
     if (!(await this.#passwords.check(network, login))) throw this.#unauthorized();
     const principal = { type: USER_TYPE, name: login.username };
     return { principal, credentials: { kind: 'password', ...login }, isRevoked };
@@ -132,7 +132,7 @@ export class Authentication {
 }
 
 /** Returns undefined if the credentials are malformed. */
-function passwordLogin(credentials: string): PasswordLogin | undefined {
+function passwordLogin(credentials: string): PasswordCredentials | undefined {
   const text = Buffer.from(credentials, 'base64').toString();
   const colon = text.indexOf(':');
   return colon < 1 ? undefined : { username: text.slice(0, colon), password: text.slice(colon + 1) };

@@ -10,7 +10,7 @@ import { canonicalAddress, type SaslAuthenticator } from '@skarab/security';
 import { ConnectionSlots, type CountedListener } from '../core/connection-slots.ts';
 import type { FramePool } from '../core/frame-pool.ts';
 import { RequestBudget } from '../core/request-budget.ts';
-import { RequestTurns } from '../core/request-turns.ts';
+import { RequestAdmission } from '../core/request-admission.ts';
 import { type FrameHandler, type NetworkProbe, type ServerListener, silentProbe } from '../ports.ts';
 import type { TransportFactory } from '../transport.ts';
 import { bindSocket } from './bound-socket.ts';
@@ -95,7 +95,7 @@ export class Listener implements ServerListener {
       sasl: options.sasl,
       framePool: options.framePool ?? openFramePool(IDLE_POOL_BYTES),
       budget: options.budget ?? new RequestBudget(DEFAULT_QUEUED_REQUESTS, DEFAULT_REQUEST_BYTES),
-      turns: new RequestTurns(options.clock),
+      turns: new RequestAdmission(options.clock),
       probe,
       clock: options.clock,
       logger: options.logger,

@@ -14,13 +14,13 @@ const MAX_CALL_BYTES = 256 * 1024;
 const RWF_NOWAIT = 8;
 
 type SendFile = (out: number, input: number, offset: bigint, count: bigint) => bigint;
-type YieldProcessor = () => number;
+type YieldCpu = () => number;
 type ReadVector = (fd: number, vector: bigint, count: number, offset: bigint, flags: number) => bigint;
 
 interface Kernel {
   readonly sendfile: SendFile;
   readonly preadv2: ReadVector;
-  readonly sched_yield: YieldProcessor;
+  readonly sched_yield: YieldCpu;
   readonly offset: BigInt64Array;
   readonly offsetPointer: bigint;
   /** `struct iovec` of one byte. */
@@ -54,7 +54,7 @@ export function canSendFile(): boolean {
 }
 
 /** Lets other threads of the machine run first, so that busy processors delay small clients less. */
-export function yieldProcessor(): void {
+export function yieldCpu(): void {
   kernel?.sched_yield();
 }
 

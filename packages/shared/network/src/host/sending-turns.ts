@@ -6,7 +6,7 @@
  * clients could not run. Without such clients, yielding would only cost throughput.
  */
 import { realTimers } from '@skarab/base';
-import { yieldProcessor } from './sendfile.ts';
+import { yieldCpu } from './sendfile.ts';
 
 /** The number of turns after a short response in which the thread yields: a few milliseconds. */
 const YIELDING_TURNS = 64;
@@ -30,7 +30,7 @@ export function onShortResponse(): void {
 function continueOne(): void {
   if (turnsToYield > 0) {
     turnsToYield--;
-    yieldProcessor();
+    yieldCpu();
   }
   waiting.shift()?.();
   if (waiting.length > 0) realTimers.setImmediate(continueOne);

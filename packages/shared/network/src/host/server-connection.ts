@@ -13,7 +13,7 @@ import type { FramePool } from '../core/frame-pool.ts';
 import { MemoryStall } from '../core/memory-stall.ts';
 import type { RequestBudget } from '../core/request-budget.ts';
 import { type QueuedRequest, RequestQueue } from '../core/request-queue.ts';
-import type { RequestTurns } from '../core/request-turns.ts';
+import type { RequestAdmission } from '../core/request-admission.ts';
 import type { FrameHandler, NetworkProbe, PeerConnection, ResponseChunks } from '../ports.ts';
 import type { TlsSession, Transport } from '../transport.ts';
 import { Mute } from './mute.ts';
@@ -37,7 +37,7 @@ export interface ConnectionSettings {
   readonly framePool: FramePool;
   /** Shared with the other connections. */
   readonly budget: RequestBudget;
-  readonly turns: RequestTurns;
+  readonly turns: RequestAdmission;
   readonly probe: NetworkProbe;
   readonly clock: Clock;
   readonly logger: Logger;

@@ -13,7 +13,7 @@ import { RecordBatch } from '../record-batch.ts';
 import { RecordCheck } from '../record-check.ts';
 import { batchFailure, recordFailure, ValidationErrorCode, type ValidationFailure } from '../validation.ts';
 import { compressPieces } from './codec-pieces.ts';
-import { type Pause, walkedPieces } from './walked-pieces.ts';
+import { type Pause, decodeInPieces } from './piecewise-decoding.ts';
 
 /** The options for the records of a batch; offsets and epochs are needed only by `assignOffsets`. */
 export type InspectionOptions = Omit<AppendOptions, 'offsetStart' | 'leaderEpoch' | 'origin'>;
@@ -53,7 +53,7 @@ async function inspect(
   const target = targetOf(batch, options.targetCompression);
   const isRebuilt = sourceCompression !== target;
   const check = new RecordCheck(batch, options);
-  const checked = walkedPieces(batch, check, pause, options.maxDecompressedBytes);
+  const checked = decodeInPieces(batch, check, pause, options.maxDecompressedBytes);
   const packed: Uint8Array[] = [];
   if (isRebuilt) {
     let size = RECORD_BATCH_OVERHEAD;

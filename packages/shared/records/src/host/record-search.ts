@@ -3,8 +3,8 @@
  */
 import { freeMemory } from '@skarab/base';
 import type { RecordBatch } from '../record-batch.ts';
-import { type RecordOutline, RecordWalk } from '../record-walk.ts';
-import { type Pause, walkedPieces } from './walked-pieces.ts';
+import { type RecordOutline, RecordOutlineDecoder } from '../record-outline-decoder.ts';
+import { type Pause, decodeInPieces } from './piecewise-decoding.ts';
 
 /** Returns the first matching record, or null. Errors: `CorruptDataError`. */
 export async function findRecord(
@@ -13,10 +13,10 @@ export async function findRecord(
   pause: Pause,
 ): Promise<Readonly<RecordOutline> | null> {
   const found: RecordOutline[] = [];
-  const walk = new RecordWalk(batch, (record) => {
+  const walk = new RecordOutlineDecoder(batch, (record) => {
     if (found.length === 0 && matches(record)) found.push({ ...record });
   });
-  for await (const piece of walkedPieces(batch, walk, pause)) {
+  for await (const piece of decodeInPieces(batch, walk, pause)) {
     freeMemory(piece);
     if (found.length > 0) break;
   }

@@ -12,7 +12,7 @@ const [own, other] = [
 ];
 const times = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2060, 0), serial: randomBytes(16) };
 const authority = writeCertificate(
-  { ...times, subject: { commonName: 'ca' }, publicKey: own.publicKey, isAuthority: true },
+  { ...times, subject: { commonName: 'ca' }, publicKey: own.publicKey, isCa: true },
   { key: own.privateKey },
 );
 const request = { ...times, subject: { commonName: 'node', organization: 'us' }, publicKey: other.publicKey };
@@ -33,7 +33,7 @@ test('an issued certificate has its issuer, its names and its times', () => {
 
 test('a renewed authority is the issuer of what the earlier one has signed', () => {
   const renewed = writeCertificate(
-    { ...times, subject: authority, publicKey: own.publicKey, isAuthority: true },
+    { ...times, subject: authority, publicKey: own.publicKey, isCa: true },
     { key: own.privateKey },
   );
   assert.ok(leaf.checkIssued(renewed));

@@ -13,7 +13,7 @@ export interface CertificateRequest {
   readonly publicKey: KeyObject;
   /** The DNS names and IP addresses at which clients reach the subject. */
   readonly hosts?: readonly string[] | undefined;
-  readonly isAuthority?: boolean | undefined;
+  readonly isCa?: boolean | undefined;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
   /** 16 random bytes. */
@@ -31,7 +31,7 @@ const TRUE = encodeDer(0x01, Buffer.from([0xff]));
 const bits = (unused: number, content: Uint8Array): Uint8Array => encodeDer(0x03, Buffer.from([unused]), content);
 
 export function writeCertificate(request: CertificateRequest, issuer: Issuer): X509Certificate {
-  const { subject, publicKey, hosts = [], isAuthority = false } = request;
+  const { subject, publicKey, hosts = [], isCa = false } = request;
   const algorithm =
     issuer.key.asymmetricKeyType === 'ec'
       ? sequence(objectId('1.2.840.10045.4.3.2'))
@@ -40,9 +40,9 @@ export function writeCertificate(request: CertificateRequest, issuer: Issuer): X
   const keyId = ('raw' in subject ? keyIdOf(subject) : undefined) ?? crypto().hash('sha1', keyInfo, 'buffer');
   const issuerKeyId = issuer.certificate === undefined ? keyId : keyIdOf(issuer.certificate);
   const extensions = [
-    extension('2.5.29.19', isAuthority ? sequence(TRUE) : sequence(), TRUE),
+    extension('2.5.29.19', isCa ? sequence(TRUE) : sequence(), TRUE),
     // Signatures, and either certificates and lists of revocations, or the exchange of keys.
-    extension('2.5.29.15', isAuthority ? bits(1, Buffer.from([0x86])) : bits(5, Buffer.from([0xa0])), TRUE),
+    extension('2.5.29.15', isCa ? bits(1, Buffer.from([0x86])) : bits(5, Buffer.from([0xa0])), TRUE),
     extension(KEY_ID, octets(keyId)),
     ...(issuerKeyId === undefined ? [] : [extension('2.5.29.35', sequence(encodeDer(0x80, issuerKeyId)))]),
     ...(hosts.length === 0 ? [] : [extension('2.5.29.17', sequence(...hosts.map(alternativeName)))]),

@@ -30,7 +30,7 @@ import { DescriptorCache } from './descriptor-cache.ts';
 import { lockDirectory } from './directory-lock.ts';
 import { DiskFile, deleteFile, syncDescriptor } from './disk-file.ts';
 import { fileModeOf, protectDirectory } from './file-modes.ts';
-import { processorWaitMs } from './processor-wait.ts';
+import { cpuWaitMs } from './processor-wait.ts';
 import { isMissing, onDisk, toStorageError } from './storage-errors.ts';
 import { WriteStalls } from './write-stalls.ts';
 
@@ -42,7 +42,7 @@ export interface DiskStorageOptions {
 export class DiskStorage implements Storage {
   readonly isOnDisk = true;
   readonly #descriptors: DescriptorCache;
-  readonly #stalls = new WriteStalls(processorWaitMs);
+  readonly #stalls = new WriteStalls(cpuWaitMs);
 
   constructor(options: DiskStorageOptions = {}) {
     this.#descriptors = new DescriptorCache(options.maxOpenFiles ?? 2048);

@@ -8,7 +8,7 @@ let descriptor: number | undefined;
 let isAvailable = true;
 
 /** Returns the total since the thread has started; 0 if the operating system does not report it. */
-export function processorWaitMs(): number {
+export function cpuWaitMs(): number {
   if (!isAvailable) return 0;
   try {
     descriptor ??= openSync('/proc/thread-self/schedstat', 'r');

@@ -25,14 +25,14 @@ const LARGE_WRITE_BYTES = 8 * 1024;
 const READING_INTERVAL_MS = 2;
 
 export class WriteStalls {
-  readonly #processorWaitMs: () => number;
+  readonly #cpuWaitMs: () => number;
   #readAtMs = Number.NEGATIVE_INFINITY;
   #earlierWaitMs = 0;
   #endMs = Number.NEGATIVE_INFINITY;
 
-  /** `processorWaitMs` returns how long this thread has waited for a processor in total. */
-  constructor(processorWaitMs: () => number) {
-    this.#processorWaitMs = processorWaitMs;
+  /** `cpuWaitMs` returns how long this thread has waited for a processor in total. */
+  constructor(cpuWaitMs: () => number) {
+    this.#cpuWaitMs = cpuWaitMs;
   }
 
   /** See `Storage.blockingWriteBytes`. */
@@ -44,13 +44,13 @@ export class WriteStalls {
   onWriting(nowMs: number): void {
     if (nowMs - this.#readAtMs < READING_INTERVAL_MS) return;
     this.#readAtMs = nowMs;
-    this.#earlierWaitMs = this.#processorWaitMs();
+    this.#earlierWaitMs = this.#cpuWaitMs();
   }
 
   /** Call after each write. */
   onWritten(startMs: number, nowMs: number, isAsync: boolean): void {
     let durationMs = nowMs - startMs;
-    if (!isAsync && durationMs >= STALL_MS) durationMs -= this.#processorWaitMs() - this.#earlierWaitMs;
+    if (!isAsync && durationMs >= STALL_MS) durationMs -= this.#cpuWaitMs() - this.#earlierWaitMs;
     if (durationMs < (isAsync ? ASYNC_STALL_MS : STALL_MS)) return;
     this.#endMs = Math.max(this.#endMs, nowMs + Math.min(durationMs * MEMORY_FACTOR, MAX_MEMORY_MS));
   }

@@ -7,7 +7,7 @@ import {
   type DescribeGroupsResponseDescribedGroup as DescribedGroup,
   newDescribeGroupsResponseDescribedGroup as newDescribedGroup,
 } from '@skarab/protocol';
-import { wrongGroup } from '../refusals.ts';
+import { wrongGroup } from '../rejections.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import { ClassicGroup } from './classic-group.ts';
 

@@ -4,7 +4,7 @@
  * Source: GroupMetadataManager.classicGroupHeartbeatToClassicGroup.
  */
 import { ErrorCode, type HeartbeatRequest, type HeartbeatResponse, newHeartbeatResponse } from '@skarab/protocol';
-import { answered, refused, type Verdict } from '../../runtime/decision.ts';
+import { answered, rejected, type Verdict } from '../../runtime/decision.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { ClassicGroup } from './classic-group.ts';
 import { renewSession, type SessionDependencies } from './session.ts';
@@ -17,7 +17,7 @@ export function heartbeat(
 ): Verdict<HeartbeatResponse, never> {
   const group = deps.registry.getClassic(request.groupId);
   const error = group === undefined ? ErrorCode.UNKNOWN_MEMBER_ID : validate(group, request);
-  if (group === undefined || error !== ErrorCode.NONE) return refused(error);
+  if (group === undefined || error !== ErrorCode.NONE) return rejected(error);
   renewSession(deps, group, group.member(request.memberId), nowMs);
   const errorCode = group.isIn('PreparingRebalance') ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
   return answered(newHeartbeatResponse({ errorCode }));

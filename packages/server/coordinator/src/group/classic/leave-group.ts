@@ -11,7 +11,7 @@ import {
   newLeaveGroupResponse,
   newMemberResponse,
 } from '@skarab/protocol';
-import { answered, type Decision, nothing, refused, type Verdict } from '../../runtime/decision.ts';
+import { answered, type Decision, nothing, rejected, type Verdict } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import type { ClassicGroup } from './classic-group.ts';
 import { maybeCompleteJoin, maybePrepareRebalance, type RebalanceDependencies } from './rebalance.ts';
@@ -24,7 +24,7 @@ export function leaveGroup(
   nowMs: number,
 ): Verdict<LeaveGroupResponse, GroupRecord> {
   const group = deps.registry.getClassic(request.groupId);
-  if (group === undefined) return refused(ErrorCode.UNKNOWN_MEMBER_ID);
+  if (group === undefined) return rejected(ErrorCode.UNKNOWN_MEMBER_ID);
   if (group.isIn('Dead')) return answered(newLeaveGroupResponse({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE }));
   const members = request.members.map((identity) => {
     const { memberId, groupInstanceId } = identity;

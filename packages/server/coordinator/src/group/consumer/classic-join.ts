@@ -16,7 +16,7 @@ import {
   checkpointed,
   decidedWith,
   nothing,
-  refused,
+  rejected,
   type Verdict,
   type WriteListener,
 } from '../../runtime/decision.ts';
@@ -46,14 +46,14 @@ export function joinConsumerGroup(
   joining: Joining,
 ): Verdict<null, GroupRecord> {
   const { request, context, reply } = joining;
-  if (isMigrationDisabled(deps.config.consumerMigrationPolicy)) return refused(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+  if (isMigrationDisabled(deps.config.consumerMigrationPolicy)) return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   const isNew = request.memberId === '';
   const memberId = isNew ? randomUuid((length) => deps.random.bytes(length)) : request.memberId;
   const full = refuseFull(deps, group, memberId);
   if (full !== null) return full;
   const names = request.protocols.map(({ name }) => name);
   if (!group.supportsClassicProtocols(request.protocolType, names))
-    return refused(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   if (isNew && request.groupInstanceId === null && context.apiVersion >= MEMBER_ID_REQUIRED_MIN_VERSION) {
     reply.send(newJoinGroupResponse({ memberId, errorCode: ErrorCode.MEMBER_ID_REQUIRED }));
     return nothing;
@@ -76,7 +76,7 @@ function joinWithId(
   const existing = group.staticMember(instanceId);
   const replaced = existing !== undefined && canDowngradeReplacing(deps, group, existing) ? existing : null;
   const subscription = readSubscription(request.protocols[0]!.metadata);
-  if (subscription === null) return refused(ErrorCode.UNKNOWN_SERVER_ERROR);
+  if (subscription === null) return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
 
   const after = memberAfter(before, joining, subscription);
   if (!isSameMember(after, before)) records.push(memberRecord(group.groupId, after));
@@ -95,11 +95,11 @@ function joinWithId(
     const isStale = epoch < update.groupEpoch;
     const next = isStale ? after : reconcile({ kind: 'target', epoch, assignment: group.targetOf(after) });
     if ('kind' in next) return next;
-    const refusal = downgradeReplacing(deps, group, replaced, next, isStale, records, nowMs);
-    return refusal ?? checkpointed(records, null, whenJoined(deps, joining, next, true));
+    const rejection = downgradeReplacing(deps, group, replaced, next, isStale, records, nowMs);
+    return rejection ?? checkpointed(records, null, whenJoined(deps, joining, next, true));
   }
   const target = maybeUpdateTargetAssignment(deps, { group, ...update, before, after }, records, nowMs);
-  if (target.kind === 'refusal') return target;
+  if (target.kind === 'rejection') return target;
   const next = reconcile(target);
   return 'kind' in next ? next : decidedWith(records, null, whenJoined(deps, joining, next, false));
 }

@@ -17,7 +17,7 @@ import {
   type SyncGroupRequest,
   type SyncGroupResponse,
 } from '@skarab/protocol';
-import { answered, checkpointed, type Refusal, refused, type Verdict } from '../../runtime/decision.ts';
+import { answered, checkpointed, type Rejection, rejected, type Verdict } from '../../runtime/decision.ts';
 import { CONSUMER_PROTOCOL_TYPE } from '../classic/subscribed-topics.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import type { Reply } from '../reply.ts';
@@ -40,13 +40,13 @@ function findMember(
   memberId: string,
   instanceId: string | null,
   generationId: number,
-): ClassicConsumerMember | Refusal {
+): ClassicConsumerMember | Rejection {
   const member = instanceId === null ? group.members.get(memberId) : group.staticMember(instanceId);
-  if (member === undefined) return refused(ErrorCode.UNKNOWN_MEMBER_ID);
-  if (instanceId !== null && member.memberId !== memberId) return refused(ErrorCode.FENCED_INSTANCE_ID);
+  if (member === undefined) return rejected(ErrorCode.UNKNOWN_MEMBER_ID);
+  if (instanceId !== null && member.memberId !== memberId) return rejected(ErrorCode.FENCED_INSTANCE_ID);
   const { classic } = member;
-  if (classic === null) return refused(ErrorCode.UNKNOWN_MEMBER_ID);
-  return member.memberEpoch === generationId ? { ...member, classic } : refused(ErrorCode.ILLEGAL_GENERATION);
+  if (classic === null) return rejected(ErrorCode.UNKNOWN_MEMBER_ID);
+  return member.memberEpoch === generationId ? { ...member, classic } : rejected(ErrorCode.ILLEGAL_GENERATION);
 }
 
 /** Decides a SyncGroup; the member's assignment is already known. */
@@ -62,12 +62,12 @@ export function syncConsumerGroup(
   if ('kind' in member) return member;
   const [protocol] = member.classic.supportedProtocols;
   if (protocolType !== null && protocolType !== CONSUMER_PROTOCOL_TYPE)
-    return refused(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-  if (protocolName !== null && protocolName !== protocol?.name) return refused(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+  if (protocolName !== null && protocolName !== protocol?.name) return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   // A member that still has to revoke partitions gets its assignment first, even if that is outdated.
   if (group.target.epoch > member.memberEpoch && member.state !== MemberState.UNREVOKED_PARTITIONS) {
     awaitJoin(deps, groupId, member, nowMs);
-    return refused(ErrorCode.REBALANCE_IN_PROGRESS);
+    return rejected(ErrorCode.REBALANCE_IN_PROGRESS);
   }
   return checkpointed([], null, (error, endMs) => {
     if (error !== ErrorCode.NONE) return;
@@ -132,10 +132,10 @@ export function leaveConsumerGroupAsClassic(
 }
 
 /** Administrators identify static members by their instance ID alone. */
-function findLeaving(group: ConsumerGroup, { memberId, groupInstanceId }: MemberIdentity): ConsumerMember | Refusal {
+function findLeaving(group: ConsumerGroup, { memberId, groupInstanceId }: MemberIdentity): ConsumerMember | Rejection {
   const member = groupInstanceId === null ? group.members.get(memberId) : group.staticMember(groupInstanceId);
-  if (member === undefined) return refused(ErrorCode.UNKNOWN_MEMBER_ID);
+  if (member === undefined) return rejected(ErrorCode.UNKNOWN_MEMBER_ID);
   if (groupInstanceId !== null && memberId !== '' && member.memberId !== memberId)
-    return refused(ErrorCode.FENCED_INSTANCE_ID);
+    return rejected(ErrorCode.FENCED_INSTANCE_ID);
   return member;
 }

@@ -13,7 +13,7 @@
  */
 import type { Uuid } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
-import { type Refusal, refused } from '../../runtime/decision.ts';
+import { type Rejection, rejected } from '../../runtime/decision.ts';
 import type { SubscribedTopicIds } from '../assignor/subscribed-topic-ids.ts';
 import { type Assignment, type EpochAssignment, NO_PARTITIONS, type TopicPartitionList } from './assignment.ts';
 import { type ConsumerMember, MemberState } from './consumer-member.ts';
@@ -32,7 +32,7 @@ interface Reconciliation {
 }
 
 /** Returns the member after its next step, or the same member if there is none. Refuses a member that must rejoin. */
-export function nextAssignment(reconciliation: Reconciliation): ConsumerMember | Refusal {
+export function nextAssignment(reconciliation: Reconciliation): ConsumerMember | Rejection {
   const { member, targetEpoch, hasSubscriptionChanged, owned } = reconciliation;
   switch (member.state) {
     case MemberState.STABLE:
@@ -45,7 +45,7 @@ export function nextAssignment(reconciliation: Reconciliation): ConsumerMember |
       return computeNext(reconciliation, member.memberEpoch);
     case MemberState.UNKNOWN:
       if (owned === null || owned.length > 0)
-        return refused(
+        return rejected(
           ErrorCode.FENCED_MEMBER_EPOCH,
           'The consumer group member is in a unknown state. The member must abandon all its partitions and rejoin.',
         );

@@ -14,7 +14,7 @@ import {
   newConsumerGroupDescribeResponseTopicPartitions as newDescribedTopicPartitions,
 } from '@skarab/protocol';
 import type { ClusterImage } from '../metadata/cluster-image.ts';
-import { wrongGroup } from '../refusals.ts';
+import { wrongGroup } from '../rejections.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { Assignment } from './assignment.ts';
 import { ConsumerGroup } from './consumer-group.ts';

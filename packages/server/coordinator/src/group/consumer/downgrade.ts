@@ -8,7 +8,7 @@
 import { assert } from '@skarab/base';
 import { inHashOrder } from '@skarab/base/java';
 import { ErrorCode } from '@skarab/protocol';
-import { checkpointed, type Decision, type Refusal, refused } from '../../runtime/decision.ts';
+import { checkpointed, type Decision, type Rejection, rejected } from '../../runtime/decision.ts';
 import { ClassicGroup } from '../classic/classic-group.ts';
 import { ClassicMember } from '../classic/classic-member.ts';
 import { prepareRebalance, type RebalanceDependencies } from '../classic/rebalance.ts';
@@ -76,7 +76,7 @@ export function downgradeReplacing(
   isStale: boolean,
   records: GroupRecord[],
   nowMs: number,
-): Refusal | null {
+): Rejection | null {
   const { groupId } = group;
   const newIdOf = (memberId: string): string => (memberId === replaced.memberId ? joining.memberId : memberId);
   const members = group.orderedMembers().filter(({ memberId }) => memberId !== replaced.memberId);
@@ -96,7 +96,7 @@ function convert(
   members: readonly ConsumerMember[],
   targetOwner: (memberId: string) => string,
   nowMs: number,
-): ClassicGroup | Refusal {
+): ClassicGroup | Rejection {
   const { groupId } = group;
   const classic = ClassicGroup.ofMembers(
     groupId,
@@ -106,7 +106,7 @@ function convert(
   for (const member of classic.members.values()) {
     const version = embeddedVersion(member.metadata(classic.protocolName ?? ''));
     if (version === null)
-      return refused(ErrorCode.GROUP_ID_NOT_FOUND, `Cannot downgrade the classic group ${groupId}: no version.`);
+      return rejected(ErrorCode.GROUP_ID_NOT_FOUND, `Cannot downgrade the classic group ${groupId}: no version.`);
     const target = group.targets.get(targetOwner(member.memberId)) ?? NO_PARTITIONS;
     member.assignment = writeAssignment(target, topics.image, version);
   }

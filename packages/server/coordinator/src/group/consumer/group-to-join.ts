@@ -4,10 +4,10 @@
  * Source: GroupMetadataManager (getOrMaybeCreateConsumerGroup, consumerGroup, throwIfConsumerGroupIsFull).
  */
 import { ErrorCode } from '@skarab/protocol';
-import { type Refusal, refused } from '../../runtime/decision.ts';
+import { type Rejection, rejected } from '../../runtime/decision.ts';
 import { ClassicGroup } from '../classic/classic-group.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import { fullGroup, wrongGroup } from '../refusals.ts';
+import { fullGroup, wrongGroup } from '../rejections.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import { newConsumerGroup } from './new-consumer-group.ts';
@@ -20,13 +20,13 @@ export function consumerGroupToJoin(
   isJoining: boolean,
   records: GroupRecord[],
   nowMs: number,
-): ConsumerGroup | Refusal {
+): ConsumerGroup | Rejection {
   const group = deps.registry.get(groupId);
   if (group instanceof ConsumerGroup) return group;
   if (group === undefined)
     return isJoining
       ? newConsumerGroup(groupId)
-      : refused(ErrorCode.GROUP_ID_NOT_FOUND, `Consumer group ${groupId} not found.`);
+      : rejected(ErrorCode.GROUP_ID_NOT_FOUND, `Consumer group ${groupId} not found.`);
   if (!isJoining || !(group instanceof ClassicGroup)) return wrongGroup(group, groupId, 'consumer');
   if (!group.isEmpty) return upgradeClassicGroup(deps, group, records, nowMs);
   deps.logger.info({ groupId }, 'converted an empty classic group to a consumer group');
@@ -37,7 +37,7 @@ export function consumerGroupToJoin(
 export function existingConsumerGroup(
   { registry }: Pick<ShardDependencies, 'registry'>,
   groupId: string,
-): ConsumerGroup | Refusal {
+): ConsumerGroup | Rejection {
   const group = registry.get(groupId);
   return group instanceof ConsumerGroup ? group : wrongGroup(group, groupId, 'consumer');
 }
@@ -47,7 +47,7 @@ export function refuseFull(
   { config }: Pick<ShardDependencies, 'config'>,
   group: ConsumerGroup,
   memberId: string,
-): Refusal | null {
+): Rejection | null {
   const { consumerMaxSize } = config;
   if (group.members.size < consumerMaxSize || (memberId !== '' && group.members.has(memberId))) return null;
   return fullGroup('consumer', consumerMaxSize);

@@ -75,7 +75,7 @@ function stayInGroup(
   const update = maybeUpdateSubscriptionMetadata(deps, group, isBumped, before, after, records);
 
   const target = maybeUpdateTargetAssignment(deps, { group, ...update, before, after }, records, nowMs);
-  if (target.kind === 'refusal') return target;
+  if (target.kind === 'rejection') return target;
   const hasSubscriptionChanged = haveNamesChanged || regexChange !== 'none';
   const next = maybeReconcile(deps, group, { member: after, target, hasSubscriptionChanged, owned }, records, nowMs);
   if ('kind' in next) return next;

@@ -12,7 +12,7 @@ import { type Decision, decided, type Verdict } from '../../runtime/decision.ts'
 import { STATIC_LEAVE_EPOCH } from '../member-epoch.ts';
 import { currentAssignmentRecord } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import { unknownMember } from '../refusals.ts';
+import { unknownMember } from '../rejections.ts';
 import { NO_PARTITIONS, withEpoch } from './assignment.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import type { ConsumerMember } from './consumer-member.ts';

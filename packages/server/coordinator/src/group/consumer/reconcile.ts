@@ -3,7 +3,7 @@
  *
  * Source: GroupMetadataManager.maybeReconcile.
  */
-import type { Refusal } from '../../runtime/decision.ts';
+import type { Rejection } from '../../runtime/decision.ts';
 import { SubscribedTopicIds } from '../assignor/subscribed-topic-ids.ts';
 import { currentAssignmentRecord } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
@@ -30,7 +30,7 @@ export function maybeReconcile(
   { member, target, hasSubscriptionChanged, owned }: Reconciling,
   records: GroupRecord[],
   nowMs: number,
-): ConsumerMember | Refusal {
+): ConsumerMember | Rejection {
   if (!hasSubscriptionChanged && isReconciledTo(member, target.epoch)) return member;
   const next = nextAssignment({
     member,

@@ -4,7 +4,7 @@
  * Source: GroupMetadataManager.maybeUpdateRegularExpressions.
  */
 import { ErrorCode } from '@skarab/protocol';
-import { type Refusal, refused } from '../../runtime/decision.ts';
+import { type Rejection, rejected } from '../../runtime/decision.ts';
 import { regexTombstone } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import type { DeferredTopicPermission } from '../request/topics-view.ts';
@@ -30,7 +30,7 @@ export function maybeUpdateRegexes(
   mayDescribe: DeferredTopicPermission,
   records: GroupRecord[],
   nowMs: number,
-): RegexChange | Refusal {
+): RegexChange | Rejection {
   const oldRegex = subscribedRegexOf(before);
   const newRegex = subscribedRegexOf(after);
   const isChanged = before.subscribedTopicRegex !== after.subscribedTopicRegex;
@@ -39,8 +39,8 @@ export function maybeUpdateRegexes(
     if (oldRegex !== null && group.regexCounts.get(oldRegex) === 1)
       records.push(regexTombstone(group.groupId, oldRegex));
     isNew = newRegex !== null && !group.regexCounts.has(newRegex);
-    const refusal = isNew && newRegex !== null ? refuseInvalid(newRegex) : null;
-    if (refusal !== null) return refusal;
+    const rejection = isNew && newRegex !== null ? refuseInvalid(newRegex) : null;
+    if (rejection !== null) return rejection;
   }
   const isKnown = newRegex === null ? oldRegex !== null : !isNew && group.resolvedRegexes.has(newRegex);
   maybeResolve(deps, group, before, after, isNew, mayDescribe, nowMs);
@@ -48,10 +48,10 @@ export function maybeUpdateRegexes(
   return isKnown ? 'resolved' : 'changed';
 }
 
-function refuseInvalid(regex: string): Refusal | null {
+function refuseInvalid(regex: string): Rejection | null {
   const compiled = compileTopicRegex(regex);
   if (typeof compiled !== 'string') return null;
-  return refused(
+  return rejected(
     ErrorCode.INVALID_REGULAR_EXPRESSION,
     `SubscribedTopicRegex \`${regex}\` is not a valid regular expression: ${compiled}.`,
   );

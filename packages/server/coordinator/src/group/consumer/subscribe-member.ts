@@ -5,7 +5,7 @@
  * throwIf…).
  */
 import { ErrorCode } from '@skarab/protocol';
-import { type Refusal, refused } from '../../runtime/decision.ts';
+import { type Rejection, rejected } from '../../runtime/decision.ts';
 import { STATIC_LEAVE_EPOCH } from '../member-epoch.ts';
 import {
   currentAssignmentRecord,
@@ -14,7 +14,7 @@ import {
   targetRecord,
 } from '../records/consumer-group-records.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import { fencedEpoch, unknownMember } from '../refusals.ts';
+import { fencedEpoch, unknownMember } from '../rejections.ts';
 import { isSubset, NO_PARTITIONS, type TopicPartitionList } from './assignment.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { type ConsumerMember, newConsumerMember } from './consumer-member.ts';
@@ -34,7 +34,7 @@ export function subscribeMember(
   group: ConsumerGroup,
   subscriber: Subscriber,
   records: GroupRecord[],
-): ConsumerMember | Refusal {
+): ConsumerMember | Rejection {
   const { memberId, instanceId, isJoining, claim } = subscriber;
   if (instanceId !== null)
     return isJoining
@@ -45,14 +45,14 @@ export function subscribeMember(
   return (claim && refuseEpoch(member, claim.memberEpoch, claim.owned)) ?? member;
 }
 
-export function unknownInstance(instanceId: string): Refusal {
-  return refused(ErrorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`);
+export function unknownInstance(instanceId: string): Rejection {
+  return rejected(ErrorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`);
 }
 
 /** Refuses a member if its instance ID belongs to another member now. */
-export function refuseFenced(member: ConsumerMember, memberId: string, instanceId: string): Refusal | null {
+export function refuseFenced(member: ConsumerMember, memberId: string, instanceId: string): Rejection | null {
   if (member.memberId === memberId) return null;
-  return refused(
+  return rejected(
     ErrorCode.FENCED_INSTANCE_ID,
     `Static member ${memberId} with instance id ${instanceId} was fenced by member ${member.memberId}.`,
   );
@@ -67,11 +67,11 @@ function joinStatic(
   group: ConsumerGroup,
   { memberId, instanceId, claim }: StaticSubscriber,
   records: GroupRecord[],
-): ConsumerMember | Refusal {
+): ConsumerMember | Rejection {
   const existing = group.staticMember(instanceId);
   if (existing === undefined) return group.members.get(memberId) ?? newConsumerMember(memberId);
   if (claim !== null && existing.classic === null && existing.memberEpoch !== STATIC_LEAVE_EPOCH)
-    return refused(
+    return rejected(
       ErrorCode.UNRELEASED_INSTANCE_ID,
       `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by ${existing.memberId} member.`,
     );
@@ -87,12 +87,12 @@ function joinStatic(
   return replacement;
 }
 
-function stayStatic(group: ConsumerGroup, { memberId, instanceId, claim }: StaticSubscriber): ConsumerMember | Refusal {
+function stayStatic(group: ConsumerGroup, { memberId, instanceId, claim }: StaticSubscriber): ConsumerMember | Rejection {
   const existing = group.staticMember(instanceId);
   if (existing === undefined) return unknownInstance(instanceId);
-  const refusal =
+  const rejection =
     refuseFenced(existing, memberId, instanceId) ?? (claim && refuseEpoch(existing, claim.memberEpoch, claim.owned));
-  return refusal ?? existing;
+  return rejection ?? existing;
 }
 
 /** Accepts epoch 0, with which a member starts again, and the previous epoch, because the response with the current one may have been lost. */
@@ -100,7 +100,7 @@ function refuseEpoch(
   member: ConsumerMember,
   received: number,
   owned: readonly TopicPartitionList[] | null,
-): Refusal | null {
+): Rejection | null {
   const { memberEpoch, previousMemberEpoch, assignedPartitions } = member;
   if (received === 0 || received === memberEpoch) return null;
   const isBefore = received < memberEpoch;

@@ -6,7 +6,7 @@
 import { getOrInsert } from '@skarab/base';
 import { grownCapacity, hashOrder, inHashOrder, javaHashCode } from '@skarab/base/java';
 import { ErrorCode } from '@skarab/protocol';
-import { type Refusal, refused } from '../../runtime/decision.ts';
+import { type Rejection, rejected } from '../../runtime/decision.ts';
 import type { GroupSpec, MemberSpec } from '../assignor/assignor.ts';
 import { SubscribedTopicIds, unionInOrder } from '../assignor/subscribed-topic-ids.ts';
 import { targetEpochRecord, targetRecord } from '../records/consumer-group-records.ts';
@@ -43,7 +43,7 @@ export function maybeUpdateTargetAssignment(
   change: GroupChange,
   records: GroupRecord[],
   nowMs: number,
-): MemberTarget | Refusal {
+): MemberTarget | Rejection {
   const { group, groupEpoch, before, after } = change;
   const { epoch } = group.target;
   const { assignmentIntervalMs } = deps.groupConfigs.consumer(group.groupId);
@@ -53,7 +53,7 @@ export function maybeUpdateTargetAssignment(
   const assignor = deps.assignors.get(preferredAssignor(group, before, after) ?? '') ?? defaultAssignor!;
   const spec = groupSpecOf(deps, change);
   const assigned = assignor.assign(spec);
-  if (assigned === null) return refused(ErrorCode.UNKNOWN_SERVER_ERROR);
+  if (assigned === null) return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
   const { groupId } = group;
   deps.logger.info({ groupId, groupEpoch, assignor: assignor.name }, 'computed a new target assignment');
   for (const { memberId } of spec.members) {

@@ -7,7 +7,7 @@
 
 import { inHashOrder, stringSetOrder } from '@skarab/base/java';
 import { ErrorCode, newJoinGroupResponse, newSyncGroupResponse } from '@skarab/protocol';
-import { type Refusal, refused } from '../../runtime/decision.ts';
+import { type Rejection, rejected } from '../../runtime/decision.ts';
 import type { ClassicGroup } from '../classic/classic-group.ts';
 import type { ClassicMember } from '../classic/classic-member.ts';
 import type { ClusterImage } from '../metadata/cluster-image.ts';
@@ -37,7 +37,7 @@ export function upgradeClassicGroup(
   classic: ClassicGroup,
   records: GroupRecord[],
   nowMs: number,
-): ConsumerGroup | Refusal {
+): ConsumerGroup | Rejection {
   const { groupId } = classic;
   const obstacle = obstacleToUpgrade(deps, classic);
   if (obstacle !== null) return cannotUpgrade(groupId, obstacle);
@@ -65,14 +65,14 @@ function obstacleToUpgrade({ config }: Pick<ShardDependencies, 'config'>, classi
   return null;
 }
 
-function cannotUpgrade(groupId: string, why: string): Refusal {
-  return refused(
+function cannotUpgrade(groupId: string, why: string): Rejection {
+  return rejected(
     ErrorCode.GROUP_ID_NOT_FOUND,
     `Cannot upgrade classic group ${groupId} to consumer group because ${why}`,
   );
 }
 
-function convert({ topics }: Pick<ShardDependencies, 'topics'>, classic: ClassicGroup): ConsumerGroup | Refusal {
+function convert({ topics }: Pick<ShardDependencies, 'topics'>, classic: ClassicGroup): ConsumerGroup | Rejection {
   const { groupId, generationId, protocolName } = classic;
   const group = newConsumerGroup(groupId);
   group.setTarget({ epoch: generationId, timestampMs: 0 });
@@ -82,7 +82,7 @@ function convert({ topics }: Pick<ShardDependencies, 'topics'>, classic: Classic
     if ('kind' in converted) return converted;
     // The leader has assigned a partition to two members.
     if (group.partitionEpochs.isAnyOwned(converted.member.assignedPartitions))
-      return refused(ErrorCode.UNKNOWN_SERVER_ERROR);
+      return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
     group.targets.set(memberId, converted.target);
     group.putMember(converted.member);
   }
@@ -101,10 +101,10 @@ function convertMember(
   member: ClassicMember,
   protocolName: string | null,
   generationId: number,
-): ConvertedMember | string | Refusal {
+): ConvertedMember | string | Rejection {
   // The metadata is unknown during the first rebalance of a group, and after the member has changed its protocols.
   const protocol = member.protocols.find(({ name }) => name === protocolName);
-  if (protocol === undefined) return refused(ErrorCode.UNKNOWN_SERVER_ERROR);
+  if (protocol === undefined) return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
   const assigned = member.assignment.length === 0 ? undefined : readAssignment(member.assignment);
   const subscription = readSubscription(protocol.metadata);
   if (assigned === null || subscription === null) return 'the embedded consumer protocol is malformed.';

@@ -10,7 +10,7 @@ import {
   type OffsetCommitRequest,
   type OffsetCommitResponse,
 } from '@skarab/protocol';
-import { decided, refused, type Verdict } from '../../runtime/decision.ts';
+import { decided, rejected, type Verdict } from '../../runtime/decision.ts';
 import { renewSessionOnCommit, type SessionDependencies } from '../classic/session.ts';
 import type { CommitOrigin } from '../group.ts';
 import type { GroupRecord } from '../records/group-record.ts';
@@ -31,14 +31,14 @@ export function commitOffsets(
   const { registry, config } = deps;
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch, retentionTimeMs } = request;
   if (registry.get(groupId) === undefined && generationIdOrMemberEpoch >= 0)
-    return refused(
+    return rejected(
       apiVersion >= GROUP_ID_NOT_FOUND_MIN_VERSION ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.ILLEGAL_GENERATION,
     );
   const group = registry.getOrCreateSimple(groupId);
   const identity = { memberId, groupInstanceId, generationIdOrMemberEpoch };
   const origin: CommitOrigin = { ...identity, isTransactional: false, apiVersion };
   const error = group.validateOffsetCommit(origin);
-  if (error !== ErrorCode.NONE) return refused(error);
+  if (error !== ErrorCode.NONE) return rejected(error);
   renewSessionOnCommit(deps, group, memberId, nowMs);
 
   const expireTimestampMs = retentionTimeMs === -1n ? null : BigInt.asIntN(64, BigInt(nowMs) + retentionTimeMs);
@@ -53,6 +53,6 @@ export function commitOffsets(
       return newOffsetCommitResponsePartition({ partitionIndex, errorCode });
     }),
   }));
-  if (commit.refusal !== ErrorCode.NONE) return refused(commit.refusal);
+  if (commit.rejection !== ErrorCode.NONE) return rejected(commit.rejection);
   return decided(commit.records, newOffsetCommitResponse({ topics }));
 }

@@ -13,7 +13,7 @@ export class CommitRecords {
   readonly #maxMetadataLength: number;
   readonly records: OffsetCommitRecord[] = [];
   /** The first error that refuses the whole commit, or NONE. */
-  refusal: ErrorCode = ErrorCode.NONE;
+  rejection: ErrorCode = ErrorCode.NONE;
 
   constructor(group: Group, origin: CommitOrigin, maxMetadataLength: number) {
     this.#group = group;
@@ -24,8 +24,8 @@ export class CommitRecords {
   /** Adds the record of one partition; returns the partition's error code. */
   add(topic: string, topicId: Uuid, partition: number, offset: OffsetAndMetadata): ErrorCode {
     if (offset.metadata.length > this.#maxMetadataLength) return ErrorCode.OFFSET_METADATA_TOO_LARGE;
-    if (this.refusal === ErrorCode.NONE)
-      this.refusal = this.#group.validatePartitionCommit(this.#origin, topicId, partition, topic);
+    if (this.rejection === ErrorCode.NONE)
+      this.rejection = this.#group.validatePartitionCommit(this.#origin, topicId, partition, topic);
     this.records.push(offsetCommitRecord(this.#group.groupId, topic, partition, offset));
     return ErrorCode.NONE;
   }

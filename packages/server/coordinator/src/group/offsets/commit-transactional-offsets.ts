@@ -12,7 +12,7 @@ import {
   type TxnOffsetCommitRequest,
   type TxnOffsetCommitResponse,
 } from '@skarab/protocol';
-import { decided, refused, type Verdict } from '../../runtime/decision.ts';
+import { decided, rejected, type Verdict } from '../../runtime/decision.ts';
 import type { CommitOrigin } from '../group.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
@@ -27,12 +27,12 @@ export function commitTransactionalOffsets(
   nowMs: number,
 ): Verdict<TxnOffsetCommitResponse, GroupRecord> {
   const { groupId, memberId, groupInstanceId, generationId } = request;
-  if (registry.get(groupId) === undefined && generationId >= 0) return refused(ErrorCode.ILLEGAL_GENERATION);
+  if (registry.get(groupId) === undefined && generationId >= 0) return rejected(ErrorCode.ILLEGAL_GENERATION);
   const group = registry.getOrCreateSimple(groupId);
   const identity = { memberId, groupInstanceId, generationIdOrMemberEpoch: generationId };
   const origin: CommitOrigin = { ...identity, isTransactional: true, apiVersion };
   const error = group.validateOffsetCommit(origin);
-  if (error !== ErrorCode.NONE) return refused(forProducer(error));
+  if (error !== ErrorCode.NONE) return rejected(forProducer(error));
 
   const commit = new CommitRecords(group, origin, config.offsetMetadataMaxBytes);
   const topics = request.topics.map(({ name, partitions }) => ({
@@ -45,7 +45,7 @@ export function commitTransactionalOffsets(
       return newTxnOffsetCommitResponsePartition({ partitionIndex, errorCode });
     }),
   }));
-  if (commit.refusal !== ErrorCode.NONE) return refused(forProducer(commit.refusal));
+  if (commit.rejection !== ErrorCode.NONE) return rejected(forProducer(commit.rejection));
   return decided(commit.records, newTxnOffsetCommitResponse({ topics }));
 }
 

@@ -11,7 +11,7 @@ import {
   type OffsetDeleteRequest,
   type OffsetDeleteResponse,
 } from '@skarab/protocol';
-import { decided, refused, type Verdict } from '../../runtime/decision.ts';
+import { decided, rejected, type Verdict } from '../../runtime/decision.ts';
 import { type GroupRecord, offsetCommitTombstone } from '../records/group-record.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { OffsetStore } from './offset-store.ts';
@@ -30,7 +30,7 @@ export function deleteOffsets(
   const { groupId } = request;
   const group = registry.get(groupId);
   const error = group?.validateOffsetDelete() ?? ErrorCode.GROUP_ID_NOT_FOUND;
-  if (group === undefined || error !== ErrorCode.NONE) return refused(error);
+  if (group === undefined || error !== ErrorCode.NONE) return rejected(error);
   const records: GroupRecord[] = [];
   const topics = request.topics.map(({ name, partitions }) => {
     const isSubscribed = group.isSubscribedToTopic(name);

@@ -15,7 +15,7 @@ import {
   type OffsetFetchResponsePartitions,
   type OffsetFetchResponseTopics,
 } from '@skarab/protocol';
-import { answered, refused, type Verdict } from '../../runtime/decision.ts';
+import { answered, rejected, type Verdict } from '../../runtime/decision.ts';
 import type { GroupOffsetFetch } from '../group-requests.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { OffsetAndMetadata } from './offset-and-metadata.ts';
@@ -34,7 +34,7 @@ export function fetchOffsets(
   const group = requireStable ? registry.get(groupId) : registry.getCommitted(groupId);
   const error =
     group?.validateOffsetFetch(request.memberId, request.memberEpoch, !requireStable) ?? ErrorCode.GROUP_ID_NOT_FOUND;
-  if (error !== ErrorCode.NONE && error !== ErrorCode.GROUP_ID_NOT_FOUND) return refused(error);
+  if (error !== ErrorCode.NONE && error !== ErrorCode.GROUP_ID_NOT_FOUND) return rejected(error);
   const { committed } = store;
   const known = error === ErrorCode.NONE;
   const offsets = known

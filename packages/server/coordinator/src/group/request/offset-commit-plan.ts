@@ -43,10 +43,10 @@ export function planOffsetCommit(
     mergeTopic(responseTopics, hasTopicIds ? topic.topicId : topic.name, topic);
   const refuse = (
     { topicId, name }: OffsetCommitRequestTopic,
-    refused: readonly OffsetCommitRequestPartition[],
+    rejected: readonly OffsetCommitRequestPartition[],
     errorCode: ErrorCode,
   ): void => {
-    const partitions = refused.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
+    const partitions = rejected.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
     add(newOffsetCommitResponseTopic({ topicId, name, partitions }));
   };
   for (const requested of request.topics) {

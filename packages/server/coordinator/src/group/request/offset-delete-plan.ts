@@ -32,9 +32,9 @@ export function planOffsetDelete(
 ): OffsetDeletePlan {
   const forwarded: OffsetDeleteRequestTopic[] = [];
   const responseTopics = new Map<string, OffsetDeleteResponseTopic>();
-  const refuse = (name: string, refused: readonly OffsetDeleteRequestPartition[], errorCode: ErrorCode): void => {
-    if (refused.length === 0) return;
-    const partitions = refused.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
+  const refuse = (name: string, rejected: readonly OffsetDeleteRequestPartition[], errorCode: ErrorCode): void => {
+    if (rejected.length === 0) return;
+    const partitions = rejected.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
     mergeTopic(responseTopics, name, newOffsetDeleteResponseTopic({ name, partitions }));
   };
   for (const { name, partitions } of request.topics) {

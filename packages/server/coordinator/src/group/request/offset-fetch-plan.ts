@@ -99,17 +99,17 @@ function planSomeTopics(
   mayDescribe: TopicPermission,
 ): OffsetFetchPlan {
   const topics: OffsetFetchRequestTopics[] = [];
-  const refused: OffsetFetchResponseTopics[] = [];
+  const rejected: OffsetFetchResponseTopics[] = [];
   for (const topic of requested) {
     const name = hasTopicIds ? (view.topicName(topic.topicId) ?? '') : topic.name;
-    if (hasTopicIds && name === '') refused.push(refuse(topic, ErrorCode.UNKNOWN_TOPIC_ID));
-    else if (!mayDescribe(name)) refused.push(refuse({ ...topic, name }, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+    if (hasTopicIds && name === '') rejected.push(refuse(topic, ErrorCode.UNKNOWN_TOPIC_ID));
+    else if (!mayDescribe(name)) rejected.push(refuse({ ...topic, name }, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
     else topics.push({ ...topic, name });
   }
   return {
     forward: { ...group, topics },
     finish: (response) =>
-      response.errorCode === ErrorCode.NONE ? { ...response, topics: [...response.topics, ...refused] } : response,
+      response.errorCode === ErrorCode.NONE ? { ...response, topics: [...response.topics, ...rejected] } : response,
   };
 }
 

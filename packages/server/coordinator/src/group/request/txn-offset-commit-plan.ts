@@ -35,8 +35,8 @@ export function planTxnOffsetCommit(
 ): TxnOffsetCommitPlan {
   const forwarded: TxnOffsetCommitRequestTopic[] = [];
   const responseTopics = new Map<string, TxnOffsetCommitResponseTopic>();
-  const refuse = (name: string, refused: readonly TxnOffsetCommitRequestPartition[], errorCode: ErrorCode): void => {
-    const partitions = refused.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
+  const refuse = (name: string, rejected: readonly TxnOffsetCommitRequestPartition[], errorCode: ErrorCode): void => {
+    const partitions = rejected.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
     mergeTopic(responseTopics, name, { name, partitions });
   };
   for (const { name, partitions } of request.topics) {

@@ -10,7 +10,7 @@ import {
   newShareGroupDescribeResponseMember as newDescribedMember,
 } from '@skarab/protocol';
 import type { ClusterImage } from '../metadata/cluster-image.ts';
-import { wrongGroup } from '../refusals.ts';
+import { wrongGroup } from '../rejections.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import { ShareGroup } from './share-group.ts';
 import type { ShareMember } from './share-member.ts';

@@ -11,7 +11,7 @@ import {
   type ShareGroupHeartbeatRequest,
   type ShareGroupHeartbeatResponse,
 } from '@skarab/protocol';
-import { decided, type Refusal, refused, type Verdict } from '../../runtime/decision.ts';
+import { decided, type Rejection, rejected, type Verdict } from '../../runtime/decision.ts';
 import { type Assignment, isSameAssignment } from '../consumer/assignment.ts';
 import type { GroupRequestContext } from '../group-requests.ts';
 import { LEAVE_EPOCH } from '../member-epoch.ts';
@@ -22,7 +22,7 @@ import {
   shareMemberRecord,
   shareStatePartitionsRecord,
 } from '../records/share-group-records.ts';
-import { fencedEpoch, fullGroup, unknownMember, wrongGroup } from '../refusals.ts';
+import { fencedEpoch, fullGroup, unknownMember, wrongGroup } from '../rejections.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import { fenceShareMember } from './leave.ts';
 import { renewShareSession, type ShareSessionDependencies } from './sessions.ts';
@@ -93,7 +93,7 @@ function stay(
   const isJoining = memberEpoch === 0;
   const existing = deps.registry.get(groupId);
   if (existing === undefined && !isJoining)
-    return refused(ErrorCode.GROUP_ID_NOT_FOUND, `Share group ${groupId} not found.`);
+    return rejected(ErrorCode.GROUP_ID_NOT_FOUND, `Share group ${groupId} not found.`);
   const group = existing ?? new ShareGroup(groupId, deps.timeline);
   if (!(group instanceof ShareGroup)) return wrongGroup(group, groupId, 'share');
   const before = memberBefore(deps, group, request);
@@ -120,7 +120,7 @@ function memberBefore(
   { config }: Pick<ShardDependencies, 'config'>,
   group: ShareGroup,
   { groupId, memberId, memberEpoch }: ShareGroupHeartbeatRequest,
-): ShareMember | Refusal {
+): ShareMember | Rejection {
   const member = group.members.get(memberId);
   const { shareMaxSize } = config;
   if (member === undefined && group.members.size >= shareMaxSize) return fullGroup('share', shareMaxSize);
@@ -128,7 +128,7 @@ function memberBefore(
   if (member === undefined) return unknownMember(groupId, memberId);
   if (memberEpoch > member.memberEpoch) return fencedEpoch('share', memberEpoch, member.memberEpoch);
   if (memberEpoch < member.memberEpoch && memberEpoch !== member.previousMemberEpoch)
-    return refused(
+    return rejected(
       ErrorCode.FENCED_MEMBER_EPOCH,
       `The share group member has a smaller member epoch (${memberEpoch}) than the one known by the group coordinator (${member.memberEpoch}), ` +
         `and it does not match the previous member epoch (${member.previousMemberEpoch}). The member must abandon all its partitions and rejoin.`,

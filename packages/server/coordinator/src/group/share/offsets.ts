@@ -16,11 +16,11 @@ import {
   newAlterShareGroupOffsetsResponseTopic as newAlteredTopic,
   newDeleteShareGroupOffsetsResponseTopic as newDeletedTopic,
 } from '@skarab/protocol';
-import { answered, type Decision, decided, refused, type Verdict } from '../../runtime/decision.ts';
+import { answered, type Decision, decided, rejected, type Verdict } from '../../runtime/decision.ts';
 import type { TopicMetadata } from '../metadata/cluster-image.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { shareStatePartitionsRecord } from '../records/share-group-records.ts';
-import { wrongGroup } from '../refusals.ts';
+import { wrongGroup } from '../rejections.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import { ShareGroup } from './share-group.ts';
 import { NO_STATES, type StatePartitions, withInitializing } from './state-partitions.ts';
@@ -51,7 +51,7 @@ export function alterShareOffsets(
 ): Verdict<AlteredOffsets, GroupRecord> {
   const group = registry.get(groupId) ?? new ShareGroup(groupId, timeline);
   if (!(group instanceof ShareGroup)) return wrongGroup(group, groupId, 'share');
-  if (!group.isEmpty) return refused(ErrorCode.NON_EMPTY_GROUP);
+  if (!group.isEmpty) return rejected(ErrorCode.NON_EMPTY_GROUP);
   const begun = new Map<Uuid, StatePartitions>();
   const states = topics.flatMap((requested) => {
     const topic = image.topicByName(requested.topicName);
@@ -99,7 +99,7 @@ export function beginOffsetsDeletion(
 ): Verdict<OffsetsToDelete, GroupRecord> {
   const group = registry.get(groupId);
   if (!(group instanceof ShareGroup)) return wrongGroup(group, groupId, 'share');
-  if (!group.isEmpty) return refused(ErrorCode.NON_EMPTY_GROUP);
+  if (!group.isEmpty) return rejected(ErrorCode.NON_EMPTY_GROUP);
   const nothing: OffsetsToDelete = { errorCode: ErrorCode.NONE, errorMessage: null, failed: [], states: [] };
   const known = group.states.get();
   if (known === null) return answered(nothing);

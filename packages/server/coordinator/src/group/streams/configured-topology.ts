@@ -6,7 +6,7 @@
 
 import { inHashOrder, JavaHashMap, javaHashCode } from '@skarab/base/java';
 import { type CreatableTopic, ErrorCode, newCreatableTopic } from '@skarab/protocol';
-import { type Refusal, refused } from '../../runtime/decision.ts';
+import { type Rejection, rejected } from '../../runtime/decision.ts';
 import type { ClusterImage } from '../metadata/cluster-image.ts';
 import { decidePartitionCounts, InvalidTopologyError, WrongTopicsError } from './partition-counts.ts';
 import { StreamsStatus, type TopologyStatus } from './status.ts';
@@ -32,7 +32,7 @@ export interface ConfiguredTopology {
 }
 
 /** Applies a topology to the topics of `image`. Refuses a topology that no topics could make valid. */
-export function configureTopology(topology: Topology, image: ClusterImage): ConfiguredTopology | Refusal {
+export function configureTopology(topology: Topology, image: ClusterImage): ConfiguredTopology | Rejection {
   const { epoch } = topology;
   try {
     refuseMissingSources(topology, image);
@@ -52,7 +52,7 @@ export function configureTopology(topology: Topology, image: ClusterImage): Conf
   } catch (error) {
     if (error instanceof WrongTopicsError)
       return { epoch, subtopologies: null, topicsToCreate: [], problem: error.status };
-    if (error instanceof InvalidTopologyError) return refused(error.errorCode, error.detail);
+    if (error instanceof InvalidTopologyError) return rejected(error.errorCode, error.detail);
     throw error;
   }
 }

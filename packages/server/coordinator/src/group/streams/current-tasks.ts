@@ -4,7 +4,7 @@
  * Source: org.apache.kafka.coordinator.group.streams.CurrentAssignmentBuilder.
  */
 import { ErrorCode } from '@skarab/protocol';
-import { type Refusal, refused } from '../../runtime/decision.ts';
+import { type Rejection, rejected } from '../../runtime/decision.ts';
 import { type StreamsMember, StreamsMemberState } from './streams-member.ts';
 import type { TaskProcesses } from './task-processes.ts';
 import {
@@ -30,7 +30,7 @@ interface TaskStep {
 }
 
 /** Returns the member after its next step, or the same member if there is none. Refuses a member that must rejoin. */
-export function nextTasks(step: TaskStep): StreamsMember | Refusal {
+export function nextTasks(step: TaskStep): StreamsMember | Rejection {
   const { member, targetEpoch, owned } = step;
   switch (member.state) {
     case StreamsMemberState.STABLE:
@@ -42,7 +42,7 @@ export function nextTasks(step: TaskStep): StreamsMember | Refusal {
       return advance(step, member.memberEpoch);
     case StreamsMemberState.UNKNOWN:
       if (owned === null || !hasNoTasks(owned))
-        return refused(
+        return rejected(
           ErrorCode.FENCED_MEMBER_EPOCH,
           'The streams group member is in a unknown state. The member must abandon all its tasks and rejoin.',
         );

@@ -19,7 +19,7 @@ import {
   newStreamsGroupDescribeResponseTaskIds as newTaskIds,
   newStreamsGroupDescribeResponseTopology as newTopology,
 } from '@skarab/protocol';
-import { wrongGroup } from '../refusals.ts';
+import { wrongGroup } from '../rejections.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { ConfiguredSubtopology } from './configured-topology.ts';
 import { StreamsGroup } from './streams-group.ts';

@@ -9,11 +9,11 @@ import {
   type StreamsGroupHeartbeatRequestTaskIds as OwnedTaskIds,
   type StreamsGroupHeartbeatRequest,
 } from '@skarab/protocol';
-import { type Refusal, refused } from '../../runtime/decision.ts';
+import { type Rejection, rejected } from '../../runtime/decision.ts';
 import { Timeline } from '../../runtime/timeline.ts';
 import { ClassicGroup } from '../classic/classic-group.ts';
 import type { GroupRecord } from '../records/group-record.ts';
-import { fencedEpoch, fullGroup, unknownMember, wrongGroup } from '../refusals.ts';
+import { fencedEpoch, fullGroup, unknownMember, wrongGroup } from '../rejections.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import { StreamsGroup } from './streams-group.ts';
 import { newStreamsMember, type StreamsMember } from './streams-member.ts';
@@ -25,7 +25,7 @@ export function streamsGroupToJoin(
   groupId: string,
   isJoining: boolean,
   records: GroupRecord[],
-): StreamsGroup | Refusal {
+): StreamsGroup | Rejection {
   const group = registry.get(groupId);
   if (group instanceof StreamsGroup) {
     // As in Kafka, a member that joins again needs room as well.
@@ -33,7 +33,7 @@ export function streamsGroupToJoin(
     return isFull ? fullGroup('streams', config.streamsMaxSize) : group;
   }
   if (group === undefined && !isJoining)
-    return refused(ErrorCode.GROUP_ID_NOT_FOUND, `Streams group ${groupId} not found.`);
+    return rejected(ErrorCode.GROUP_ID_NOT_FOUND, `Streams group ${groupId} not found.`);
   if (group !== undefined) {
     if (!isJoining || !(group instanceof ClassicGroup) || !group.isEmpty) return wrongGroup(group, groupId, 'streams');
     logger.info({ groupId }, 'converted an empty classic group to a streams group');
@@ -44,7 +44,7 @@ export function streamsGroupToJoin(
 }
 
 /** Returns the member, or a new one if it joins. Refuses an unknown member or epoch. */
-export function streamsMemberOf(group: StreamsGroup, request: StreamsGroupHeartbeatRequest): StreamsMember | Refusal {
+export function streamsMemberOf(group: StreamsGroup, request: StreamsGroupHeartbeatRequest): StreamsMember | Rejection {
   const { memberId, memberEpoch } = request;
   const member = group.members.get(memberId);
   if (memberEpoch === 0) return member ?? newStreamsMember(memberId);

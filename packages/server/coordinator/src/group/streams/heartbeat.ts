@@ -10,11 +10,11 @@ import {
   newStreamsGroupHeartbeatResponseTaskIds,
   type StreamsGroupHeartbeatRequest,
 } from '@skarab/protocol';
-import { decided, type Refusal, refused, type Verdict } from '../../runtime/decision.ts';
+import { decided, type Rejection, rejected, type Verdict } from '../../runtime/decision.ts';
 import type { GroupRequestContext, StreamsHeartbeatResult } from '../group-requests.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { streamsCurrentRecord, streamsMemberRecord } from '../records/streams-group-records.ts';
-import { unknownMember, wrongGroup } from '../refusals.ts';
+import { unknownMember, wrongGroup } from '../rejections.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import { nextTasks } from './current-tasks.ts';
 import { partitionsByEndpoint } from './endpoints.ts';
@@ -91,7 +91,7 @@ function stayInGroup(
   if (hasNewTasks && next.userEndpoint !== null) group.endpointEpoch++;
   const needsEndpoints = group.endpointEpoch !== request.endpointInformationEpoch;
   const endpoints = needsEndpoints ? partitionsByEndpoint(group, next, topology, deps.topics.image) : [];
-  if (endpoints === null) return refused(ErrorCode.UNKNOWN_SERVER_ERROR);
+  if (endpoints === null) return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
   if (problem !== null) status.push(problem);
   if (group.shutdownRequester !== null)
     status.push({
@@ -144,7 +144,7 @@ function reconcile(
   owned: Tasks | null,
   records: GroupRecord[],
   nowMs: number,
-): StreamsMember | Refusal {
+): StreamsMember | Rejection {
   if (isStreamsReconciledTo(member, targetEpoch)) return member;
   const next = nextTasks({ member, targetEpoch, target, owned, processes: group.processes });
   if ('kind' in next || isSameStreamsMember(next, member)) return next;

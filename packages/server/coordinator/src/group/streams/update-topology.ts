@@ -8,7 +8,7 @@ import {
   type StreamsGroupHeartbeatRequestTaskIds as OwnedTaskIds,
   type StreamsGroupHeartbeatRequest,
 } from '@skarab/protocol';
-import { type Refusal, refused } from '../../runtime/decision.ts';
+import { type Rejection, rejected } from '../../runtime/decision.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import { streamsEpochRecord, streamsTopologyRecord } from '../records/streams-group-records.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
@@ -40,7 +40,7 @@ export function updateTopology(
   { group, member, hasChanged, request }: MemberHeartbeat,
   records: GroupRecord[],
   status: TopologyStatus[],
-): GroupAfter | Refusal {
+): GroupAfter | Rejection {
   const { groupId } = group;
   const known = group.topology.get();
   const topology = chooseTopology(group, known, request, records);
@@ -85,10 +85,10 @@ function chooseTopology(
   known: Topology | null,
   { topology: sent }: StreamsGroupHeartbeatRequest,
   records: GroupRecord[],
-): Topology | Refusal {
-  if (sent === null) return known ?? refused(ErrorCode.UNKNOWN_SERVER_ERROR);
+): Topology | Rejection {
+  if (sent === null) return known ?? rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
   const ids = new Set(sent.subtopologies.map(({ subtopologyId }) => subtopologyId));
-  if (sent.epoch < 0 || ids.size < sent.subtopologies.length) return refused(ErrorCode.UNKNOWN_SERVER_ERROR);
+  if (sent.epoch < 0 || ids.size < sent.subtopologies.length) return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
   const value = topologyValueOf(sent);
   const fresh = topologyOf(value);
   if (known === null) {
@@ -96,20 +96,20 @@ function chooseTopology(
     return fresh;
   }
   if (known.epoch > fresh.epoch || isSameTopology(known, fresh)) return known;
-  return refused(ErrorCode.INVALID_REQUEST, 'Topology updates are not supported yet.');
+  return rejected(ErrorCode.INVALID_REQUEST, 'Topology updates are not supported yet.');
 }
 
-function refuseUnknownTasks(topology: ConfiguredTopology, request: StreamsGroupHeartbeatRequest): Refusal | null {
+function refuseUnknownTasks(topology: ConfiguredTopology, request: StreamsGroupHeartbeatRequest): Rejection | null {
   const { activeTasks, standbyTasks, warmupTasks } = request;
   for (const { subtopologyId, partitions } of [activeTasks, standbyTasks, warmupTasks].flatMap(
     (tasks): OwnedTaskIds[] => tasks ?? [],
   )) {
     const count = topology.subtopologies?.get(subtopologyId)?.taskCount;
     if (count === undefined)
-      return refused(ErrorCode.INVALID_REQUEST, `Subtopology ${subtopologyId} does not exist in the topology.`);
+      return rejected(ErrorCode.INVALID_REQUEST, `Subtopology ${subtopologyId} does not exist in the topology.`);
     const wrong = partitions.find((partition) => partition < 0 || partition >= count);
     if (wrong !== undefined)
-      return refused(
+      return rejected(
         ErrorCode.INVALID_REQUEST,
         `Task ${wrong} for subtopology ${subtopologyId} is invalid. Number of tasks for this subtopology: ${count}`,
       );

@@ -13,7 +13,7 @@ import {
   type ReadShareGroupStateSummaryResponsePartitionResult,
 } from '@skarab/protocol';
 import { answered, type Decision, decided } from '../../runtime/decision.ts';
-import { READ_UNINITIALIZED } from '../error-texts.ts';
+import { READ_UNINITIALIZED } from '../error-messages.ts';
 import type { ShareRecord } from '../records/share-record.ts';
 import type { SharePartitionKey } from '../share-partition-key.ts';
 import type { ShareStateShard } from '../share-state-shard.ts';

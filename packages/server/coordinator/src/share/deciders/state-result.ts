@@ -3,7 +3,7 @@
  */
 import { defaultErrorMessage, ErrorCode } from '@skarab/protocol';
 import { answered, type Decision } from '../../runtime/decision.ts';
-import { NEGATIVE_PARTITION } from '../error-texts.ts';
+import { NEGATIVE_PARTITION } from '../error-messages.ts';
 import type { ShareRecord } from '../records/share-record.ts';
 import type { SharePartitionKey } from '../share-partition-key.ts';
 import type { SharePartitionState, ShareStateShard } from '../share-state-shard.ts';

@@ -5,7 +5,7 @@
  */
 import { ErrorCode, type WriteShareGroupStateRequestPartitionData } from '@skarab/protocol';
 import { type Decision, decided } from '../../runtime/decision.ts';
-import { WRITE_UNINITIALIZED } from '../error-texts.ts';
+import { WRITE_UNINITIALIZED } from '../error-messages.ts';
 import { type ShareRecord, shareSnapshotRecord, shareUpdateRecord } from '../records/share-record.ts';
 import type { SharePartitionKey } from '../share-partition-key.ts';
 import type { SharePartitionState, ShareStateShard } from '../share-state-shard.ts';

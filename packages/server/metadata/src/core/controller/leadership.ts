@@ -14,7 +14,7 @@ import type { ControllerState } from './controller-state.ts';
 import { buildPartitionChange, type PartitionChangeContext, type PartitionTargets } from './partition-change.ts';
 
 /** A broker whose state changes with the records of the same decision, so that the image doesn't show it yet. */
-interface BrokerShift {
+interface BrokerTransition {
   /** Broker that leaves its ISRs and must not lead. */
   readonly leaving?: number;
   /** Broker that may lead from now on. */
@@ -23,14 +23,14 @@ interface BrokerShift {
   readonly uncleanlyStopped?: number;
 }
 
-type Terms = Pick<PartitionChangeContext, 'metadataVersion' | 'elrEnabled' | 'minIsr'>;
+type ElectionSettings = Pick<PartitionChangeContext, 'metadataVersion' | 'elrEnabled' | 'minIsr'>;
 
 /** Builds partition changes. */
 export class Leadership {
   readonly #state: ControllerState;
   readonly #cluster: ClusterControl;
   readonly #configuration: ConfigurationControl;
-  #known: { readonly image: MetadataImage; readonly topic: TopicImage; readonly terms: Terms } | undefined;
+  #known: { readonly image: MetadataImage; readonly topic: TopicImage; readonly settings: ElectionSettings } | undefined;
 
   constructor(state: ControllerState, cluster: ClusterControl, configuration: ConfigurationControl) {
     this.#state = state;
@@ -55,23 +55,23 @@ export class Leadership {
     return buildPartitionChange(partition, targets, {
       topicId: topic.id,
       partitionId,
-      ...this.#terms(topic),
+      ...this.#settings(topic),
       isAcceptableLeader: (id) => isActive(id) && (this.#isReplicaOnline(partition, id) || isBack(id)),
       defaultDirectory: (id) => this.#cluster.defaultDirectory(id),
     });
   }
 
   /** Returns the context that all partitions of a topic share; cached for consecutive calls. */
-  #terms(topic: TopicImage): Terms {
+  #settings(topic: TopicImage): ElectionSettings {
     const { image } = this.#state;
-    if (this.#known?.image === image && this.#known.topic === topic) return this.#known.terms;
-    const terms = {
+    if (this.#known?.image === image && this.#known.topic === topic) return this.#known.settings;
+    const settings = {
       metadataVersion: this.#state.metadataVersion,
       elrEnabled: this.#state.elrEnabled,
       minIsr: this.#configuration.effectiveMinIsr(topic.name),
     };
-    this.#known = { image, topic, terms };
-    return terms;
+    this.#known = { image, topic, settings };
+    return settings;
   }
 
   /** Returns the election type that a topic's configuration allows. */
@@ -80,8 +80,8 @@ export class Leadership {
   }
 
   /** Returns the records for `partitions` that result from a broker's change of state. */
-  shiftRecords(partitions: Iterable<TopicIdPartition>, shift: BrokerShift): MetadataRecord[] {
-    const { leaving, joining, uncleanlyStopped } = shift;
+  shiftRecords(partitions: Iterable<TopicIdPartition>, transition: BrokerTransition): MetadataRecord[] {
+    const { leaving, joining, uncleanlyStopped } = transition;
     const gone = [leaving, uncleanlyStopped].filter((id) => id !== undefined);
     const isActive = (id: number): boolean => !gone.includes(id) && (id === joining || this.#cluster.isActive(id));
     const records: MetadataRecord[] = [];

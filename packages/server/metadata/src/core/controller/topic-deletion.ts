@@ -108,8 +108,8 @@ function collect(
   request: DeleteTopicsRequest,
   results: DeletableTopicResult[],
 ): { readonly names: Iterable<string>; readonly ids: Iterable<Uuid> } {
-  const names = new OnceOnly();
-  const ids = new OnceOnly();
+  const names = new DuplicateDetector();
+  const ids = new DuplicateDetector();
   for (const name of request.topicNames) names.add(name);
   for (const { name, topicId } of request.topics) {
     if (name !== null && topicId !== ZERO_UUID) {
@@ -124,7 +124,7 @@ function collect(
 }
 
 /** Texts that occurred once, and those that occurred more often. */
-class OnceOnly {
+class DuplicateDetector {
   readonly single = new Set<string>();
   readonly repeated = new Set<string>();
 

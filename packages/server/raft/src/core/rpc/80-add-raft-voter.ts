@@ -29,7 +29,7 @@ import {
   writeVoters,
 } from '../voter-change.ts';
 import type { Outcome } from './current-leader.ts';
-import { describeEndpoints, describeReplica } from './kafka-texts.ts';
+import { describeEndpoints, describeReplica } from './kafka-messages.ts';
 
 const KRAFT_VERSION = 'kraft.version';
 

@@ -16,7 +16,7 @@ import type { Quorum } from '../quorum.ts';
 import type { RaftRequest, RaftResponse } from '../raft-messages.ts';
 import { isSameReplica, type ReplicaKey, replicaKey } from '../replica-key.ts';
 import { voterChangeRejection, voterChangeResponse, writeVoters } from '../voter-change.ts';
-import { describeReplica } from './kafka-texts.ts';
+import { describeReplica } from './kafka-messages.ts';
 
 /** Handles a request; returns null when it starts a removal, whose response follows later. */
 export function handleRemoveRaftVoterRequest(

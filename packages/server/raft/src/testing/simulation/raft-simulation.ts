@@ -12,7 +12,7 @@ import type { VoterSet } from '../../core/voter-set.ts';
 import { SimulatedTime } from './simulated-clock.ts';
 import { SimulatedNetwork } from './simulated-network.ts';
 import { endpointOf, SimulatedNode } from './simulated-node.ts';
-import { CommittedBook } from './simulated-state-machine.ts';
+import { CommittedStates } from './simulated-state-machine.ts';
 import { Violation } from './violation.ts';
 
 const CONTEXT = { listener: 'CONTROLLER', apiVersion: 18 };
@@ -47,7 +47,7 @@ class RaftSimulation {
   readonly #random: Random;
   readonly #time = new SimulatedTime();
   readonly #network: SimulatedNetwork;
-  readonly #book = new CommittedBook();
+  readonly #book = new CommittedStates();
   readonly #nodes: SimulatedNode[];
   readonly #leaders = new Map<number, number>();
   readonly #highWatermarks = new Map<SimulatedNode, { raft: object | null; offset: number }>();

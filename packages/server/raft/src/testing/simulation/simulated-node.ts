@@ -12,7 +12,7 @@ import { RaftNode } from '../../host/raft-node.ts';
 import { ProcessClock, type SimulatedTime } from './simulated-clock.ts';
 import { SimulatedLog, SimulatedStorage } from './simulated-disk.ts';
 import { addressOfNode, apiVersions, type Reachable, type SimulatedNetwork } from './simulated-network.ts';
-import { type CommittedBook, SimulatedStateMachine } from './simulated-state-machine.ts';
+import { type CommittedStates, SimulatedStateMachine } from './simulated-state-machine.ts';
 import { Violation } from './violation.ts';
 
 const DIRECTORY = '/data';
@@ -39,7 +39,7 @@ interface SimulatedNodeOptions {
   readonly time: SimulatedTime;
   readonly random: Random;
   readonly network: SimulatedNetwork;
-  readonly book: CommittedBook;
+  readonly book: CommittedStates;
   readonly onViolation: (violation: Error) => void;
 }
 

@@ -15,7 +15,7 @@ interface State {
 }
 
 /** Committed states of all replicas by the end offset of a batch. */
-export class CommittedBook {
+export class CommittedStates {
   readonly #states = new Map<number, State>();
   #endOffset = 0;
 
@@ -45,7 +45,7 @@ interface Step {
 
 export class SimulatedStateMachine implements RaftListener {
   readonly #nodeId: number;
-  readonly #book: CommittedBook;
+  readonly #book: CommittedStates;
   #stable: Step = { endOffset: 0, state: { hash: 0, epoch: 0 } };
   /** States after uncommitted batches. */
   #pending: Step[] = [];
@@ -53,7 +53,7 @@ export class SimulatedStateMachine implements RaftListener {
   /** Number of loaded snapshots. */
   snapshotCount = 0;
 
-  constructor(nodeId: number, book: CommittedBook) {
+  constructor(nodeId: number, book: CommittedStates) {
     this.#nodeId = nodeId;
     this.#book = book;
   }

@@ -6,7 +6,7 @@ import { namesIn } from '../json-content.ts';
 import { matchesPattern } from '../property-pattern.ts';
 import type { JsonShape, JsonShapes } from './json-shape.ts';
 
-interface Judge {
+interface RuleEvaluator {
   /** True under the policy LENIENT, which allows adding and removing properties. */
   readonly isLenient: boolean;
   readonly knowsUnevaluated: boolean;
@@ -20,9 +20,9 @@ interface Judge {
 type Rest = JsonShape | boolean;
 
 export class JsonContentRules {
-  readonly #judge: Judge;
+  readonly #judge: RuleEvaluator;
 
-  constructor(judge: Judge) {
+  constructor(judge: RuleEvaluator) {
     this.#judge = judge;
   }
 

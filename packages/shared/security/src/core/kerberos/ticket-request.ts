@@ -51,7 +51,7 @@ function authenticationRequest(credential: KeyCredential, options: TicketRequest
   const time = encodeFields({ 0: encodeTime(nowMs), 1: encodeInteger((nowMs % 1000) * 1000) });
   const proof = encodeEncrypted(key.type, encrypt(key, KeyUsage.AS_TIMESTAMP, time, confounder));
   const body = requestBody(options, [key.type], client);
-  return centreRequest(Application.AS_REQUEST, PreAuthentication.ENCRYPTED_TIMESTAMP, proof, body);
+  return kdcRequest(Application.AS_REQUEST, PreAuthentication.ENCRYPTED_TIMESTAMP, proof, body);
 }
 
 function grantRequest(ticket: ServiceTicket, options: TicketRequestOptions): Uint8Array {
@@ -64,7 +64,7 @@ function grantRequest(ticket: ServiceTicket, options: TicketRequestOptions): Uin
     checksum: { type: CHECKSUM_TYPES[key.type] ?? 0, value: checksum(key, KeyUsage.TGS_CHECKSUM, body) },
   };
   const request = apRequest(ticket, proof, nowMs, confounder);
-  return centreRequest(Application.TGS_REQUEST, PreAuthentication.TGS_REQUEST, request, body);
+  return kdcRequest(Application.TGS_REQUEST, PreAuthentication.TGS_REQUEST, request, body);
 }
 
 function requestBody(
@@ -83,7 +83,7 @@ function requestBody(
   });
 }
 
-function centreRequest(application: number, proofType: number, proof: Uint8Array, body: Uint8Array): Uint8Array {
+function kdcRequest(application: number, proofType: number, proof: Uint8Array, body: Uint8Array): Uint8Array {
   const data = encodeFields({ 1: encodeInteger(proofType), 2: encodeDer(DerTag.OCTET_STRING, proof) });
   return encodeMessage(application, {
     1: encodeInteger(PROTOCOL_VERSION),

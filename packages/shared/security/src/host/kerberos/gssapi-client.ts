@@ -17,7 +17,7 @@ import {
 import { ContextToken, contextToken, readContextToken, unwrap, wrap } from '../../core/kerberos/gss-token.ts';
 import { readTicketResponse, realmGrantedBy, ticketRequest } from '../../core/kerberos/ticket-request.ts';
 import type { SaslClient, SaslClientExchange } from '../../sasl-client.ts';
-import { askCentre } from './key-centre.ts';
+import { sendToKdc } from './kdc.ts';
 import type { Krb5Conf } from './krb5-conf.ts';
 
 export interface GssapiClientOptions {
@@ -96,7 +96,7 @@ async function requestTicket(host: string, options: GssapiClientOptions): Promis
       confounder: random.bytes(CONFOUNDER_BYTES),
       nonce: random.int(2 ** 31),
     };
-    const ticket = readTicketResponse(await askCentre(await conf.centresOf(realm), ticketRequest(request)), request);
+    const ticket = readTicketResponse(await sendToKdc(await conf.centresOf(realm), ticketRequest(request)), request);
     if (realm === target) return ticket;
     credential = ticket;
     realm = realmGrantedBy(ticket);

@@ -42,9 +42,9 @@ include ${file}
   );
   assert.deepEqual(realms, ['A.COM', 'B.COM', 'B.COM', undefined, 'C.COM', undefined]);
   const properties = { 'java.security.krb5.realm': 'C.COM', 'java.security.krb5.kdc': 'one:two' };
-  const centres = await new Krb5Conf(new Map(Object.entries(properties))).centresOf('C.COM');
+  const kdcs = await new Krb5Conf(new Map(Object.entries(properties))).centresOf('C.COM');
   assert.deepEqual(
-    centres.map(({ host }) => host),
+    kdcs.map(({ host }) => host),
     ['one', 'two'],
   );
   const missing = new Map([['java.security.krb5.conf', join(directory, 'missing')]]);

@@ -6,7 +6,7 @@
 import { resolveSrv } from 'node:dns/promises';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CentreAddress } from './key-centre.ts';
+import type { KdcAddress } from './kdc.ts';
 
 const DEFAULT_FILE = '/etc/krb5.conf';
 const KERBEROS_PORT = 88;
@@ -18,14 +18,14 @@ export class Krb5Conf {
   readonly defaultRealm: string;
   readonly #text: string;
   /** From the system property `java.security.krb5.kdc`, which separates hosts by colons. */
-  readonly #centres: readonly CentreAddress[];
+  readonly #kdcs: readonly KdcAddress[];
 
   constructor(systemProperties: ReadonlyMap<string, string>) {
     this.#text = textOf(systemProperties.get('java.security.krb5.conf') ?? DEFAULT_FILE);
     const configured = /^\s*default_realm\s*=\s*(\S+)/m.exec(this.#text)?.[1];
     this.defaultRealm = systemProperties.get('java.security.krb5.realm') ?? configured ?? '';
     const hosts = systemProperties.get('java.security.krb5.kdc')?.split(':') ?? [];
-    this.#centres = hosts.map((host) => ({ host, port: KERBEROS_PORT }));
+    this.#kdcs = hosts.map((host) => ({ host, port: KERBEROS_PORT }));
   }
 
   /** Returns the realm of a host by the section `[domain_realm]`; undefined if it is not listed. */
@@ -42,7 +42,7 @@ export class Krb5Conf {
   }
 
   /** Returns the key distribution centres of a realm. Errors: those of DNS if the file lists none. */
-  async centresOf(realm: string): Promise<readonly CentreAddress[]> {
+  async centresOf(realm: string): Promise<readonly KdcAddress[]> {
     const blocks = this.#text.matchAll(/^\s*(\S+)\s*=\s*\{([^}]*)\}/gm);
     const block = [...blocks].find(([, name]) => name === realm)?.[2] ?? '';
     const listed = [...block.matchAll(/^\s*kdc\s*=\s*(?:tcp\/)?([^\s:]+)(?::(\d+))?/gm)].map(([, host = '', port]) => ({
@@ -50,7 +50,7 @@ export class Krb5Conf {
       port: Number(port ?? KERBEROS_PORT),
     }));
     if (listed.length > 0) return listed;
-    if (realm === this.defaultRealm && this.#centres.length > 0) return this.#centres;
+    if (realm === this.defaultRealm && this.#kdcs.length > 0) return this.#kdcs;
     return (await resolveSrv(`_kerberos._tcp.${realm}`)).map(({ name, port }) => ({ host: name, port }));
   }
 }

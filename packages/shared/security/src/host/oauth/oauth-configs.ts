@@ -27,7 +27,7 @@ export function allowedByKafkaOpts(
     .flatMap((one) => one.trim() || []);
 }
 
-interface OAuthSurroundings {
+interface OAuthContext {
   /** Java's system properties, which list the URLs and files that are allowed. */
   readonly systemProperties: ReadonlyMap<string, string>;
   /** Whether a list that is not set allows nothing, as at Kafka's brokers. Default: it allows all. */
@@ -40,17 +40,17 @@ export class OAuthConfigs {
   readonly get: ConfigReader;
   /** Options of the login module. */
   readonly options: ReadonlyMap<string, string>;
-  readonly #surroundings: OAuthSurroundings;
+  readonly #context: OAuthContext;
 
-  constructor(get: ConfigReader, module: LoginModule | undefined, surroundings: OAuthSurroundings) {
+  constructor(get: ConfigReader, module: LoginModule | undefined, context: OAuthContext) {
     this.get = get;
     this.options = module?.options ?? new Map();
-    this.#surroundings = surroundings;
+    this.#context = context;
   }
 
   /** Returns whether the operator has waived the check of a claim, as Kafka 4.4 allows. */
   allowsUnverified(claim: 'issuer' | 'audience'): boolean {
-    return this.#surroundings.original?.(`sasl.oauthbearer.allow.unverified.${claim}`)?.trim().toLowerCase() === 'true';
+    return this.#context.original?.(`sasl.oauthbearer.allow.unverified.${claim}`)?.trim().toLowerCase() === 'true';
   }
 
   /** Errors: `ConfigError` if the URL is missing, malformed or not allowed. */
@@ -88,7 +88,7 @@ export class OAuthConfigs {
   }
 
   #checkAllowed(what: keyof typeof ALLOWED, name: string, value: string): void {
-    const { systemProperties, needsAllowlists = false } = this.#surroundings;
+    const { systemProperties, needsAllowlists = false } = this.#context;
     const property = ALLOWED[what];
     if (allowedByKafkaOpts(systemProperties, what)?.includes(value) ?? !needsAllowlists) return;
     const text = `The ${what} cannot be accessed due to restrictions. Update the system property '${property}' to allow the ${what} to be accessed.`;

@@ -8,7 +8,7 @@ import { type Clock, type Logger, StateError, stackOf } from '@skarab/base';
 import type { AccessDecision, Action, Authorizer } from '../../authorizer.ts';
 import { formatPrincipal } from '../../principal.ts';
 import { DecisionCache } from './decision-cache.ts';
-import { type PolicyQuestion, policyInput } from './policy-input.ts';
+import { type PolicyQuery, policyInput } from './policy-input.ts';
 
 /** Counts, which the caller may add up over several authorizers. */
 export interface OpaMetrics {
@@ -64,7 +64,7 @@ export class OpaAuthorizer implements Authorizer {
     return this.#decide({ ...action, resourceName: undefined });
   }
 
-  #decide(question: PolicyQuestion): AccessDecision {
+  #decide(question: PolicyQuery): AccessDecision {
     const { superUsers, clock, metrics } = this.#options;
     const principal = formatPrincipal(question.principal);
     const { host, operation, resourceType, resourceName, audit } = question;
@@ -75,7 +75,7 @@ export class OpaAuthorizer implements Authorizer {
     return known;
   }
 
-  #query(key: string, question: PolicyQuestion): AccessDecision {
+  #query(key: string, question: PolicyQuery): AccessDecision {
     const { allowsOnError, clock, metrics } = this.#options;
     if (this.#pending.size >= MAX_PENDING_QUERIES) {
       this.#onFailure(new Error('too many queries at the same time'));
@@ -102,7 +102,7 @@ export class OpaAuthorizer implements Authorizer {
   }
 
   /** Sends a query as soon as fewer than the maximum are running. */
-  async #ask(question: PolicyQuestion): Promise<boolean> {
+  async #ask(question: PolicyQuery): Promise<boolean> {
     const { query, clock } = this.#options;
     if (this.#running >= MAX_RUNNING_QUERIES) {
       const startMs = clock.monotonicMs();

@@ -8,7 +8,7 @@ import type { Action } from '../../authorizer.ts';
 import { clientHostOf } from '../../client-host.ts';
 
 /** `resourceName` is undefined if the operation on any resource of the type is meant. */
-export type PolicyQuestion = Omit<Action, 'resourceName'> & { readonly resourceName: string | undefined };
+export type PolicyQuery = Omit<Action, 'resourceName'> & { readonly resourceName: string | undefined };
 
 export function policyInput({
   principal,
@@ -18,7 +18,7 @@ export function policyInput({
   resourceName,
   request,
   audit,
-}: PolicyQuestion) {
+}: PolicyQuery) {
   const { apiKey, apiVersion, correlationId, clientId, clientSoftware } = request;
   return {
     requestContext: {

@@ -1,0 +1,63 @@
+/**
+ * The life of a client: `open`, then `closing` from the first call of `close`, and then `closed`. docs/client/states.md says what calls do in each state.
+ */
+import { type Clock, StateError } from '@skarab/base';
+
+export interface ClosingSteps {
+  /** Finishes the work of the client. It may be cut short by the time limit, and its errors are ignored. */
+  finish(): Promise<unknown>;
+  /** Fails the remaining work and closes the connections. The state is already `closed` when this is called. */
+  end(): Promise<void>;
+}
+
+export class ClientLifecycle {
+  readonly #name: string;
+  readonly #clock: Clock;
+  readonly #ended = Promise.withResolvers<void>();
+  #state: 'open' | 'closing' | 'closed' = 'open';
+
+  /** `name` is the kind of client, for errors. */
+  constructor(name: string, clock: Clock) {
+    this.#name = name;
+    this.#clock = clock;
+  }
+
+  get isClosed(): boolean {
+    return this.#state === 'closed';
+  }
+
+  /** Guards calls that begin new work. Errors: StateError once `close` has been called. */
+  checkOpen(): void {
+    if (this.#state !== 'open') throw this.#error();
+  }
+
+  /** Guards calls that finish work, which are still allowed while the client is closing. Errors: StateError once the client is closed. */
+  checkNotClosed(): void {
+    if (this.#state === 'closed') throw this.#error();
+  }
+
+  /** Closes the client, or joins a close in progress. If there are several calls, the earliest deadline applies. A timeout of 0 closes at once. */
+  async close(timeoutMs: number, steps: ClosingSteps): Promise<void> {
+    const end = (): void => {
+      if (this.#state === 'closed') return;
+      this.#state = 'closed';
+      this.#ended.resolve(steps.end());
+    };
+    if (timeoutMs <= 0) end();
+    else if (this.#state === 'open') {
+      this.#state = 'closing';
+      steps.finish().then(end, end);
+    }
+    const timer =
+      this.isClosed || timeoutMs === Number.POSITIVE_INFINITY ? undefined : this.#clock.after(timeoutMs, end);
+    try {
+      await this.#ended.promise;
+    } finally {
+      timer?.cancel();
+    }
+  }
+
+  #error(): StateError {
+    return new StateError(`the ${this.#name} is ${this.#state}: create another one`);
+  }
+}

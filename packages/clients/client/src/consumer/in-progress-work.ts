@@ -1,0 +1,55 @@
+/**
+ * The loops and handlers that are working on a record. A closing consumer waits for them, except for the one that has called `close`.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { Clock } from '@skarab/base';
+
+/** A loop, or a handler of `forEach`. */
+export interface Worker {
+  /** Set once no further record is wanted. This ends a wait for records. */
+  isOver: boolean;
+  /** The functions that run the loop; see `callersOf`. */
+  callers?: readonly string[];
+}
+
+/** The part of the time for closing that is kept for the last commit and for leaving the group. */
+const LEAVE_MS = 5000;
+
+const handlers = new AsyncLocalStorage<Worker>();
+
+/** Runs the calls of a handler, so that `close` recognizes it as its caller. */
+export function runAs<Result>(worker: Worker, work: () => Result): Result {
+  return handlers.run(worker, work);
+}
+
+export class InProgressWork {
+  readonly #busy = new Set<Worker>();
+  #onIdle: (() => void) | undefined;
+
+  begin(worker: Worker): void {
+    this.#busy.add(worker);
+  }
+
+  end(worker: Worker): void {
+    this.#busy.delete(worker);
+    if (this.#busy.size === 0) this.#onIdle?.();
+  }
+
+  /** Stops waiting for the workers that are themselves waiting for `close`, because they cannot finish their records until it resolves. */
+  exempt(callers: readonly string[]): void {
+    const handler = handlers.getStore();
+    for (const worker of this.#busy)
+      if (worker === handler || worker.callers?.some((caller) => callers.includes(caller))) this.end(worker);
+  }
+
+  /** Resolves when no worker is busy, or when the consumer must start leaving to be closed within `timeoutMs`. Call it only once. */
+  async finished(clock: Clock, timeoutMs: number): Promise<void> {
+    if (this.#busy.size === 0) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#onIdle = resolve;
+    const waitMs = Math.max(timeoutMs / 2, timeoutMs - LEAVE_MS);
+    const timer = Number.isFinite(waitMs) ? clock.after(waitMs, resolve) : undefined;
+    await promise;
+    timer?.cancel();
+  }
+}

@@ -1,0 +1,36 @@
+/**
+ * Handles errors that reach the process uncaught.
+ *
+ * Such an error is a bug that affects one request, connection or task, so it is logged and the node keeps running. In the JVM, likewise, an
+ * uncaught exception ends a thread and not the server. Two kinds are fatal: a broken invariant, which may have corrupted other state, and a
+ * failed write to standard output, after which nothing can be logged.
+ */
+import { AssertionError, type Logger, stackOf } from '@skarab/base';
+
+/** Watches until it is disposed of. */
+export interface UncaughtErrorHandler extends Disposable {
+  /** Resolves with the first fatal error. */
+  readonly fatal: Promise<unknown>;
+}
+
+/** Starts to handle the uncaught errors and unhandled rejections of this process. */
+export function watchStrayFaults(logger: Logger): UncaughtErrorHandler {
+  const { promise, resolve } = Promise.withResolvers<unknown>();
+  const onFault = (fault: unknown): void => {
+    if (fault instanceof AssertionError || isOfOutput(fault)) resolve(fault);
+    else logger.error({ error: stackOf(fault) }, 'Uncaught error; the process keeps running.');
+  };
+  process.on('uncaughtException', onFault).on('unhandledRejection', onFault);
+  return {
+    fatal: promise,
+    [Symbol.dispose]: () => {
+      process.off('uncaughtException', onFault).off('unhandledRejection', onFault);
+    },
+  };
+}
+
+/** True for a failed write to standard output. Logging it would fail in the same way. */
+function isOfOutput(fault: unknown): boolean {
+  const { syscall, code } = (fault ?? {}) as NodeJS.ErrnoException;
+  return syscall === 'write' && (code === 'EPIPE' || code === 'EIO');
+}

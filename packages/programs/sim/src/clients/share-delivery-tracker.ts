@@ -1,0 +1,57 @@
+/**
+ * Tracks the records of a topic in a share group. Each must be delivered until it is accepted, and not again.
+ */
+import assert from 'node:assert/strict';
+
+interface RecordOffsets {
+  /** Time at which the acceptance was acknowledged, by offset. */
+  readonly acceptedMs: Map<number, number>;
+  /** Number of acceptances that may or may not have been persisted, by offset. */
+  readonly open: Map<number, number>;
+}
+
+export class ShareDeliveryTracker {
+  readonly #topic: string;
+  readonly #partitions: readonly RecordOffsets[];
+
+  constructor(topic: string, partitions: number) {
+    this.#topic = topic;
+    this.#partitions = Array.from({ length: partitions }, () => ({ acceptedMs: new Map(), open: new Map() }));
+  }
+
+  /** Called for each record of a fetch that was sent at `sentMs`. Errors: AssertionError if the record was accepted before, or is wrong. */
+  deliver(partition: number, offset: number, value: string, sentMs: number): void {
+    const { acceptedMs } = this.#partitions[partition]!;
+    const name = `${this.#topic}-${partition}-${offset}`;
+    assert.equal(value, name);
+    const atMs = acceptedMs.get(offset) ?? Number.POSITIVE_INFINITY;
+    assert.ok(atMs >= sentMs, `${name} was accepted at ${atMs}, but delivered to a fetch sent at ${sentMs}`);
+  }
+
+  /** Called when an acceptance is sent. Until its result is known, the record may be delivered again. */
+  send(partition: number, offset: number): void {
+    const { open } = this.#partitions[partition]!;
+    open.set(offset, (open.get(offset) ?? 0) + 1);
+  }
+
+  /** Called when an acceptance had no effect. */
+  refuse(partition: number, offset: number): void {
+    const { open } = this.#partitions[partition]!;
+    const count = open.get(offset)! - 1;
+    if (count === 0) open.delete(offset);
+    else open.set(offset, count);
+  }
+
+  /** Called when an acceptance was acknowledged. */
+  accept(partition: number, offset: number, nowMs: number): void {
+    const { acceptedMs } = this.#partitions[partition]!;
+    if (!acceptedMs.has(offset)) acceptedMs.set(offset, nowMs);
+  }
+
+  /** Returns the first offset before `end` that is neither accepted nor open; undefined if there is none. */
+  firstLeft(partition: number, end: number): number | undefined {
+    const { acceptedMs, open } = this.#partitions[partition]!;
+    for (let offset = 0; offset < end; offset++) if (!acceptedMs.has(offset) && !open.has(offset)) return offset;
+    return undefined;
+  }
+}

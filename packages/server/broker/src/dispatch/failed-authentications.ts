@@ -1,0 +1,41 @@
+/**
+ * Logs clients that fail to log in: the first one immediately, then at most one line in ten seconds, because clients with a wrong password try again
+ * all the time.
+ */
+import { type Clock, type Logger, listed } from '@skarab/base';
+import type { AuthenticationSource } from './authentication-step.ts';
+
+const INTERVAL_MS = 10_000;
+const MAX_CLIENTS = 1000;
+/** A reason can quote what the client has sent. */
+const MAX_REASON_LENGTH = 300;
+
+export class FailedAuthentications {
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  /** Failures that were not logged yet, by address and reason. */
+  readonly #failures = new Map<string, number>();
+  #isWaiting = false;
+
+  constructor(clock: Clock, logger: Logger) {
+    this.#clock = clock;
+    this.#logger = logger;
+  }
+
+  add({ remoteAddress, listenerName }: AuthenticationSource, reason: string): void {
+    const client = `${remoteAddress} on ${listenerName}: ${reason.slice(0, MAX_REASON_LENGTH)}`;
+    if (this.#failures.size < MAX_CLIENTS) this.#failures.set(client, (this.#failures.get(client) ?? 0) + 1);
+    if (!this.#isWaiting) this.#log();
+  }
+
+  #log(): void {
+    this.#isWaiting = this.#failures.size > 0;
+    if (!this.#isWaiting) return;
+    const clients = Array.from(this.#failures, ([client, count]) =>
+      count === 1 ? client : `${client} (${count} times)`,
+    );
+    this.#logger.warn({ clients: listed(clients) }, 'failed logins');
+    this.#failures.clear();
+    this.#clock.after(INTERVAL_MS, () => this.#log());
+  }
+}

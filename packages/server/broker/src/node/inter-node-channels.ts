@@ -1,0 +1,95 @@
+/**
+ * Creates a node's channels to other nodes, with the credentials, timeouts and back-offs of its configuration.
+ */
+import type { Clock, Logger, Random } from '@skarab/base';
+import type { BrokerConfig } from '@skarab/config';
+import { type Address, type ChannelSettings, type Dialer, NodeChannel, NodeChannels } from '@skarab/connections';
+import { setSocketBuffers } from '@skarab/network';
+import type { SaslClient } from '@skarab/security';
+import type { LoginContexts } from '../security/login-contexts.ts';
+import { type Peers, interNodeSasl } from '../security/inter-node-sasl.ts';
+
+interface InterNodeChannelsOptions {
+  readonly config: () => BrokerConfig;
+  readonly logins: LoginContexts;
+  readonly dialer: Dialer;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** Settings of the channels that serve one purpose. */
+type ChannelPurpose = Pick<
+  ChannelSettings,
+  'clientId' | 'maxInFlight' | 'requestTimeoutMs' | 'reconnect' | 'onLost' | 'frameMemory'
+> & {
+  /** By default, the kernel adapts the buffer. */
+  readonly receiveBufferBytes?: number | undefined;
+};
+
+/** Channels reconnect several times a second. */
+const REJECTION_LOG_INTERVAL_MS = 10_000;
+/** `replica.fetch.response.max.bytes` is no hard limit, because a single batch may be larger. */
+const MAX_RESPONSE_BYTES = 0x7fffffff;
+
+export class InterNodeChannels {
+  readonly #options: InterNodeChannelsOptions;
+  readonly #sasl: SaslClient | undefined;
+  /** By node: the time before which its rejections are not logged again. */
+  readonly #quietUntilMs = new Map<string, number>();
+
+  /** `peers` are the nodes at the other end. Errors: `ConfigError` if this node cannot log in to their listeners. */
+  constructor(peers: Peers, options: InterNodeChannelsOptions) {
+    this.#options = options;
+    this.#sasl = interNodeSasl(peers, { ...options, config: options.config() });
+  }
+
+  /** Creates a channel to one node. */
+  channelTo(purpose: ChannelPurpose, nodeId: number, address: () => Address | undefined): NodeChannel {
+    return new NodeChannel({ ...this.#settingsOf(purpose), node: `node ${nodeId}`, address });
+  }
+
+  /** Creates channels to any number of nodes. */
+  channels(purpose: ChannelPurpose, addressOf: (nodeId: number) => Address | undefined): NodeChannels {
+    return new NodeChannels(this.#settingsOf(purpose), addressOf);
+  }
+
+  #settingsOf({ receiveBufferBytes, ...purpose }: ChannelPurpose): ChannelSettings {
+    const { config, dialer, clock, random } = this.#options;
+    const current = config();
+    return {
+      ...purpose,
+      dialer: receiveBufferBytes === undefined ? dialer : withReceiveBuffer(dialer, receiveBufferBytes),
+      maxResponseBytes: MAX_RESPONSE_BYTES,
+      setupTimeout: {
+        initialMs: current.get('socket.connection.setup.timeout.ms'),
+        maxMs: current.get('socket.connection.setup.timeout.max.ms'),
+      },
+      ...(this.#sasl !== undefined && { sasl: this.#sasl }),
+      onRejected: (node, { message }) => this.#logRejection(node, message),
+      clock,
+      random,
+    };
+  }
+
+  #logRejection(node: string, reason: string): void {
+    const { clock, logger } = this.#options;
+    const nowMs = clock.monotonicMs();
+    if (nowMs < (this.#quietUntilMs.get(node) ?? Number.NEGATIVE_INFINITY)) return;
+    this.#quietUntilMs.set(node, nowMs + REJECTION_LOG_INTERVAL_MS);
+    logger.error({ node, reason }, 'connection failed authentication');
+  }
+}
+
+function withReceiveBuffer(dialer: Dialer, receiveBytes: number): Dialer {
+  return {
+    dial: (address, events) =>
+      dialer.dial(address, {
+        ...events,
+        onOpen(descriptor) {
+          setSocketBuffers(descriptor, { receiveBytes });
+          events.onOpen(descriptor);
+        },
+      }),
+  };
+}

@@ -1,0 +1,96 @@
+/**
+ * The lifetime of a node: a start that leaves nothing running when it fails, and an end that undoes it, last step first.
+ */
+import { type Clock, keepingAlive, type Logger, StateError, systemClock } from '@skarab/base';
+
+export interface StartLimits {
+  /** `server.max.startup.time.ms`. */
+  readonly maxMs: number;
+  /** Gives up the start once it is aborted. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export class NodeLifecycle {
+  /** Settles when the node has stopped; rejects after a fatal error. */
+  readonly ended: Promise<void>;
+  /** Returns why the node is not ready; undefined if it is. Replaced when the node has started, and when it stops. */
+  reasonNotReady: () => string | undefined = () => 'the node is starting';
+  readonly #end = Promise.withResolvers<void>();
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  readonly #stopSteps: (() => Promise<void> | void)[] = [];
+  #stopping: Promise<void> | undefined;
+
+  constructor(clock: Clock, logger: Logger) {
+    this.#clock = clock;
+    this.#logger = logger;
+    this.ended = this.#end.promise;
+    this.ended.catch(() => {});
+  }
+
+  /** Runs `begin`, and stops everything again if that fails. Errors: those of `begin`; `StateError` if it exceeds the limits. */
+  start<Result>(begin: () => Promise<Result>, limits: StartLimits): Promise<Result> {
+    return this.#keepingAlive(async () => {
+      const starting = begin();
+      try {
+        // One part may fail while others wait for it.
+        await this.#within(limits, Promise.race([starting, this.ended]));
+        return await starting;
+      } catch (error) {
+        await this.#unwind();
+        // Parts that were still starting are stopped when their start has ended, even if it failed.
+        starting.finally(() => this.#unwind()).catch(() => {});
+        throw error;
+      }
+    });
+  }
+
+  /** Adds a step that `stop` runs before all earlier ones. */
+  onStop(step: () => Promise<void> | void): void {
+    this.#stopSteps.push(step);
+  }
+
+  /** Reports a fatal error. The owner of the node must stop it. */
+  fail(error: unknown): void {
+    this.#end.reject(error);
+  }
+
+  /** Stops the node; a second call waits for the first. */
+  stop(): Promise<void> {
+    this.reasonNotReady = () => 'the node is stopping';
+    this.#stopping ??= this.#keepingAlive(() => this.#unwind()).then(() => this.#end.resolve());
+    return this.#stopping;
+  }
+
+  /** Runs all steps, whether or not others fail. */
+  async #unwind(): Promise<void> {
+    for (let step = this.#stopSteps.pop(); step !== undefined; step = this.#stopSteps.pop()) {
+      try {
+        await step();
+      } catch (error) {
+        this.#logger.warn({ error: String(error) }, 'failed to stop a part of the node');
+      }
+    }
+  }
+
+  /** Rejects with `StateError` if the start exceeds a limit. */
+  async #within({ maxMs, signal }: StartLimits, start: Promise<unknown>): Promise<void> {
+    const { promise: exceeded, reject } = Promise.withResolvers<never>();
+    const onTooLate = (): void => reject(new StateError(`the node has not started within ${maxMs} ms`));
+    const onAbort = (): void => reject(new StateError('the node was stopped during its start'));
+    const deadline = maxMs >= Number.MAX_SAFE_INTEGER ? undefined : this.#clock.after(maxMs, onTooLate);
+    signal?.addEventListener('abort', onAbort);
+    if (signal?.aborted === true) onAbort();
+    try {
+      await Promise.race([start, exceeded]);
+    } finally {
+      deadline?.cancel();
+      signal?.removeEventListener('abort', onAbort);
+    }
+  }
+
+  /** Other clocks do not depend on the process's event loop. */
+  #keepingAlive<Result>(action: () => Promise<Result>): Promise<Result> {
+    return this.#clock === systemClock ? keepingAlive(action) : action();
+  }
+}

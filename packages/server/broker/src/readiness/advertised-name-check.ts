@@ -1,0 +1,132 @@
+/**
+ * Decides whether other nodes and clients can be expected to find a started node under its host names.
+ *
+ * A restarted pod has a new address, while DNS caches keep the old one, or "no such name", for 30 s. A node cannot see the caches of others, and
+ * its own lookups may not even reach DNS: a pod has its own name in /etc/hosts. So a node remembers where its names led, and outwaits the caches
+ * if that has changed.
+ * Shape: host without timers. Each call of `reasonToWait` starts a round of lookups, unless one is in flight.
+ */
+import { Buffer } from 'node:buffer';
+import { isIP } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import type { Clock, Logger } from '@skarab/base';
+import { type AddressLookup, lookUpAddresses } from '@skarab/connections';
+import type { Storage } from '@skarab/storage';
+
+/** What a machine knows about names and addresses. */
+export interface NameService {
+  readonly lookUp: AddressLookup;
+  /** Returns the IP addresses of this machine. */
+  readonly ownAddresses: () => readonly string[];
+}
+
+export const systemNameService: NameService = {
+  lookUp: lookUpAddresses,
+  ownAddresses: () => Object.values(networkInterfaces()).flatMap((each = []) => each.map(({ address }) => address)),
+};
+
+interface AdvertisedNameCheckOptions {
+  /** The hosts that this node advertises. */
+  readonly hosts: readonly string[];
+  /** True if the cluster has no topics yet. Its nodes have had no other addresses that matter. */
+  readonly isNewCluster: boolean;
+  /** Where the places of the names are kept for the next start. */
+  readonly directory: string;
+  readonly storage: Storage;
+  readonly nameService: NameService;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Has one line for each name: the name, a space, and its place. */
+const FILE = 'advertised-addresses';
+/** The place of a name is the list of this machine's addresses that it resolves to, or one of these two. */
+const ELSEWHERE = 'elsewhere';
+const NOWHERE = 'nowhere';
+/** Kubernetes caches names for 30 s, and takes a moment to publish the address of a pod. */
+const CACHES_EXPIRED_MS = 35_000;
+/** A name that does not lead to this machine by then belongs to a load balancer or NAT, or only resolves for clients. */
+const GIVE_UP_MS = 60_000;
+
+export class AdvertisedNameCheck {
+  readonly #options: AdvertisedNameCheckOptions;
+  readonly #names: readonly string[];
+  readonly #startedAtMs: number;
+  /** By name: its place when this node last became ready, and its place according to the last lookup. */
+  readonly #before: ReadonlyMap<string, string>;
+  readonly #now = new Map<string, string>();
+  #isLookingUp = false;
+  #isSettled: boolean;
+
+  constructor(options: AdvertisedNameCheckOptions) {
+    this.#options = options;
+    this.#names = [...new Set(options.hosts)].filter((host) => isIP(host) === 0 && host !== 'localhost');
+    this.#startedAtMs = options.clock.monotonicMs();
+    this.#isSettled = this.#names.length === 0;
+    this.#before = this.#isSettled ? new Map() : this.#read();
+  }
+
+  /** Returns why others may not find this node yet. After it has returned undefined once, it always does. */
+  reasonToWait(): string | undefined {
+    if (this.#isSettled) return undefined;
+    const reason = this.#firstReason();
+    if (reason === undefined) this.#settle();
+    else void this.#lookUp();
+    return reason;
+  }
+
+  #firstReason(): string | undefined {
+    const elapsedMs = this.#options.clock.monotonicMs() - this.#startedAtMs;
+    if (elapsedMs >= GIVE_UP_MS) return undefined;
+    return this.#names.map((name) => this.#reasonFor(name, elapsedMs)).find((reason) => reason !== undefined);
+  }
+
+  #reasonFor(name: string, elapsedMs: number): string | undefined {
+    const place = this.#now.get(name);
+    const before = this.#before.get(name);
+    if (place === undefined) return `the node is looking up its name ${name}`;
+    if (place === before) return undefined;
+    const limit = `waiting for DNS until ${GIVE_UP_MS / 1000} s after the start`;
+    if (place === NOWHERE) return `the name ${name} does not resolve yet; ${limit}`;
+    if (before === undefined && this.#options.isNewCluster) return undefined;
+    if (place === ELSEWHERE) return `the name ${name} does not resolve to this machine yet; ${limit}`;
+    if (elapsedMs >= CACHES_EXPIRED_MS) return undefined;
+    return `the name ${name} has the new address ${place}; waiting for DNS caches until ${CACHES_EXPIRED_MS / 1000} s after the start`;
+  }
+
+  /** Looks up one name at a time, because each lookup occupies a thread of the pool. */
+  async #lookUp(): Promise<void> {
+    if (this.#isLookingUp) return;
+    this.#isLookingUp = true;
+    for (const name of this.#names) this.#now.set(name, await this.#placeOf(name).catch(() => NOWHERE));
+    this.#isLookingUp = false;
+  }
+
+  async #placeOf(name: string): Promise<string> {
+    const { lookUp, ownAddresses } = this.#options.nameService;
+    const addresses = await lookUp(name);
+    const own = ownAddresses().filter((address) => addresses.includes(address));
+    return own.length === 0 ? ELSEWHERE : own.sort().join(',');
+  }
+
+  #settle(): void {
+    const { storage, directory, logger } = this.#options;
+    this.#isSettled = true;
+    const changed = [...this.#now].filter(([name, place]) => place !== this.#before.get(name));
+    if (changed.length === 0) return;
+    for (const [name, place] of changed) {
+      if (place === ELSEWHERE || place === NOWHERE)
+        logger.info({ name }, 'an advertised name does not resolve to this machine; readiness no longer waits for it');
+    }
+    const text = [...this.#now].map(([name, place]) => `${name} ${place}\n`).join('');
+    storage
+      .replaceFileDurably(`${directory}/${FILE}`, Buffer.from(text))
+      .catch((error) => logger.warn({ error: String(error) }, `cannot write ${FILE}; the next start may wait for DNS`));
+  }
+
+  #read(): Map<string, string> {
+    const { storage, directory } = this.#options;
+    const text = Buffer.from(storage.readFile(`${directory}/${FILE}`) ?? []).toString();
+    return new Map(Array.from(text.matchAll(/^(\S+) (\S+)$/gm), ([, name, place]) => [name!, place!]));
+  }
+}

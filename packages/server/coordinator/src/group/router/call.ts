@@ -1,0 +1,55 @@
+/**
+ * How requests reach the shard of their group: the front validates them, forwards them, and shapes the responses.
+ */
+import type { ErrorCode } from '@skarab/protocol';
+import type { CoordinatorRuntime } from '../../runtime/coordinator-runtime.ts';
+import type { Completion } from '../../runtime/partition-context.ts';
+import type { Assignor } from '../assignor/assignor.ts';
+import type { GroupCoordinatorConfig } from '../group-coordinator-config.ts';
+import type { GroupRequest, GroupRequestContext, GroupRequestKind, GroupResponse } from '../group-requests.ts';
+import type { GroupShard } from '../group-shard.ts';
+import type { GroupRecord } from '../records/group-record.ts';
+import type { Reply } from '../reply.ts';
+import type { StatesToInitialize } from '../share/heartbeat.ts';
+import { writeErrorToResponse } from '../write-error.ts';
+
+/** The services with which handlers forward requests. */
+export interface GroupRouter {
+  readonly runtime: CoordinatorRuntime<GroupShard, GroupRecord>;
+  readonly config: GroupCoordinatorConfig;
+  readonly assignors: ReadonlyMap<string, Assignor>;
+  partitionFor(groupId: string): number;
+  /** Has the share coordinator initialize these states. */
+  initializeStates(states: StatesToInitialize): void;
+}
+
+/** A request of one kind, with the callback for its response. */
+export interface Call<K extends GroupRequestKind> {
+  readonly context: GroupRequestContext;
+  readonly request: GroupRequest<K>;
+  readonly reply: Reply<GroupResponse<K>>;
+  readonly nowMs: number;
+}
+
+/** Validates a request, forwards it to its shard, and responds. */
+export type Handler<K extends GroupRequestKind> = (router: GroupRouter, call: Call<K>) => void;
+
+/** Returns a completion that calls `onResponse` with the response, or `onError` if there is none. */
+export function either<R>(
+  onResponse: (response: R) => void,
+  onError: (error: ErrorCode, message: string | null) => void,
+): Completion<R> {
+  return (error, response, _nowMs, message) =>
+    response === null ? onError(error, message ?? null) : onResponse(response);
+}
+
+/** Like `either`, for a write: `refuse` receives the error that the client must see. */
+export function whenWritten<R>(
+  reply: Pick<Reply<R>, 'send'>,
+  refuse: (error: ErrorCode, message: string | null) => void,
+): Completion<R> {
+  return either(
+    (response) => reply.send(response),
+    (error, message) => refuse(writeErrorToResponse(error), message),
+  );
+}

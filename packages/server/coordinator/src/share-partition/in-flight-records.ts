@@ -1,0 +1,175 @@
+/**
+ * The ledger of a share partition: its start and end offsets, and the states of the offsets in flight.
+ *
+ * ```
+ *   completed │ startOffset … in flight: available, acquired, acknowledged, archived … endOffset │ not fetched yet
+ * ```
+ * It owns the offsets and everything derived from them. The operations of members have their own files.
+ * Source: kafka.server.share.SharePartition.
+ */
+import { AcquisitionLocks } from './acquisition-locks.ts';
+import type { InFlightBatch } from './in-flight-batch.ts';
+import { InFlightBatches } from './in-flight-batches.ts';
+import type { InFlightState } from './in-flight-state.ts';
+import { isTerminal } from './record-state.ts';
+
+/** The current configuration of the group. */
+export interface SharePartitionSettings {
+  /** `share.record.lock.duration.ms` */
+  readonly recordLockDurationMs: number;
+  /** `share.delivery.count.limit` */
+  readonly deliveryCountLimit: number;
+  /** `share.partition.max.record.locks` */
+  readonly maxRecordLocks: number;
+  /** `share.renew.acknowledge.enable` */
+  readonly renewAcknowledgeEnable: boolean;
+}
+
+/** Gaps between the batches loaded from the persisted state can be acquired from `startOffset`, until a record after `endOffset` is acquired. */
+export interface GapWindow {
+  readonly endOffset: number;
+  startOffset: number;
+}
+
+/** A changed state that must be persisted. */
+export interface StateChange {
+  readonly firstOffset: number;
+  readonly lastOffset: number;
+  readonly state: InFlightState;
+  /** The values to persist; `state` may change again before they are written. */
+  readonly deliveryState: number;
+  readonly deliveryCount: number;
+}
+
+/** Captures the current state for persisting. */
+export function stateChange(firstOffset: number, lastOffset: number, state: InFlightState): StateChange {
+  return { firstOffset, lastOffset, state, deliveryState: state.state, deliveryCount: state.deliveryCount };
+}
+
+export class InFlightRecords {
+  readonly batches = new InFlightBatches();
+  readonly locks = new AcquisitionLocks();
+  readonly #settings: () => SharePartitionSettings;
+  startOffset = 0;
+  endOffset = 0;
+  /** The number of completed records at or after the start offset. */
+  deliveryCompleteCount = 0;
+  /** Whether any record before the end offset may be available. */
+  mayHaveAvailable = false;
+  gap: GapWindow | null = null;
+
+  constructor(settings: () => SharePartitionSettings) {
+    this.#settings = settings;
+  }
+
+  get settings(): SharePartitionSettings {
+    return this.#settings();
+  }
+
+  get isGapOpen(): boolean {
+    return this.gap !== null && this.gap.endOffset === this.endOffset;
+  }
+
+  get inFlightRecordCount(): number {
+    return this.batches.size === 0 ? 0 : this.endOffset - this.startOffset + 1;
+  }
+
+  /** Whether records are available, or more may be put in flight. */
+  get canAcquire(): boolean {
+    return this.nextFetchOffset() !== this.endOffset + 1 || this.inFlightRecordCount < this.settings.maxRecordLocks;
+  }
+
+  /** Returns how many offsets of the range are at or after the start offset. */
+  countFromStart(firstOffset: number, lastOffset: number): number {
+    return lastOffset < this.startOffset ? 0 : lastOffset - Math.max(this.startOffset, firstOffset) + 1;
+  }
+
+  /** Whether the range contains the start offset, but not as its first offset. */
+  startsInside(firstOffset: number, lastOffset: number): boolean {
+    return firstOffset < this.startOffset && lastOffset >= this.startOffset;
+  }
+
+  /** Returns where to fetch next: at the first available record, at the first open gap, or after the end. */
+  nextFetchOffset(): number {
+    const { last } = this.batches;
+    if (last === undefined || this.startOffset > last.lastOffset) {
+      this.mayHaveAvailable = false;
+      return this.endOffset;
+    }
+    if (!this.mayHaveAvailable) return this.endOffset + 1;
+    const available = this.#firstAvailable();
+    if (available === null) this.mayHaveAvailable = false;
+    return available ?? this.endOffset + 1;
+  }
+
+  #firstAvailable(): number | null {
+    let gapOffset = this.isGapOpen ? this.gap!.startOffset : null;
+    for (const batch of this.batches) {
+      if (gapOffset !== null) {
+        if (batch.firstOffset > gapOffset) return gapOffset;
+        gapOffset = Math.max(batch.lastOffset + 1, gapOffset);
+      }
+      for (const { firstOffset, state } of batch.states()) if (state.isAcquirable) return firstOffset;
+    }
+    return null;
+  }
+
+  /** Records up to `offset`, exclusive, were acquired, which closes the gaps before it. */
+  closeGapTo(offset: number): void {
+    if (this.gap === null) return;
+    if (this.isGapOpen && offset <= this.gap.endOffset) this.gap.startOffset = offset;
+    else this.gap = null;
+  }
+
+  /** Moves the start offset past completed records and drops these. Returns whether it moved. */
+  moveStart(): boolean {
+    if (!this.#canMoveStart()) return false;
+    const { lastOffset, count } = this.#completedPrefix();
+    if (lastOffset === -1) return false;
+    const end = this.batches.last!.lastOffset;
+    if (lastOffset === end) {
+      this.startOffset = end + 1;
+      this.endOffset = end + 1;
+      this.batches.clear();
+      this.deliveryCompleteCount = 0;
+      return true;
+    }
+    const at = this.batches.floor(lastOffset)!;
+    const isWhole = lastOffset === at.lastOffset;
+    const next = isWhole ? this.batches.higher(lastOffset)!.firstOffset : lastOffset + 1;
+    this.startOffset = Math.max(next, this.startOffset);
+    if (isWhole && this.isGapOpen) this.startOffset = Math.min(this.gap!.startOffset, this.startOffset);
+    this.deliveryCompleteCount -= count;
+    // Only whole batches are removed. If a batch is completed in part, the start offset lies inside it.
+    const lastGone = isWhole ? at : this.batches.lower(at.firstOffset);
+    if (lastGone !== undefined) this.batches.removeTo(lastGone.firstOffset);
+    return true;
+  }
+
+  #canMoveStart(): boolean {
+    const batch = this.batches.floor(this.startOffset);
+    const state = batch?.whole ?? batch?.byOffset?.get(this.startOffset);
+    return state !== undefined && !state.isChanging && isTerminal(state.state);
+  }
+
+  /** Returns the last offset of the completed records at the beginning (-1: none), and how many of them are at or after the start offset. */
+  #completedPrefix(): { lastOffset: number; count: number } {
+    let lastOffset = -1;
+    let count = 0;
+    for (const batch of this.batches) {
+      if (this.isGapOpen && batch.lastOffset >= this.gap!.startOffset) break;
+      for (const one of batch.states()) {
+        if (one.state.isChanging || !isTerminal(one.state.state)) return { lastOffset, count };
+        lastOffset = one.lastOffset;
+        count += this.countFromStart(one.firstOffset, one.lastOffset);
+      }
+    }
+    return { lastOffset, count };
+  }
+
+  /** Returns the batches that overlap the range; undefined if no batch begins at or before `firstOffset`. */
+  batchesFrom(firstOffset: number, lastOffset: number): InFlightBatch[] | undefined {
+    const floor = this.batches.floor(firstOffset);
+    return floor === undefined ? undefined : this.batches.range(floor.firstOffset, lastOffset);
+  }
+}

@@ -1,0 +1,171 @@
+/**
+ * Periodic maintenance of all logs: retention, flushes by time, checkpoints, expiration of producers.
+ *
+ * Each task is scheduled again after it has completed, so it never overlaps itself. Source: kafka.log.LogManager (startup).
+ */
+
+import { mapSliced, StorageError, type Timer } from '@skarab/base';
+import type { LogEnvironment } from '../core/log-environment.ts';
+import type { PartitionLog } from '../core/partition-log.ts';
+import type { LogDirectory } from './log-directory.ts';
+import type { OffsetCheckpoint } from './offset-checkpoint.ts';
+
+/** The intervals of the tasks, with Kafka's configuration names in comments. */
+export interface MaintenanceIntervals {
+  /** `log.retention.check.interval.ms` */
+  readonly retentionCheckMs: number;
+  /** `log.flush.scheduler.interval.ms`; with Kafka's default, `flush.ms` has no effect because logs are never checked. */
+  readonly flushCheckMs: number;
+  /** `log.flush.offset.checkpoint.interval.ms` */
+  readonly recoveryPointCheckpointMs: number;
+  /** `log.flush.start.offset.checkpoint.interval.ms` */
+  readonly logStartOffsetCheckpointMs: number;
+  /** `replica.high.watermark.checkpoint.interval.ms` */
+  readonly highWatermarkCheckpointMs: number;
+  /** `producer.id.expiration.check.interval.ms` */
+  readonly producerExpirationCheckMs: number;
+  /** `log.initial.task.delay.ms`. A task with a shorter interval starts after that interval, unlike in Kafka. */
+  readonly initialDelayMs: number;
+}
+
+/** Kafka 4.3.1's defaults, except for `flushCheckMs`. */
+export const defaultUpkeepIntervals: MaintenanceIntervals = {
+  retentionCheckMs: 5 * 60_000,
+  flushCheckMs: 1000,
+  recoveryPointCheckpointMs: 60_000,
+  logStartOffsetCheckpointMs: 60_000,
+  highWatermarkCheckpointMs: 5000,
+  producerExpirationCheckMs: 10 * 60_000,
+  initialDelayMs: 30_000,
+};
+
+/** The logs to be maintained; a `LogManager`. */
+export interface MaintenanceOwner
+  extends Pick<LogEnvironment, 'clock' | 'logger' | 'storage' | 'isOnline' | 'onStorageError'> {
+  /** Returns all logs in online log directories. */
+  logs(): PartitionLog[];
+  onlineLogDirectories(): LogDirectory[];
+  /** True if the cleaner applies the retention of this log, or is currently cleaning it. */
+  isLeftToCleaner(log: PartitionLog): boolean;
+}
+
+/** How often index entries are written for tools that read the files of a running broker. Kafka maps its index files, so they appear immediately. */
+const EXPOSE_INDEXES_MS = 1000;
+/** Maximum number of logs whose indexes are written per interval. If more logs receive appends, it takes longer. */
+const MAX_EXPOSED_LOGS = 200;
+/** A write that takes this long is logged, and again at this interval. */
+const HANG_WARNING_MS = 5000;
+
+export class LogMaintenance {
+  readonly #owner: MaintenanceOwner;
+  readonly #timers = new Map<string, Timer>();
+  /** Logs that the last round did not reach. */
+  #unexposed: PartitionLog[] = [];
+  #isStopped = false;
+
+  constructor(owner: MaintenanceOwner, intervals: MaintenanceIntervals) {
+    this.#owner = owner;
+    const { initialDelayMs } = intervals;
+    this.#repeat('retention', initialDelayMs, intervals.retentionCheckMs, () => this.deleteOldSegments());
+    this.#repeat('flush', initialDelayMs, intervals.flushCheckMs, () => this.#flushByTime());
+    for (const directory of owner.onlineLogDirectories()) this.#maintain(directory, intervals);
+    this.#repeat('indexes', EXPOSE_INDEXES_MS, EXPOSE_INDEXES_MS, () => this.#exposeIndexes());
+    this.#repeat('producers', initialDelayMs, intervals.producerExpirationCheckMs, () => this.removeExpiredProducers());
+  }
+
+  /** Applies retention to all logs for which the cleaner does not do it. */
+  deleteOldSegments(): Promise<void> {
+    return this.#forEachLog((log) => {
+      if (!this.#owner.isLeftToCleaner(log)) log.deleteOldSegments();
+    });
+  }
+
+  removeExpiredProducers(): Promise<void> {
+    return this.#forEachLog((log) => log.removeExpiredProducers());
+  }
+
+  /** Cancels all tasks. Running ones complete. */
+  stop(): void {
+    this.#isStopped = true;
+    for (const timer of this.#timers.values()) timer.cancel();
+    this.#timers.clear();
+  }
+
+  /** Each log directory has its own tasks, so that a slow disk does not delay the checkpoints of another. */
+  #maintain(directory: LogDirectory, intervals: MaintenanceIntervals): void {
+    const { path, recoveryPoints, logStartOffsets, highWatermarks } = directory;
+    const { initialDelayMs, highWatermarkCheckpointMs } = intervals;
+    for (const [checkpoint, delayMs, intervalMs] of [
+      [recoveryPoints, initialDelayMs, intervals.recoveryPointCheckpointMs],
+      [logStartOffsets, initialDelayMs, intervals.logStartOffsetCheckpointMs],
+      [highWatermarks, highWatermarkCheckpointMs, highWatermarkCheckpointMs],
+    ] as const) {
+      this.#repeat(checkpoint.path, delayMs, intervalMs, () => this.#writeCheckpoint(path, checkpoint));
+    }
+    if (this.#owner.storage.backlog === undefined) return;
+    this.#repeat(path, HANG_WARNING_MS, HANG_WARNING_MS, async () => this.#warnOfHang(path));
+  }
+
+  #warnOfHang(logDir: string): void {
+    const { storage, logger } = this.#owner;
+    const { waitedMs, bytes } = storage.backlog!(logDir);
+    if (waitedMs < HANG_WARNING_MS || !this.#owner.isOnline(logDir)) return;
+    const fields = { logDir, waitedMs: Math.round(waitedMs), pendingBytes: bytes };
+    logger.warn(fields, 'a log directory does not complete its writes, and its partitions wait; check its disk');
+  }
+
+  #repeat(task: string, delayMs: number, intervalMs: number, run: () => Promise<void>): void {
+    if (!Number.isFinite(intervalMs)) return;
+    const start = (): void => {
+      run()
+        .catch((error: unknown) =>
+          this.#owner.logger.error({ task, error: String(error) }, 'log maintenance task failed'),
+        )
+        .finally(() => this.#arm(task, intervalMs, start));
+    };
+    this.#arm(task, Math.min(delayMs, intervalMs), start);
+  }
+
+  #arm(task: string, delayMs: number, start: () => void): void {
+    if (!this.#isStopped) this.#timers.set(task, this.#owner.clock.after(delayMs, start));
+  }
+
+  async #flushByTime(): Promise<void> {
+    const nowMs = this.#owner.clock.nowMs();
+    await this.#forEachLog((log) => {
+      const { flushMs } = log.config;
+      if (flushMs !== Number.POSITIVE_INFINITY && nowMs - log.lastFlushMs >= flushMs) log.flush();
+    });
+  }
+
+  async #exposeIndexes(): Promise<void> {
+    const logs = this.#unexposed.length > 0 ? this.#unexposed : this.#owner.logs();
+    this.#unexposed = [];
+    let exposed = 0;
+    await this.#forEachLog((log) => {
+      if (exposed === MAX_EXPOSED_LOGS) this.#unexposed.push(log);
+      else if (log.exposeIndexes()) exposed++;
+    }, logs);
+  }
+
+  /** Visits logs in slices. Continues after a storage failure, which has taken that log directory offline. */
+  async #forEachLog(visit: (log: PartitionLog) => void, logs = this.#owner.logs()): Promise<void> {
+    await mapSliced(this.#owner.clock, logs, (log) => {
+      if (this.#isStopped || log.state.isClosed) return;
+      try {
+        visit(log);
+      } catch (error) {
+        if (!(error instanceof StorageError)) throw error;
+      }
+    });
+  }
+
+  async #writeCheckpoint(logDir: string, checkpoint: OffsetCheckpoint): Promise<void> {
+    try {
+      await checkpoint.write();
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      this.#owner.onStorageError(logDir, error);
+    }
+  }
+}

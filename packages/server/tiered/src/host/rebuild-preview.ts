@@ -1,0 +1,80 @@
+/** Says what consumers will find in a partition that is rebuilt from its remote segments, and what remains in doubt. */
+import { KafkaError } from '@skarab/base';
+import { decodeEpochs, decodeSnapshot } from '@skarab/log';
+import { ObjectStoreError } from '@skarab/object-store';
+import { newestOf, resumedStartOffset } from '../core/lost-history.ts';
+import { RemoteLog } from '../core/remote-log.ts';
+import { type RemoteSegment, SegmentState } from '../core/remote-segment.ts';
+import type { SegmentTable } from '../core/segment-table.ts';
+import type { SegmentStore } from '../objects/segment-store.ts';
+import type { LogOffsets } from './inspected-cluster.ts';
+
+export interface RebuildPreview {
+  readonly segmentCount: number;
+  /** The first offset in the store, and the one after its last record; null if it has no usable segment. */
+  readonly offsets: { readonly start: number; readonly end: number } | null;
+  /** What stops consumers until an operator acts. */
+  readonly problems: readonly string[];
+  /** What is uncertain or left out, but needs no action. */
+  readonly notes: readonly string[];
+}
+
+/** `log` is undefined if the partition does not exist or does not respond. Errors: `ObjectStoreError`. */
+export async function previewRebuild(
+  table: SegmentTable,
+  log: LogOffsets | undefined,
+  store: SegmentStore,
+): Promise<RebuildPreview> {
+  const finished = [...table.all()].filter(({ state }) => state === SegmentState.COPY_FINISHED);
+  const newest = newestOf(finished);
+  const [problems, notes] = [[] as string[], [] as string[]];
+  const history = newest && (await historyOf(newest, store, problems));
+  const start = log?.startOffset ?? resumedStartOffset(table, history?.epochs ?? []);
+  const end = newest?.nextOffset ?? start;
+
+  const remoteEnd = log?.localStartOffset ?? end;
+  for (let gap = table.firstGap(start, remoteEnd); gap !== undefined; ) {
+    const next = Math.min(table.startAbove(gap) ?? remoteEnd, remoteEnd);
+    problems.push(
+      `no segment has the offsets ${gap} to ${next - 1}; restore them, or skip them with kafka-delete-records.sh`,
+    );
+    gap = table.firstGap(next, remoteEnd);
+  }
+
+  if (log !== undefined && log.endOffset < end)
+    notes.push(
+      `the log ends at offset ${log.endOffset}, so the records from there to ${end - 1} in the store are not served`,
+    );
+  if (history !== undefined) {
+    const lineage = { epochEntries: history.epochs, logStartOffset: start, localStartOffset: end, logEndOffset: end };
+    const remote = new RemoteLog(() => table, lineage);
+    const isDivergent = (one: RemoteSegment): boolean =>
+      one.startOffset >= remote.epochsKnownFrom && remote.validEnd(one) < one.nextOffset;
+    const count = finished.filter(isDivergent).length;
+    if (count > 0)
+      notes.push(`${count} segments have records that an unclean election has replaced; those are not served`);
+    // A log that has kept its local records also has the markers.
+    for (const offset of log === undefined || log.endOffset === end ? history.openTransactions : [])
+      problems.push(
+        `the store does not show whether the transaction from offset ${offset} was committed; read_committed consumers ` +
+          `wait there until you run kafka-transactions.sh abort --start-offset ${offset}`,
+      );
+  }
+  return { segmentCount: finished.length, offsets: newest === undefined ? null : { start, end }, problems, notes };
+}
+
+/** Reads what a broker needs to continue after a segment. If it cannot, it adds the reason to `problems`. */
+async function historyOf(segment: RemoteSegment, store: SegmentStore, problems: string[]) {
+  try {
+    const epochs = decodeEpochs(await store.index(segment, 'leaderEpoch'), `the epochs of segment ${segment.id}`);
+    const producers = decodeSnapshot(
+      await store.index(segment, 'producerSnapshot'),
+      `the producers of segment ${segment.id}`,
+    );
+    return { epochs, openTransactions: producers.flatMap(({ currentTxnFirstOffset }) => currentTxnFirstOffset ?? []) };
+  } catch (error) {
+    if (!(error instanceof KafkaError) || (error instanceof ObjectStoreError && error.retriable)) throw error;
+    problems.push(`the last segment cannot be read, so an empty log cannot continue after it: ${error.message}`);
+    return undefined;
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * Checks passwords and throttles guessing, without mistaking a burst of logins, or many users behind one proxy, for an attack.
+ *
+ * The passwords from one network are checked one at a time, and not at all while the network is blocked for too many failures. A "familiar" user, who has
+ * logged in from that network before, is exempt and has a separate count of failures. A response reveals whether a password is right only if a wrong password
+ * would have been counted.
+ */
+import { type Clock, ConcurrencyLimit } from '@skarab/base';
+import { HttpError } from '../http-error.ts';
+import { FailedAttempts } from './failed-attempts.ts';
+import type { UserFile } from './user-file.ts';
+
+export interface PasswordCredentials {
+  readonly username: string;
+  readonly password: string;
+}
+
+type Passwords = Pick<UserFile, 'knows' | 'matches'>;
+
+/** Each run of scrypt occupies a thread of Node's pool, which is also needed to verify tokens and resolve host names. */
+const MAX_SLOW_CHECKS = 2;
+const MAX_PENDING_OF_NETWORK = 1000;
+const MAX_PENDING = 10_000;
+/** Beyond this many familiar users, the oldest is forgotten. */
+const MAX_FAMILIAR = 100_000;
+
+export class PasswordAuthenticator {
+  readonly #users: Passwords;
+  readonly #clock: Clock;
+  readonly #ofNetworks = new FailedAttempts();
+  readonly #ofFamiliar = new FailedAttempts();
+  /** Pairs of a network and a user who has logged in from it. */
+  readonly #familiar = new Set<string>();
+  /** The queue of checks for each network. */
+  readonly #queues = new Map<string, ConcurrencyLimit>();
+  readonly #slowChecks = new ConcurrencyLimit(MAX_SLOW_CHECKS);
+  /** Requests with the same network and credentials share a check. */
+  readonly #pending = new Map<string, Promise<boolean>>();
+
+  constructor(users: Passwords, clock: Clock) {
+    this.#users = users;
+    this.#clock = clock;
+  }
+
+  /** Returns whether the password is right. Errors: HttpError 429 after too many wrong passwords, 503 if too many checks are pending. */
+  async check(network: string, login: PasswordCredentials): Promise<boolean> {
+    const source = `${network} ${login.username}`;
+    const key = `${source}:${login.password}`;
+    const pending = this.#pending.get(key);
+    if (pending !== undefined) return pending;
+    const isFamiliar = this.#familiar.has(source);
+    if (isFamiliar) {
+      this.#refuseWhileWaiting(this.#ofFamiliar, source);
+      if (this.#users.knows(login.username, login.password)) return true;
+    }
+    const checking = isFamiliar
+      ? this.#checkFamiliar(network, source, login)
+      : this.#checkUnfamiliar(network, source, login);
+    this.#pending.set(key, checking);
+    return checking.finally(() => this.#pending.delete(key));
+  }
+
+  /** Runs the slow check, because the password may have changed. The attempt counts as failed until it succeeds, which limits concurrent guesses. */
+  async #checkFamiliar(network: string, source: string, login: PasswordCredentials): Promise<boolean> {
+    const takeBack = this.#ofFamiliar.add(source, this.#clock.monotonicMs());
+    const isRight = await this.#matches(network, login);
+    if (isRight) takeBack();
+    return isRight;
+  }
+
+  async #checkUnfamiliar(network: string, source: string, login: PasswordCredentials): Promise<boolean> {
+    const queue = this.#queues.get(network) ?? new ConcurrencyLimit(1);
+    if (queue.pendingCount >= MAX_PENDING_OF_NETWORK || this.#pending.size >= MAX_PENDING)
+      throw new HttpError(503, 'too many logins at once', { 'retry-after': '1' });
+    this.#queues.set(network, queue);
+    try {
+      return await queue.run(async () => {
+        this.#refuseWhileWaiting(this.#ofNetworks, network);
+        const isRight = this.#users.knows(login.username, login.password) || (await this.#matches(network, login));
+        if (isRight) this.#addFamiliar(source);
+        return isRight;
+      });
+    } finally {
+      if (queue.pendingCount === 0 && this.#queues.get(network) === queue) this.#queues.delete(network);
+    }
+  }
+
+  async #matches(network: string, { username, password }: PasswordCredentials): Promise<boolean> {
+    const isRight = await this.#slowChecks.run(() => this.#users.matches(username, password));
+    if (!isRight) this.#ofNetworks.add(network, this.#clock.monotonicMs());
+    return isRight;
+  }
+
+  #addFamiliar(source: string): void {
+    const [oldest] = this.#familiar;
+    if (this.#familiar.size >= MAX_FAMILIAR && oldest !== undefined) this.#familiar.delete(oldest);
+    this.#familiar.add(source);
+  }
+
+  #refuseWhileWaiting(attempts: FailedAttempts, source: string): void {
+    const waitSeconds = attempts.waitSeconds(source, this.#clock.monotonicMs());
+    if (waitSeconds > 0) throw new HttpError(429, 'too many failed logins', { 'retry-after': String(waitSeconds) });
+  }
+}

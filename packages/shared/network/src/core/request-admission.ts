@@ -1,0 +1,60 @@
+/**
+ * Limits the bytes of requests that busy connections start, all together, in one turn of the event loop. However many clients flood a listener, the
+ * request of a small one is then read and answered soon.
+ *
+ * Connections that find a turn used up continue in later ones, in the order in which they came. Turns are short only while there are small clients,
+ * because longer ones join more appends into one write.
+ */
+import type { Clock } from '@skarab/base';
+
+export const SHORT_TURN_BYTES = 64 * 1024;
+export const LONG_TURN_BYTES = 1024 * 1024;
+/** How long turns stay short after the request of a small client. */
+export const SHORT_TURNS_MS = 100;
+
+export class RequestAdmission {
+  readonly #clock: Clock;
+  /** The last request of a turn may exceed it. */
+  #turnBytes = LONG_TURN_BYTES;
+  #shortUntilMs = 0;
+  /** `#nextTurn` is scheduled while this is above 0. */
+  #usedBytes = 0;
+  /** The `onTurn` callbacks of connections that wait, in order. */
+  readonly #waiting = new Set<() => void>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Called for each request of a small client, which needs no turn, with the monotonic time of its arrival. */
+  onSmallClient(nowMs: number): void {
+    this.#turnBytes = SHORT_TURN_BYTES;
+    this.#shortUntilMs = nowMs + SHORT_TURNS_MS;
+  }
+
+  /** Counts a request that is about to start. If it returns false, the request must wait until `onTurn` is called. */
+  take(bytes: number, onTurn: () => void): boolean {
+    if (this.#usedBytes >= this.#turnBytes) {
+      this.#waiting.add(onTurn);
+      return false;
+    }
+    if (this.#usedBytes === 0) this.#clock.soon(() => this.#nextTurn());
+    this.#usedBytes += Math.max(1, bytes);
+    return true;
+  }
+
+  /** Cancels the call of `onTurn`. */
+  stopWaiting(onTurn: () => void): void {
+    this.#waiting.delete(onTurn);
+  }
+
+  #nextTurn(): void {
+    this.#usedBytes = 0;
+    if (this.#clock.monotonicMs() >= this.#shortUntilMs) this.#turnBytes = LONG_TURN_BYTES;
+    for (const onTurn of this.#waiting) {
+      if (this.#usedBytes >= this.#turnBytes) return;
+      this.#waiting.delete(onTurn);
+      onTurn();
+    }
+  }
+}

@@ -1,0 +1,27 @@
+/**
+ * Decompresses a batch piece by piece and passes the pieces to a `RecordOutlineDecoder`, regularly yielding to the event loop.
+ */
+import { DEFAULT_MAX_DECOMPRESSED_BYTES } from '../codec/codec.ts';
+import type { RecordBatch } from '../record-batch.ts';
+import { decompressPieces } from './codec-pieces.ts';
+
+/** Called several times per millisecond. Yields to the event loop if it is time to; returns undefined if not. */
+export type Pause = () => Promise<void> | undefined;
+
+const SLICE_BYTES = 32 * 1024;
+
+/** Yields each piece after `walk` has processed it. Errors: `CorruptDataError`, and those thrown by `walk`. */
+export async function* decodeInPieces(
+  batch: RecordBatch,
+  walk: { push(bytes: Uint8Array): void },
+  pause: Pause,
+  maxBytes: number = DEFAULT_MAX_DECOMPRESSED_BYTES,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  for await (const piece of decompressPieces(batch.compressionType, batch.recordBytes, maxBytes)) {
+    for (let at = 0; at < piece.length; at += SLICE_BYTES) {
+      walk.push(piece.subarray(at, at + SLICE_BYTES));
+      await pause();
+    }
+    yield piece;
+  }
+}
