@@ -5,7 +5,7 @@ import { foregroundClock as clock, silentLogger, systemRandom } from '@skarab/ba
 import { Kafka } from '@skarab/client';
 import { iterateBatches } from '@skarab/records';
 import { MemoryStorage } from '@skarab/storage';
-import { auditStore, openSegmentStore, REMOTE_LOG_METADATA_TOPIC, storeSettingsOf } from '@skarab/tiered';
+import { auditStore, openSegmentStore, REMOTE_LOG_METADATA_TOPIC, parseStoreSettings } from '@skarab/tiered';
 import { ClusterWatch } from '../../harness/cluster/cluster-watch.ts';
 import type { ProcessCluster } from '../../harness/cluster/process-cluster.ts';
 import { replicaDigest } from '../../harness/cluster/replicas.ts';
@@ -69,7 +69,7 @@ async function audit(cluster: ProcessCluster, server: S3Server) {
   );
   await watch.refresh();
   const client = await RawClient.connect(watch.leaderPort(0)!);
-  const store = await openSegmentStore(storeSettingsOf(new Map(Object.entries(storeProperties(server)))), context);
+  const store = await openSegmentStore(parseStoreSettings(new Map(Object.entries(storeProperties(server)))), context);
   let offset = 0;
   const readMetadata = async (apply: (value: Uint8Array) => void): Promise<'whole'> => {
     for (let endOffset = offset + 1; offset < endOffset; ) {

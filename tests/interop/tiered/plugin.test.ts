@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { silentLogger, systemClock, systemRandom } from '@skarab/base';
 import { MemoryStorage } from '@skarab/storage';
-import { openSegmentStore, storeSettingsOf } from '@skarab/tiered/objects';
+import { openSegmentStore, parseStoreSettings } from '@skarab/tiered/objects';
 import {
   assertReadable,
   PLUGIN_DATA,
@@ -29,7 +29,7 @@ async function openStore(directory: string, side: 'ours' | 'theirs', format: Rec
   const properties = Object.fromEntries(ofPlugin.map(([name, value]) => [name.slice(PREFIX.length), value]));
   await mkdir(join(directory, side), { recursive: true });
   await writeProperties(join(directory, `${side}.properties`), properties);
-  return openSegmentStore(storeSettingsOf(new Map(Object.entries(properties))), context);
+  return openSegmentStore(parseStoreSettings(new Map(Object.entries(properties))), context);
 }
 
 /** Stores a segment with Skarab, and writes its files for the plugin. */

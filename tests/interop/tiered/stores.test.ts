@@ -12,7 +12,7 @@ import { GcsStore } from '@skarab/object-store/gcs';
 import { S3Store } from '@skarab/object-store/s3';
 import { objectStoreContract, piecesOf } from '@skarab/object-store/testing';
 import { MemoryStorage } from '@skarab/storage';
-import { openSegmentStore, storeSettingsOf } from '@skarab/tiered/objects';
+import { openSegmentStore, parseStoreSettings } from '@skarab/tiered/objects';
 import { assertReadable, sampleSegment, unpaced } from '@skarab/tiered/objects/testing';
 import { startS3Server } from '../../harness/s3/s3-server.ts';
 import { startAzurite, startGcsEmulator } from '../../harness/tiered/emulators.ts';
@@ -23,7 +23,7 @@ const context = { clock, random: systemRandom, logger: silentLogger, storage: ne
 
 /** Checks the store, and then copies, reads and deletes a segment. */
 async function use(properties: Record<string, string>): Promise<void> {
-  const store = await openSegmentStore(storeSettingsOf(new Map(Object.entries(properties))), context);
+  const store = await openSegmentStore(parseStoreSettings(new Map(Object.entries(properties))), context);
   try {
     await store.check(signal);
     const sample = sampleSegment(600_000, 1);

@@ -66,7 +66,7 @@ export function clientError(what: string, error: unknown, options: ClientErrorOp
 }
 
 /** Returns a `KafkaError` unchanged, and wraps any other error in one with the code UNEXPECTED. */
-export function kafkaErrorOf(error: unknown): KafkaError {
+export function toKafkaError(error: unknown): KafkaError {
   if (error instanceof KafkaError) return error;
   return new KafkaError('UNEXPECTED', error instanceof Error ? error.message : String(error), { cause: error });
 }

@@ -1,7 +1,7 @@
 /** The partition log. Configuration and in-memory storage are exported too, so that a log can be used on its own. */
 
 export { decodeEpochs } from './core/checkpoint-text.ts';
-export { cleanerSettingsOf } from './core/cleaner/cleaner-settings.ts';
+export { buildCleanerSettings } from './core/cleaner/cleaner-settings.ts';
 export { collectAbortedIn, offsetIn, positionIn } from './core/copied-indexes.ts';
 export {
   canHaveFuture,

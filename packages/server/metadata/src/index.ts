@@ -79,7 +79,7 @@ export {
   type ControllerRequest,
   type ControllerResponse,
   controllerMethods,
-  controllerOf,
+  createControllerApi,
 } from './host/controller-api.ts';
 export { formatDirectories } from './host/format-directories.ts';
 export { MetadataNode, type VoterAddress } from './host/metadata-node.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { randomOf } from './system-random.ts';
+import { createRandom } from './system-random.ts';
 
 for (const device of ['/dev/urandom', '/dev/null', '/dev/none-such']) {
-  const { bytes } = randomOf(device);
+  const { bytes } = createRandom(device);
 
   test(`returns the requested number of bytes, never the same twice (${device})`, () => {
     for (const length of [0, 1, 16, 1000]) assert.equal(bytes(length).length, length);

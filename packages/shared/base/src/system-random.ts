@@ -6,7 +6,7 @@ import { crypto } from './node-crypto.ts';
 import type { Random } from './random.ts';
 
 /** Reads random bytes from `device`; from node:crypto if that fails. */
-export function randomOf(device: string): Random {
+export function createRandom(device: string): Random {
   return {
     next: () => Math.random(),
     int: (bound) => Math.floor(Math.random() * bound),
@@ -14,7 +14,7 @@ export function randomOf(device: string): Random {
   };
 }
 
-export const systemRandom: Random = randomOf('/dev/urandom');
+export const systemRandom: Random = createRandom('/dev/urandom');
 
 /** Returns undefined if the device cannot be read or has too few bytes. */
 function read(device: string, length: number): Uint8Array | undefined {

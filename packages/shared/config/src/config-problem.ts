@@ -24,7 +24,7 @@ export function invalidRequest(message: string): ConfigProblem {
 }
 
 /** Runs a check that may throw `ConfigError`; returns the corresponding problem, or undefined. */
-export function configProblemOf(
+export function catchConfigProblem(
   check: () => void,
   refuse: typeof invalidConfig = invalidConfig,
 ): ConfigProblem | undefined {

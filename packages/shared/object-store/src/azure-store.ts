@@ -18,7 +18,7 @@ import {
   type ReadOptions,
   type StoredObject,
 } from './object-store.ts';
-import { md5Of, partsOf } from './parts.ts';
+import { computeMd5, splitIntoParts } from './parts.ts';
 import { receiveRange } from './range.ts';
 import { type Failure, failureOfStatus, type RequestOptions, Requests, unreachable } from './requests.ts';
 
@@ -91,7 +91,7 @@ export class AzureStore implements ObjectStore {
   async put(key: string, parts: readonly Uint8Array[], { signal, replaces }: PutOptions): Promise<ObjectInfo> {
     const bytes = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
     const conditions = replaces === undefined ? {} : replaces === null ? { ifNoneMatch: '*' } : { ifMatch: replaces };
-    const blobHTTPHeaders = { blobContentMD5: await md5Of(parts, this.#options.clock) };
+    const blobHTTPHeaders = { blobContentMD5: await computeMd5(parts, this.#options.clock) };
     const send = (abortSignal: AbortSignal) =>
       this.#blob(key).upload(bytes, bytes.length, { abortSignal, conditions, blobHTTPHeaders });
     const { etag = '' } = await this.#requests.send(`store ${key}`, signal, send, bytes.length);
@@ -131,10 +131,10 @@ export class AzureStore implements ObjectStore {
   async upload(key: string, pieces: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
     const [blob, what] = [this.#blob(key), `store ${key}`];
     const ids: string[] = [];
-    for await (const { bytes, isLast } of partsOf(pieces, this.#options.partSize)) {
+    for await (const { bytes, isLast } of splitIntoParts(pieces, this.#options.partSize)) {
       if (isLast && ids.length === 0) return void (await this.put(key, [bytes], { signal }));
       const id = btoa(crypto().randomUUID());
-      const transactionalContentMD5 = await md5Of([bytes], this.#options.clock);
+      const transactionalContentMD5 = await computeMd5([bytes], this.#options.clock);
       const send = (abortSignal: AbortSignal) =>
         blob.stageBlock(id, bytes, bytes.length, { abortSignal, transactionalContentMD5 });
       await this.#requests.send(what, signal, send, bytes.length);

@@ -19,7 +19,7 @@ import {
   type ReadOptions,
   type StoredObject,
 } from './object-store.ts';
-import { hashInTurns, md5Of, partsOf } from './parts.ts';
+import { hashInTurns, computeMd5, splitIntoParts } from './parts.ts';
 import { receiveRange } from './range.ts';
 import { type RequestOptions, Requests } from './requests.ts';
 
@@ -53,7 +53,7 @@ export class GcsStore implements ObjectStore {
 
   async put(key: string, body: readonly Uint8Array[], { signal, replaces }: PutOptions): Promise<ObjectInfo> {
     const size = body.reduce((sum, part) => sum + part.length, 0);
-    const md5 = (await md5Of(body, this.#options.clock)).toString('base64');
+    const md5 = (await computeMd5(body, this.#options.clock)).toString('base64');
     const headers = { 'content-length': String(size), 'x-goog-hash': `md5=${md5}` };
     const condition = replaces !== undefined && { ifGenerationMatch: replaces ?? '0' };
     const parameters = { bucket: this.#options.bucket, name: key, ...condition };
@@ -96,7 +96,7 @@ export class GcsStore implements ObjectStore {
     let session: string | undefined;
     let position = 0;
     try {
-      for await (const { bytes, isLast } of partsOf(pieces, this.#options.partSize)) {
+      for await (const { bytes, isLast } of splitIntoParts(pieces, this.#options.partSize)) {
         if (isLast && session === undefined) return void (await this.put(key, [bytes], { signal }));
         session ??= await this.#begin(key, signal);
         await hashInTurns(hash, [bytes], this.#options.clock);

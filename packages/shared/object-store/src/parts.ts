@@ -14,7 +14,7 @@ interface Part {
 }
 
 /** Gathers pieces into parts of `size` bytes, which share one buffer. The last part may be smaller, and is empty only if the object is. */
-export async function* partsOf(pieces: AsyncIterable<Uint8Array>, size = 8 << 20): AsyncGenerator<Part> {
+export async function* splitIntoParts(pieces: AsyncIterable<Uint8Array>, size = 8 << 20): AsyncGenerator<Part> {
   const buffer = Buffer.allocUnsafeSlow(size);
   let filled = 0;
   for await (const piece of pieces) {
@@ -53,6 +53,6 @@ export async function hashInTurns(hash: Hash, parts: readonly Uint8Array[], cloc
   return hash;
 }
 
-export async function md5Of(parts: readonly Uint8Array[], clock: Clock): Promise<Buffer> {
+export async function computeMd5(parts: readonly Uint8Array[], clock: Clock): Promise<Buffer> {
   return (await hashInTurns(crypto().createHash('md5'), parts, clock)).digest();
 }

@@ -19,7 +19,7 @@ import {
 import type { Logger } from '@skarab/base';
 import { newAgent } from './agents.ts';
 import type { ListedObject, ObjectInfo, ObjectStore, PutOptions, ReadOptions, StoredObject } from './object-store.ts';
-import { md5Of, partsOf, SLICE_BYTES, slicesInTurns } from './parts.ts';
+import { computeMd5, splitIntoParts, SLICE_BYTES, slicesInTurns } from './parts.ts';
 import { receiveRange } from './range.ts';
 import { type Failure, failureOfStatus, type RequestOptions, Requests, unreachable } from './requests.ts';
 
@@ -165,7 +165,7 @@ export class S3Store implements ObjectStore {
     const [address, what] = [this.#address(key), `store ${key}`];
     const Parts: CompletedPart[] = [];
     let UploadId: string | undefined;
-    for await (const { bytes, isLast } of partsOf(pieces, this.#options.partSize)) {
+    for await (const { bytes, isLast } of splitIntoParts(pieces, this.#options.partSize)) {
       if (UploadId === undefined) {
         if (isLast) return void (await this.put(key, [bytes], { signal }));
         const create = new CreateMultipartUploadCommand({ ...address, ...this.#options.objects });
@@ -248,7 +248,7 @@ export class S3Store implements ObjectStore {
           ? Buffer.concat(parts)
           : Readable.from(slicesInTurns(parts, this.#options.clock), { objectMode: false }),
       ContentLength: size,
-      ContentMD5: (await md5Of(parts, this.#options.clock)).toString('base64'),
+      ContentMD5: (await computeMd5(parts, this.#options.clock)).toString('base64'),
     };
   }
 

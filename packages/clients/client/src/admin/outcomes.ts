@@ -43,7 +43,7 @@ export async function outcomesOf<Item, Result>(
     const results = await send(
       nodeId,
       those.map(({ item }) => item),
-    ).catch(kafkaErrorOf);
+    ).catch(toKafkaError);
     for (const entry of those) {
       const result = results instanceof KafkaError ? results : results.get(entry.name);
       entry.outcome = result === undefined ? missing(entry.name) : result;
@@ -63,7 +63,7 @@ export async function outcomesOf<Item, Result>(
     const unsettled = pending.find(isPending);
     if (unsettled !== undefined) throw unsettled.outcome;
   };
-  await cluster.repeat(attempt).catch(kafkaErrorOf);
+  await cluster.repeat(attempt).catch(toKafkaError);
   return new Map(entries.map(({ name, outcome }) => [name, outcome!]));
 }
 
@@ -80,7 +80,7 @@ function distinct<Item, Result>(items: readonly Item[], nameOf: (item: Item) => 
 }
 
 /** Returns the error if it is a `KafkaError`. Errors: rethrows any other error. */
-export function kafkaErrorOf(error: unknown): KafkaError {
+export function toKafkaError(error: unknown): KafkaError {
   if (error instanceof KafkaError) return error;
   throw error;
 }

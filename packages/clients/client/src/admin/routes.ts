@@ -9,7 +9,7 @@ import { CoordinatorType, isCoordinatorGone, type PartitionLeader } from '@skara
 import { type Api, ErrorCode, findCoordinatorApi, metadataApi, newFindCoordinatorRequest } from '@skarab/protocol';
 import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { AdminCluster } from './admin-cluster.ts';
-import { kafkaErrorOf, type Outcomes, onlyResult, outcomesOf } from './outcomes.ts';
+import { toKafkaError, type Outcomes, onlyResult, outcomesOf } from './outcomes.ts';
 import { errorIn, type PossibleFailure } from './response-errors.ts';
 
 /** Calls `send` for each leader with its partitions, and again for partitions whose leader has moved. */
@@ -33,7 +33,7 @@ export async function requestFromLeaders<Partition extends TopicPartition, Resul
             leaders.set(nameOf(partition), leader);
             return leader.nodeId;
           } catch (error) {
-            return kafkaErrorOf(error);
+            return toKafkaError(error);
           }
         }),
       ),
@@ -66,7 +66,7 @@ export async function requestFromCoordinators<Result>(
           else errors.set(coordinator.key, error);
         }
       } catch (error) {
-        for (const key of coordinatorKeys) errors.set(key, kafkaErrorOf(error));
+        for (const key of coordinatorKeys) errors.set(key, toKafkaError(error));
       }
       return those.map((key) => known.get(key) ?? errors.get(key)!);
     },

@@ -101,7 +101,7 @@ export type SaslOptions =
 
 const TOKEN_REQUESTS = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler';
 
-export function dialerOf(tls: TlsOptions | boolean | undefined): Dialer {
+export function createDialer(tls: TlsOptions | boolean | undefined): Dialer {
   if (tls === undefined || tls === false) return tcpDialer;
   const { ca, cert, key, passphrase, keyStore, trustStore, verifyHost = true } = tls === true ? {} : tls;
   if (keyStore !== undefined || trustStore !== undefined) {
@@ -145,7 +145,7 @@ function given(properties: Readonly<Record<string, string | undefined>>): Map<st
 }
 
 /** Errors: `ConfigError` for an unknown mechanism, or a keytab without keys. */
-export function saslClientOf(sasl: SaslOptions): SaslClient {
+export function createSaslClient(sasl: SaslOptions): SaslClient {
   if ('begin' in sasl) return sasl;
   if (sasl.mechanism === 'OAUTHBEARER') {
     if ('token' in sasl) return bearerClient(sasl.token);

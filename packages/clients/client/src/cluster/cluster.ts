@@ -19,7 +19,7 @@ import {
   parseBootstrapServers,
   type ClientEnvironment,
 } from './client-context.ts';
-import { dialerOf, type SaslOptions, saslClientOf, type TlsOptions } from './client-security.ts';
+import { createDialer, type SaslOptions, createSaslClient, type TlsOptions } from './client-security.ts';
 
 type Servers = string | readonly string[];
 
@@ -54,7 +54,7 @@ export class Cluster {
   /** Does not connect yet. Errors: `ConfigError` for unknown options, malformed addresses and invalid security settings. */
   constructor(options: KafkaOptions) {
     checkNames([...Object.keys(connectionSettings), ...OWN_OPTIONS], { ...options });
-    const { bootstrapServers, tls, sasl, dialer = dialerOf(tls), clock, random, logger, tracing, ...common } = options;
+    const { bootstrapServers, tls, sasl, dialer = createDialer(tls), clock, random, logger, tracing, ...common } = options;
     this.#endpoint = {
       bootstrap:
         typeof bootstrapServers === 'function'
@@ -62,7 +62,7 @@ export class Cluster {
           : parseBootstrapServers(bootstrapServers),
       seen: { addresses: [] },
       dialer,
-      sasl: sasl && saslClientOf(sasl),
+      sasl: sasl && createSaslClient(sasl),
     };
     this.#environment = { clock, random, logger, tracing };
     this.#options = common;
@@ -115,7 +115,7 @@ export class Cluster {
   withLogin(sasl: SaslOptions): this {
     const Self = this.constructor as new (options: KafkaOptions) => this;
     const cluster = new Self({ bootstrapServers: [], ...this.#environment });
-    cluster.#endpoint = { ...this.#endpoint, sasl: saslClientOf(sasl) };
+    cluster.#endpoint = { ...this.#endpoint, sasl: createSaslClient(sasl) };
     cluster.#options = this.#options;
     return cluster;
   }

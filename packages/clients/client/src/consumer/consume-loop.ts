@@ -6,7 +6,7 @@
 
 import { KafkaError, type Timer } from '@skarab/base';
 import type { BrokerCall, Call, MemberCall } from '@skarab/connections';
-import { clientError, kafkaErrorOf } from '../client-error.ts';
+import { clientError, toKafkaError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 
 const MAX_TIMER_MS = 0x7fffffff;
@@ -71,7 +71,7 @@ export class ConsumeLoop {
     try {
       response = await transport(call.api, call.request, call.timeoutMs);
     } catch (error) {
-      response = kafkaErrorOf(error);
+      response = toKafkaError(error);
     }
     if (this.#isClosed) return;
     if (response instanceof KafkaError) {

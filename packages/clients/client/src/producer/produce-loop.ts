@@ -5,7 +5,7 @@
  */
 import type { KafkaError, Timer } from '@skarab/base';
 import type { ProduceResponse } from '@skarab/protocol';
-import { kafkaErrorOf } from '../client-error.ts';
+import { toKafkaError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 import { KeepAlive } from '../cluster/keep-alive.ts';
 import type { ProduceCall, Sender, SettledBatch } from '../core/producer/sender.ts';
@@ -111,7 +111,7 @@ export class ProduceLoop {
       if (request.acks === 0) await cluster.post(nodeId, api, request);
       else response = await cluster.send(nodeId, api, request);
     } catch (error) {
-      const failure = kafkaErrorOf(error);
+      const failure = toKafkaError(error);
       logger.warn({ nodeId, error: failure.message, code: failure.code }, 'a produce request has failed');
       this.#sender.onFailure(call, failure, clock.monotonicMs());
       this.schedule();

@@ -5,7 +5,7 @@ import { type Clock, type Random, StateError, type Timer, type Uuid, ZERO_UUID }
 import { Attempts, type Call, type ClusterClient } from '@skarab/connections';
 import { compress, compressionTypes } from '@skarab/records';
 import { type Attributes, encodeMetrics, type MetricPoint } from '@skarab/telemetry';
-import { kafkaErrorOf } from '../client-error.ts';
+import { toKafkaError } from '../client-error.ts';
 import { type CallTime, limited } from '../cluster/call-limits.ts';
 import { MetricsSession, type MetricsSubscription } from '../core/telemetry/metrics-session.ts';
 import type { ClientMetric, ClientMetrics } from './client-metrics.ts';
@@ -101,7 +101,7 @@ export class MetricsReporter {
       else onResponse(response, clock.monotonicMs());
     } catch (error) {
       this.#lastError = error;
-      onFailure(kafkaErrorOf(error), clock.monotonicMs());
+      onFailure(toKafkaError(error), clock.monotonicMs());
     }
     const { instanceId, nextMs } = this.#session;
     if (instanceId !== ZERO_UUID) this.#identified.resolve(instanceId);

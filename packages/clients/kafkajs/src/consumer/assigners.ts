@@ -81,7 +81,7 @@ export const PartitionAssigners = {
 } as const;
 
 /** Adapts an assigner to the client. */
-export function customAssignorOf(
+export function createCustomAssignor(
   assigner: Assigner,
   cluster: AssignerCluster & { metadata(topics: readonly string[]): Promise<unknown> },
 ): CustomAssignor {

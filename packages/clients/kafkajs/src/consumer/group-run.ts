@@ -7,7 +7,7 @@ import type { Cluster } from '../cluster.ts';
 import type { LocalMember } from '../local-members.ts';
 import type { Logger } from '../logger.ts';
 import { backoffOptions } from '../retry.ts';
-import { type Assigner, type ClientAssigner, customAssignorOf } from './assigners.ts';
+import { type Assigner, type ClientAssigner, createCustomAssignor } from './assigners.ts';
 import type { ConsumerConfig, ConsumerRunConfig } from './consumer-config.ts';
 import type { EmitConsumerEvent } from './consumer-events.ts';
 import { type FirstOffsets, POSITION_LIMITS } from './first-offsets.ts';
@@ -234,7 +234,7 @@ export class GroupRun implements LocalMember {
       autoCommit: false,
       groupProtocol: consumer.groupProtocol ?? 'classic',
       partitionAssignmentStrategy: assigners.map((assigner) =>
-        typeof assigner === 'string' ? assigner : customAssignorOf(assigner, cluster),
+        typeof assigner === 'string' ? assigner : createCustomAssignor(assigner, cluster),
       ),
       sessionTimeoutMs: consumer.sessionTimeout ?? SESSION_TIMEOUT_MS,
       heartbeatIntervalMs: consumer.heartbeatInterval ?? HEARTBEAT_INTERVAL_MS,

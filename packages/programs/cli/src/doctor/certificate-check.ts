@@ -36,7 +36,7 @@ export function checkCertificate({ host, port }: Address, tls: ClientTls, timeou
       const session = ok('TLS', `${socket.getProtocol()}, ${socket.getCipher().standardName}`);
       const name = tls.isHostVerified ? checkServerIdentity(host, certificate) : undefined;
       const trust = socket.authorized ? undefined : String(socket.authorizationError);
-      end([session, ...findingsOf(certificate, trust, name, Date.now())]);
+      end([session, ...collectFindings(certificate, trust, name, Date.now())]);
     });
     socket.on('timeout', () =>
       end([failed('TLS', 'the handshake does not complete', 'Check that the port belongs to a listener with TLS.')]),
@@ -50,7 +50,7 @@ export function checkCertificate({ host, port }: Address, tls: ClientTls, timeou
 }
 
 /** `trustFault` and `nameFault` say why the certificate is not trusted, and why it does not fit the host. */
-export function findingsOf(
+export function collectFindings(
   certificate: Pick<DetailedPeerCertificate, 'subject' | 'issuer' | 'subjectaltname' | 'valid_from' | 'valid_to'>,
   trustFault: string | undefined,
   nameFault: Error | undefined,

@@ -9,7 +9,7 @@ import {
   newMetadataResponsePartition,
   newMetadataResponseTopic,
 } from '@skarab/protocol';
-import { findingsOf } from './certificate-check.ts';
+import { collectFindings } from './certificate-check.ts';
 import { clockFinding } from './clock-check.ts';
 import { topicFindings } from './cluster-checks.ts';
 
@@ -20,10 +20,10 @@ const certificate = {
   subjectaltname: 'DNS:kafka.example.com',
   valid_from: 'Dec  1 00:00:00 2026 GMT',
   valid_to: 'Mar  1 00:00:00 2027 GMT',
-} as unknown as Parameters<typeof findingsOf>[0];
+} as unknown as Parameters<typeof collectFindings>[0];
 
 const statuses = (changes: object, trustFault?: string, nameFault?: Error): string[] =>
-  findingsOf({ ...certificate, ...changes }, trustFault, nameFault, NOW_MS).map(
+  collectFindings({ ...certificate, ...changes }, trustFault, nameFault, NOW_MS).map(
     ({ subject, status }) => `${subject} ${status}`,
   );
 

@@ -2,7 +2,7 @@
 import { ConfigError, foregroundClock, KafkaError, silentLogger, systemRandom } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';
 import { MemoryStorage } from '@skarab/storage';
-import { openSegmentStore, storeSettingsOf } from '@skarab/tiered/objects';
+import { openSegmentStore, parseStoreSettings } from '@skarab/tiered/objects';
 import { type Finding, failed, ok, warning } from './finding.ts';
 
 /** The cache on disk belongs to the node, which may be running. So the check gets a storage in memory. */
@@ -14,7 +14,7 @@ export async function* checkTieredStore(config: BrokerConfig, timeoutMs: number)
   const prefix = config.get('remote.log.storage.manager.impl.prefix');
   const advice = `Check the properties that begin with ${prefix}`;
   try {
-    const settings = storeSettingsOf(config.originals, prefix);
+    const settings = parseStoreSettings(config.originals, prefix);
     for (const note of settings.notes) yield warning('Store', note, 'Remove or correct it.');
     const context = {
       clock: foregroundClock,

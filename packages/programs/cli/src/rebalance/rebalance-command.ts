@@ -1,6 +1,6 @@
 /** `skarab rebalance`: shows what is uneven in a cluster and what it would move, and moves it after a yes. */
 import { type Command, parseWithOperands } from '@skarab/command-line';
-import { options, requestOf } from './rebalance-options.ts';
+import { options, buildRequest } from './rebalance-options.ts';
 
 export const rebalanceCommand: Command = {
   name: 'skarab rebalance',
@@ -23,7 +23,7 @@ export const rebalanceCommand: Command = {
   options,
   run: async (context) => {
     const { values, operands } = parseWithOperands(options, context.args, context.env);
-    const request = requestOf(operands, values, context.args);
+    const request = buildRequest(operands, values, context.args);
     return (await import('./run-rebalance.ts')).runRebalance(request, values, context);
   },
 };

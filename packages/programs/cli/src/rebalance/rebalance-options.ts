@@ -61,7 +61,7 @@ const OPERATIONS: Readonly<Record<string, readonly [string[], (...operands: stri
 };
 
 /** `args` tell the options that were given from those that variables set. Errors: UsageError. */
-export function requestOf(
+export function buildRequest(
   [word, ...operands]: readonly string[],
   values: Values,
   args: readonly string[],
@@ -105,7 +105,7 @@ function diskName(text: string): { brokerId: number; path: string } {
 }
 
 /** Returns the properties that options set. Errors: UsageError. */
-export function overridesOf({ set, throttle }: Values): [string, string][] {
+export function parseOverrides({ set, throttle }: Values): [string, string][] {
   const overrides = set.map((text): [string, string] => {
     const [, name, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
     if (name === undefined) throw new UsageError(`invalid value '${text}' for --set; expected NAME=VALUE`);

@@ -19,7 +19,7 @@ import {
   type RunningExecution,
   statusText,
 } from '@skarab/rebalancer/engine';
-import { type Control, overridesOf, type Values } from './rebalance-options.ts';
+import { type Control, parseOverrides, type Values } from './rebalance-options.ts';
 
 const LISTED_MOVES = 20;
 const REDRAW_MS = 200;
@@ -52,7 +52,7 @@ export async function runRebalance(
 }
 
 function openRebalancer(values: Values, { stderr }: ProgramContext): Rebalancer {
-  const overrides = overridesOf(values);
+  const overrides = parseOverrides(values);
   const names = Object.values(engineSettings).map(({ kafkaName }) => kafkaName);
   for (const [name] of overrides) {
     if (names.includes(name)) continue;

@@ -23,7 +23,7 @@ export function withConfigOption(args: readonly string[]): readonly string[] {
 }
 
 /** Errors: `UsageError`. */
-export function inspectionRequestOf(
+export function parseInspectionRequest(
   values: Record<keyof typeof inspectionOptions, string | undefined>,
 ): InspectionRequest {
   const { config, 'bootstrap-server': bootstrapServers, 'command-config': commandConfig } = values;

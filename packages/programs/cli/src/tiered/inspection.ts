@@ -10,7 +10,7 @@ import {
   type LogOffsets,
   openSegmentStore,
   type SegmentStore,
-  storeSettingsOf,
+  parseStoreSettings,
 } from '@skarab/tiered';
 import type { InspectionRequest } from './inspection-options.ts';
 import { MetadataReader } from './metadata-reader.ts';
@@ -34,7 +34,7 @@ export async function withInspection<Result>(
   run: (inspection: Inspection) => Promise<Result>,
 ): Promise<Result> {
   const broker = readClientProperties(request.config);
-  const settings = storeSettingsOf(broker, broker.get('remote.log.storage.manager.impl.prefix') ?? 'rsm.config.');
+  const settings = parseStoreSettings(broker, broker.get('remote.log.storage.manager.impl.prefix') ?? 'rsm.config.');
   const client = readClientProperties(request.commandConfig).set('bootstrap.servers', request.bootstrapServers);
   const [kafka, progress] = [Kafka.fromProperties(client), new Progress(stderr)];
   // The cache on disk belongs to the broker, which may be running.

@@ -1,6 +1,6 @@
 /** `skarab rebuild-tiered`: rebuilds tiered topics from the object store. */
 import { type Command, parseOptions, UsageError } from '@skarab/command-line';
-import { inspectionOptions, inspectionRequestOf, withConfigOption } from './inspection-options.ts';
+import { inspectionOptions, parseInspectionRequest, withConfigOption } from './inspection-options.ts';
 
 const options = {
   ...inspectionOptions,
@@ -54,7 +54,7 @@ export const rebuildCommand: Command = {
       return text === undefined ? undefined : Number(text);
     };
     const request = {
-      ...inspectionRequestOf(values),
+      ...parseInspectionRequest(values),
       topics: values.topic,
       createsTopics: values['create-topics'],
       partitionCount: count('partitions'),

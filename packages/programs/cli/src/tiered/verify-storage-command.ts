@@ -1,6 +1,6 @@
 /** `skarab verify-storage`: compares the metadata of remote segments with the object store. */
 import { type Command, parseOptions } from '@skarab/command-line';
-import { inspectionOptions, inspectionRequestOf, withConfigOption } from './inspection-options.ts';
+import { inspectionOptions, parseInspectionRequest, withConfigOption } from './inspection-options.ts';
 
 const options = {
   ...inspectionOptions,
@@ -24,7 +24,7 @@ export const verifyStorageCommand: Command = {
   examples: ['skarab verify-storage server.properties --bootstrap-server localhost:9092'],
   run: async (context) => {
     const values = parseOptions(options, withConfigOption(context.args), context.env);
-    const request = inspectionRequestOf(values);
+    const request = parseInspectionRequest(values);
     const { verifyStorage } = await import('./verify-storage.ts');
     return verifyStorage({ ...request, deletesOrphans: values['delete-orphans'], isJson: values.json }, context);
   },

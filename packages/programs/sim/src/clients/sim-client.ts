@@ -45,7 +45,7 @@ export class SimClient {
     this.cluster = new ClusterClient({
       bootstrap: nodes.map(({ id }) => ({ host: '127.0.0.1', port: portOf(id, 0) })),
       clientId: `client-${process}`,
-      dialer: simulation.network.dialerOf(process),
+      dialer: simulation.network.createDialer(process),
       setupTimeout: { initialMs: SETUP_TIMEOUT_MS, maxMs: SETUP_TIMEOUT_MS },
       reconnect: BACKOFF,
       retry: BACKOFF,
@@ -62,7 +62,7 @@ export class SimClient {
   /** The network, time and randomness of this process. */
   get environment(): Pick<KafkaOptions, 'dialer' | 'clock' | 'random'> {
     const { network, random } = this.simulation;
-    return { dialer: network.dialerOf(this.#process), clock: this.#clock, random };
+    return { dialer: network.createDialer(this.#process), clock: this.#clock, random };
   }
 
   /** Returns the client for applications, in this process. */

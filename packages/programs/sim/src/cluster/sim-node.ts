@@ -130,7 +130,7 @@ export class SimNode {
       storage: this.#openStorage(clock),
       clock,
       random: seededRandom(seed * 1009 + id * 101 + this.#lives),
-      ...bucket.clientOf(id, clock, network.dialerOf(id)),
+      ...bucket.clientOf(id, clock, network.createDialer(id)),
       nameService: network.dns.serviceOf(id),
       listen: network.listenerOf(id),
       logger: logger.child({ node: id }),

@@ -92,7 +92,7 @@ export function epochAt(log: PartitionLog, offset: number): number | undefined {
 }
 
 /** Describes a difference between the bucket and the metadata of the leaders, or unfinished work. Returns undefined if there is none. */
-export function disorderOf({ nodes, bucket }: Simulation): string | undefined {
+export function findViolation({ nodes, bucket }: Simulation): string | undefined {
   const stored = new Set([...bucket.memory.objects.keys(), ...bucket.memory.unfinishedUploads]);
   for (const { id, kafka } of nodes) {
     const tiering = kafka?.broker?.tiering;

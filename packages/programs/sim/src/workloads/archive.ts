@@ -10,7 +10,7 @@ import { HistoryReader } from '../clients/history-reader.ts';
 import { Producer } from '../clients/producer.ts';
 import { TransactionWriter } from '../clients/transaction-writer.ts';
 import type { Simulation } from '../cluster/simulation.ts';
-import { disorderOf, Tiers } from '../cluster/tiers.ts';
+import { findViolation, Tiers } from '../cluster/tiers.ts';
 import { allEqual, endOf, logsOf } from '../cluster/validation.ts';
 import { FIRST_CLIENT, RECOVERY_MS, type TopicConfigs, type Workload } from './workload.ts';
 import { WritingWorkload } from './writing-workload.ts';
@@ -107,7 +107,7 @@ export class Archive extends WritingWorkload implements Workload {
     await this.untilWritesAreAccepted();
     await this.stopAll('writers', [...this.producers, ...this.#transactors]);
     for (const topic of topics) await allEqual(simulation, topic, 1, replicationFactor);
-    await this.#until('everything is copied, and the bucket is in order', () => this.#lag() ?? disorderOf(simulation));
+    await this.#until('everything is copied, and the bucket is in order', () => this.#lag() ?? findViolation(simulation));
     for (const i of topics.keys()) await this.#validate(i);
     await this.stopAll('readers', this.#readers);
     simulation.checks.delete(this.#tiers.check);
@@ -115,7 +115,7 @@ export class Archive extends WritingWorkload implements Workload {
     await duringDeletion?.();
     await simulation.run('the topics are deleted', deleted, RECOVERY_MS);
     const left = (): string | undefined => topics.find((topic) => logsOf(simulation, topic, 0).size > 0);
-    await this.#until('the bucket is empty', () => left() ?? disorderOf(simulation));
+    await this.#until('the bucket is empty', () => left() ?? findViolation(simulation));
   }
 
   #mayLose(topic: ArchiveTopic): boolean {

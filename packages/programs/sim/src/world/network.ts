@@ -35,7 +35,7 @@ export class SimNetwork {
   }
 
   /** Returns the dialer of a process. */
-  dialerOf(process: number): Dialer {
+  createDialer(process: number): Dialer {
     return { dial: (address, events) => this.#dial(process, address, events) };
   }
 

@@ -120,7 +120,7 @@ export class SimProcess {
     let isClosed = false;
     const { port } = address;
     const changes = new Changes();
-    const wire = this.#network.dialerOf(this.id).dial(address, {
+    const wire = this.#network.createDialer(this.id).dial(address, {
       onOpen: () => this.#event(() => isClosed || events.onOpen()),
       onBytes: (bytes, length) => {
         const listener = this.#network.listenerAt(port);

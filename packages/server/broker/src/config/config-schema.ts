@@ -24,7 +24,7 @@ import { ErrorCode } from '@skarab/protocol';
 import { reasonToRefuseConfigs } from '../tiering/metadata-topic-rules.ts';
 
 /** Returns the schema of a node with the configuration `broker`. */
-export function configSchemaOf(broker: DynamicBrokerConfig): ConfigSchema {
+export function buildConfigSchema(broker: DynamicBrokerConfig): ConfigSchema {
   return {
     validate: (resource, configs, existing) => {
       const problem = problemOf(broker, resource.type, resource.name, configs, existing);

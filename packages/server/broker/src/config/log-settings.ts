@@ -6,7 +6,7 @@ import type { LogSettings, MaintenanceIntervals } from '@skarab/log';
 const NEVER = Number.MAX_SAFE_INTEGER;
 
 /** Returns the broker-wide settings of all logs. */
-export function logSettingsOf(broker: BrokerConfig): LogSettings {
+export function buildLogSettings(broker: BrokerConfig): LogSettings {
   return {
     producerIdExpirationMs: broker.get('producer.id.expiration.ms'),
     transactionMaxTimeoutMs: broker.get('transaction.max.timeout.ms'),

@@ -6,7 +6,7 @@
 import type { ClusterChange, ClusterImage, TopicMetadata } from '@skarab/coordinator';
 import type { MetadataDelta, MetadataImage, TopicImage } from '@skarab/metadata';
 
-export function clusterImageOf({ topics, cluster, provenance }: MetadataImage): ClusterImage {
+export function buildClusterImage({ topics, cluster, provenance }: MetadataImage): ClusterImage {
   const metadataOf = (topic: TopicImage | undefined): TopicMetadata | undefined =>
     topic && {
       id: topic.id,
@@ -24,7 +24,7 @@ export function clusterImageOf({ topics, cluster, provenance }: MetadataImage): 
 }
 
 /** Returns the topic changes of a delta; `image` is the result of the delta. */
-export function clusterChangeOf({ topics, image: previous }: MetadataDelta, image: MetadataImage): ClusterChange {
+export function buildClusterChange({ topics, image: previous }: MetadataDelta, image: MetadataImage): ClusterChange {
   if (topics === null) return { hasCreatedTopics: false, changedTopics: [], deletedTopics: [] };
   const [created] = topics.createdTopicIds;
   return {

@@ -11,7 +11,7 @@ import { ErrorCode } from '@skarab/protocol';
 import { buildBatch, type CompressionType } from '@skarab/records';
 import { Summary } from '@skarab/telemetry';
 import type { AppendedBatch, CoordinatorLog } from './coordinator-log.ts';
-import { markerBatchOf } from './transaction-markers.ts';
+import { buildMarkerBatch } from './transaction-markers.ts';
 
 interface AnyEffect {
   readonly type: string;
@@ -198,7 +198,7 @@ export class CoordinatorDriver<E extends AnyEffect> {
   }
 
   #markerOf({ end, leaderEpoch }: AppendMarkerEffect): AppendedBatch {
-    return { bytes: markerBatchOf(end, this.#now(), leaderEpoch), transactionVersion: end.transactionVersion };
+    return { bytes: buildMarkerBatch(end, this.#now(), leaderEpoch), transactionVersion: end.transactionVersion };
   }
 
   async #load({ partition, load }: LoadEffect): Promise<void> {

@@ -14,7 +14,7 @@ import {
 import type { MetadataImage } from '@skarab/metadata';
 
 /** Returns the group coordinator's configuration. Converts 64-bit values to numbers. */
-export function groupCoordinatorConfigOf({ values }: BrokerConfig): GroupCoordinatorConfig {
+export function buildGroupCoordinatorConfig({ values }: BrokerConfig): GroupCoordinatorConfig {
   return groupCoordinatorConfigFrom((name) => {
     const value = values.raw(name);
     if (typeof value === 'bigint') return Number(value);
@@ -24,7 +24,7 @@ export function groupCoordinatorConfigOf({ values }: BrokerConfig): GroupCoordin
 }
 
 /** Returns a lookup of group configurations that always uses the latest metadata and broker configuration. */
-export function groupConfigsOf(config: DynamicBrokerConfig, image: () => MetadataImage): GroupConfigs {
+export function createGroupConfigs(config: DynamicBrokerConfig, image: () => MetadataImage): GroupConfigs {
   return {
     consumer: (groupId) => {
       const overrides = image().configs.get(ConfigResourceType.GROUP, groupId);

@@ -10,7 +10,7 @@ import { ErrorCode } from '@skarab/protocol';
 import { CONSUMER_OFFSETS_TOPIC } from '../metadata/internal-topics.ts';
 import type { Purgatory } from '../replica/purgatory.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
-import { markerBatchOf, type TransactionMarkers } from './transaction-markers.ts';
+import { buildMarkerBatch, type TransactionMarkers } from './transaction-markers.ts';
 
 interface LocalMarkersOptions {
   readonly replicas: ReplicaSet;
@@ -58,7 +58,7 @@ export class LocalMarkers implements TransactionMarkers {
     const partition = replicas.get(topic, index);
     if (partition === undefined || partition.isOffline) return Promise.resolve(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     const { transactionVersion } = end;
-    const result = partition.append(markerBatchOf(end, clock.nowMs()), ALL_REPLICAS, 'coordinator', {
+    const result = partition.append(buildMarkerBatch(end, clock.nowMs()), ALL_REPLICAS, 'coordinator', {
       transactionVersion,
     });
     if ('errorMessage' in result) return Promise.resolve(result.errorCode);

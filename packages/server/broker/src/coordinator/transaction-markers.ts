@@ -9,7 +9,7 @@ export interface TransactionMarkers {
   write(end: TransactionEnd, partitions: readonly TopicPartition[]): Promise<MarkerResult[]>;
 }
 
-export function markerBatchOf(end: TransactionEnd, timestamp: number, partitionLeaderEpoch?: number): Uint8Array {
+export function buildMarkerBatch(end: TransactionEnd, timestamp: number, partitionLeaderEpoch?: number): Uint8Array {
   const { isCommit, producerId, producerEpoch, coordinatorEpoch } = end;
   return buildEndTransactionMarkerBatch({
     type: isCommit ? ControlRecordType.COMMIT : ControlRecordType.ABORT,

@@ -33,7 +33,7 @@ import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { leaderHint } from '../metadata/leader-hints.ts';
 import { ConnectionLocks } from '../produce/connection-locks.ts';
-import { type AppendDependencies, ProduceAppends, TOPIC_IDS_VERSION, topicErrorOf } from '../produce/produce-appends.ts';
+import { type AppendDependencies, ProduceAppends, TOPIC_IDS_VERSION, checkTopicAccess } from '../produce/produce-appends.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
 import type { Purgatory } from '../replica/purgatory.ts';
 import { hasTransactionalBatch } from '../replica/transactional-batch.ts';
@@ -142,7 +142,7 @@ class ProduceCall {
     const usesIds = apiVersion >= TOPIC_IDS_VERSION;
     return this.#request.topicData.flatMap((topic) => {
       const known = usesIds ? this.#deps.metadata.topicById(topic.topicId) : this.#deps.metadata.topic(topic.name);
-      if (known === undefined || topicErrorOf(this.#context, known.name) !== ErrorCode.NONE) return [];
+      if (known === undefined || checkTopicAccess(this.#context, known.name) !== ErrorCode.NONE) return [];
       return topic.partitionData.flatMap(({ index, records }) => {
         const bytes = records && toBytes(records);
         if (known.partitions[index] === undefined || validateProduceBatches(bytes, apiVersion) !== null) return [];

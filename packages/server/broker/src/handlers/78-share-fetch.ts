@@ -27,7 +27,7 @@ import type { ShareConsumers } from '../share/share-consumers.ts';
 import { ShareFetch, type ShareFetchResult } from '../share/share-fetch.ts';
 import type { SessionFetch } from '../share/share-session-cache.ts';
 import { partitionKeyOf, type TopicIdPartition } from '../share/topic-id-partition.ts';
-import { acknowledgementsOf } from './requested-acknowledgements.ts';
+import { parseAcknowledgements } from './requested-acknowledgements.ts';
 
 const RENEW_VERSION = 2;
 const RECORD_LIMIT_MODE = 1;
@@ -55,7 +55,7 @@ export function shareFetchHandler(consumers: ShareConsumers, quotas: ClientQuota
         forgotten: request.forgottenTopicsData.flatMap((topic) =>
           topic.partitions.map((partition) => consumers.topicIdPartition(topic.topicId, partition)),
         ),
-        hasAcknowledgements: acknowledgementsOf(consumers, request).some(({ batches }) => batches.length > 0),
+        hasAcknowledgements: parseAcknowledgements(consumers, request).some(({ batches }) => batches.length > 0),
       });
       if (typeof fetch === 'number') return refuseSession(consumers, fetch, maxWaitMs);
       // The session has changed, so the request must not run again.
@@ -153,7 +153,7 @@ class ShareFetchCall {
   }
 
   #acknowledge(): Promise<AcknowledgementResult[]> {
-    const acknowledgements = acknowledgementsOf(this.#consumers, this.#request);
+    const acknowledgements = parseAcknowledgements(this.#consumers, this.#request);
     if (!acknowledgements.some(({ batches }) => batches.length > 0)) return Promise.resolve([]);
     const context = {
       groupId: this.#groupId,

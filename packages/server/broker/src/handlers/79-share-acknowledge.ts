@@ -16,7 +16,7 @@ import { hintLeaders } from '../metadata/leader-hints.ts';
 import { acknowledgeAll } from '../share/acknowledgements.ts';
 import type { ShareConsumers } from '../share/share-consumers.ts';
 import { FINAL_EPOCH } from '../share/share-session.ts';
-import { acknowledgementsOf } from './requested-acknowledgements.ts';
+import { parseAcknowledgements } from './requested-acknowledgements.ts';
 
 const RENEW_VERSION = 2;
 
@@ -45,7 +45,7 @@ export function shareAcknowledgeHandler(consumers: ShareConsumers): HandlerOf<ty
           mayRead: (topic) => context.isAuthorized('READ', 'TOPIC', topic),
           exists: (at) => consumers.exists(at),
         },
-        acknowledgementsOf(consumers, request),
+        parseAcknowledgements(consumers, request),
       );
       if (shareSessionEpoch === FINAL_EPOCH) consumers.endSession(session);
       const response = newShareAcknowledgeResponse({

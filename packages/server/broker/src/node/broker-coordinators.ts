@@ -15,9 +15,9 @@ import {
 import type { MetadataDelta, MetadataImage } from '@skarab/metadata';
 import { compressionTypeOf } from '@skarab/records';
 import type { ProducerIds } from '../controller/producer-ids.ts';
-import { clusterChangeOf, clusterImageOf } from '../coordinator/cluster-image.ts';
+import { buildClusterChange, buildClusterImage } from '../coordinator/cluster-image.ts';
 import type { CoordinatorDriver } from '../coordinator/coordinator-driver.ts';
-import { groupConfigsOf, groupCoordinatorConfigOf } from '../coordinator/group-configs.ts';
+import { createGroupConfigs, buildGroupCoordinatorConfig } from '../coordinator/group-configs.ts';
 import { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { LocalMarkers } from '../coordinator/local-markers.ts';
 import { MarkerSender } from '../coordinator/marker-sender.ts';
@@ -106,7 +106,7 @@ export class BrokerCoordinators {
 
   /** Called when an image has become visible to clients. */
   onPublished(image: MetadataImage, delta: MetadataDelta): void {
-    this.groups.onMetadataUpdate(clusterImageOf(image), clusterChangeOf(delta, image));
+    this.groups.onMetadataUpdate(buildClusterImage(image), buildClusterChange(delta, image));
     this.shares.onFeatureChanged(hasShareGroups(image));
     this.shareConsumers.onFeatureChanged(hasShareGroups(image));
   }
@@ -209,8 +209,8 @@ function createGroups(deps: CoordinatorDependencies, persister: SharePersister):
   );
   return new GroupCoordinatorHost({
     groups: new GroupCoordinator({
-      config: groupCoordinatorConfigOf(config.current),
-      groupConfigs: groupConfigsOf(config, newestImage),
+      config: buildGroupCoordinatorConfig(config.current),
+      groupConfigs: createGroupConfigs(config, newestImage),
       partitionCount: config.current.get('offsets.topic.num.partitions'),
       maxBatchBytes: () => log.maxBatchBytes(),
       random,

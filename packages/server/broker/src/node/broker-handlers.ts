@@ -5,7 +5,7 @@ import type { DynamicBrokerConfig } from '@skarab/config';
 import { BatchInspector } from '@skarab/log';
 import { tokenHmac } from '@skarab/metadata';
 import type { Authorizer } from '@skarab/security';
-import { groupConfigsOf } from '../coordinator/group-configs.ts';
+import { createGroupConfigs } from '../coordinator/group-configs.ts';
 import type { AnyApiHandler } from '../dispatch/api-handler.ts';
 import type { ServedApis } from '../dispatch/served-apis.ts';
 import type { FetchSessionCache } from '../fetch/fetch-session-cache.ts';
@@ -91,7 +91,7 @@ import { featureVersions } from '../metadata/feature-versions.ts';
 import type { StreamsTopicCreation } from '../metadata/streams-topic-creation.ts';
 import { loadCounters } from '../metrics/load-counters.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
-import { replicaSelectorOf } from '../replica/replica-selector.ts';
+import { createReplicaSelector } from '../replica/replica-selector.ts';
 import type { BrokerOptions, CoordinatorDependencies } from './broker-stages.ts';
 
 interface BrokerHandlerDependencies extends BrokerOptions, CoordinatorDependencies {
@@ -135,7 +135,7 @@ export function brokerHandlers(deps: BrokerHandlerDependencies): AnyApiHandler[]
       nodeId,
       quota: replication.quotas.leader,
       quotas,
-      selectReplica: replicaSelectorOf(config.current.get('replica.selector.class')),
+      selectReplica: createReplicaSelector(config.current.get('replica.selector.class')),
       maxBytes: () => config.current.get('fetch.max.bytes'),
       remoteWaitMs: () => config.current.get('remote.fetch.max.wait.ms'),
     }),
@@ -219,7 +219,7 @@ export function brokerHandlers(deps: BrokerHandlerDependencies): AnyApiHandler[]
       isEnabled: isStreamsProtocolEnabled,
       topicCreation: deps.streamsTopicCreation,
       heartbeatIntervalMs: (groupId) =>
-        groupConfigsOf(config, () => metadata.image).streams(groupId).heartbeatIntervalMs,
+        createGroupConfigs(config, () => metadata.image).streams(groupId).heartbeatIntervalMs,
     }),
     streamsGroupDescribeHandler(groups, isStreamsProtocolEnabled),
     ...(clientMetrics === undefined

@@ -9,10 +9,10 @@ import {
   resolveTopicConfig,
   type TopicConfig,
 } from '@skarab/config';
-import { cleanerSettingsOf, LogManager, type PartitionLog } from '@skarab/log';
+import { buildCleanerSettings, LogManager, type PartitionLog } from '@skarab/log';
 import type { MetadataImage, TopicsImage } from '@skarab/metadata';
 import type { Storage } from '@skarab/storage';
-import { logSettingsOf, buildMaintenanceIntervals } from '../config/log-settings.ts';
+import { buildLogSettings, buildMaintenanceIntervals } from '../config/log-settings.ts';
 import { applyBrokerConfigs } from '../metadata/dynamic-config-publisher.ts';
 import { canBeTiered } from '../metadata/internal-topics.ts';
 import { MetadataCache } from '../metadata/metadata-cache.ts';
@@ -81,9 +81,9 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
     configFor: topicConfig,
     isStray: (log) => registrationOf(log)?.replicas.includes(nodeId) !== true,
     isAssigned: (log, id) => [id, undefined].includes(assignedDirectory(registrationOf(log)!, nodeId)),
-    settings: logSettingsOf(config.current),
+    settings: buildLogSettings(config.current),
     intervals: buildMaintenanceIntervals(config.current),
-    cleaner: cleanerSettingsOf((name) => config.current.get(name)),
+    cleaner: buildCleanerSettings((name) => config.current.get(name)),
     fileDeleteDelayMs: () => config.current.get('log.segment.delete.delay.ms'),
     onLogDirFailure: (directory, error) => {
       if (directory === metadataLogDir) onFatal(error);

@@ -9,9 +9,9 @@
  */
 
 import { randomUuid, StateError, sleep } from '@skarab/base';
-import { cleanerSettingsOf, type LogManager } from '@skarab/log';
+import { buildCleanerSettings, type LogManager } from '@skarab/log';
 import type { LocalReplica } from '@skarab/metadata';
-import { logSettingsOf } from '../config/log-settings.ts';
+import { buildLogSettings } from '../config/log-settings.ts';
 import type { LocalClient } from '../dispatch/local-client.ts';
 import { brokerRegistration } from '../lifecycle/broker-registration.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
@@ -180,13 +180,13 @@ export class BrokerServer {
     for (const topic of this.replicas.topics()) this.#components.replication.manager.onTopicConfigChanged(topic);
     this.#components.replication.onConfigChanged(changed);
     this.#components.tiering?.onConfigChanged();
-    this.logs.host.settings = logSettingsOf(this.#options.config.current);
+    this.logs.host.settings = buildLogSettings(this.#options.config.current);
     this.logs.directories.cordon(this.#options.config.current.cordonedLogDirs);
     if (changed.has('cordoned.log.dirs')) this.sendHeartbeat();
     if (changed.has('listeners')) void this.listeners.update();
     const concernsCleaner = [...changed].some((name) => name.startsWith('log.cleaner.'));
     if (concernsCleaner)
-      this.logs.cleaner?.updateSettings(cleanerSettingsOf((name) => this.#options.config.current.get(name)));
+      this.logs.cleaner?.updateSettings(buildCleanerSettings((name) => this.#options.config.current.get(name)));
   }
 
   /** Resolves once the metadata up to `offset` is visible to clients. */

@@ -11,7 +11,7 @@ import {
   tokenHmac,
 } from '@skarab/metadata';
 import { openRaftLog, type RaftTransport, raftLogDirectory } from '@skarab/raft';
-import { configSchemaOf } from '../config/config-schema.ts';
+import { buildConfigSchema } from '../config/config-schema.ts';
 import type { NodeEnvironment } from './node-environment.ts';
 
 interface NodeMetadataOptions extends NodeEnvironment {
@@ -55,7 +55,7 @@ export async function openNodeMetadata(options: NodeMetadataOptions): Promise<Me
     storage,
     directory: raftLogDirectory(config.metadataLogDir),
     bootstrap: readBootstrap(storage, config.metadataLogDir),
-    configSchema: configSchemaOf(options.config),
+    configSchema: buildConfigSchema(options.config),
     staticConfig: config.originals,
     topicDefaults: {
       numPartitions: config.get('num.partitions'),

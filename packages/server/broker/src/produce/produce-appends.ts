@@ -93,7 +93,7 @@ export class ProduceAppends {
     const running: Promise<unknown>[] = [];
     for (const topic of this.#request.topicData) {
       const name = this.#nameOf(topic);
-      if (topicErrorOf(context, name, 'never') !== ErrorCode.NONE) continue;
+      if (checkTopicAccess(context, name, 'never') !== ErrorCode.NONE) continue;
       for (const { index, records } of topic.partitionData) {
         const partition = replicas.get(name, index);
         if (partition?.isLeader !== true || !(records instanceof Uint8Array)) continue;
@@ -139,7 +139,7 @@ export class ProduceAppends {
   #appendTopic(topic: TopicProduceData): void {
     const usesIds = this.#context.apiVersion >= TOPIC_IDS_VERSION;
     const name = this.#nameOf(topic);
-    const topicError = topicErrorOf(this.#context, name);
+    const topicError = checkTopicAccess(this.#context, name);
     const response = this.#entryOf(name, usesIds ? topic.topicId : ZERO_UUID);
     for (const { index, records } of topic.partitionData) {
       const result = newPartitionProduceResponse({ index, baseOffset: -1n });
@@ -231,7 +231,7 @@ export class ProduceAppends {
 }
 
 /** Returns why the client cannot write to a topic, or NONE. `name` is empty for an unknown topic ID. */
-export function topicErrorOf(context: RequestContext, name: string, audit: Audit = 'always'): ErrorCode {
+export function checkTopicAccess(context: RequestContext, name: string, audit: Audit = 'always'): ErrorCode {
   if (context.apiVersion >= TOPIC_IDS_VERSION && name === '') return ErrorCode.UNKNOWN_TOPIC_ID;
   // The topic was created since the decisions were requested. Running again would append other batches twice.
   if (context.isRemotelyAuthorized && context.whenDecided('WRITE', 'TOPIC', () => [name]) !== undefined)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ReplicaView, replicaSelectorOf, selectRackAware } from './replica-selector.ts';
+import { type ReplicaView, createReplicaSelector, selectRackAware } from './replica-selector.ts';
 
 const leader = { brokerId: 1, rack: 'a', logEndOffset: 100, lagMs: 0 };
 
@@ -19,7 +19,7 @@ test('selects the most up-to-date follower in the rack of the consumer, else the
 });
 
 test('returns the selector for a class name, and throws for unsupported classes', () => {
-  assert.equal(replicaSelectorOf(null), undefined);
-  assert.equal(replicaSelectorOf('org.apache.kafka.common.replica.RackAwareReplicaSelector'), selectRackAware);
-  assert.throws(() => replicaSelectorOf('com.example.Mine'), { code: 'CONFIG' });
+  assert.equal(createReplicaSelector(null), undefined);
+  assert.equal(createReplicaSelector('org.apache.kafka.common.replica.RackAwareReplicaSelector'), selectRackAware);
+  assert.throws(() => createReplicaSelector('com.example.Mine'), { code: 'CONFIG' });
 });

@@ -32,7 +32,7 @@ export const selectRackAware: ReplicaSelector = (rack, leader, followers) => {
 const RACK_AWARE = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
 
 /** Returns the selector for a value of `replica.selector.class`, undefined if it is unset. Errors: ConfigError for unsupported classes. */
-export function replicaSelectorOf(className: string | null): ReplicaSelector | undefined {
+export function createReplicaSelector(className: string | null): ReplicaSelector | undefined {
   if (className === null || className === '') return undefined;
   if (className === RACK_AWARE) return selectRackAware;
   throw new ConfigError('replica.selector.class', className, `only ${RACK_AWARE} is supported`);

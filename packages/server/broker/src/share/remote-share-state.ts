@@ -24,7 +24,7 @@ import {
   readShareGroupStateSummaryApi,
   writeShareGroupStateApi,
 } from '@skarab/protocol';
-import { type ShareStateKey, shareStateRequestOf } from './share-state-request.ts';
+import { type ShareStateKey, buildShareStateRequest } from './share-state-request.ts';
 
 const apis: { readonly [K in ShareStateRequestKind]: Api<ShareStateRequest<K>, ShareStateResponse<K>> } = {
   initialize: initializeShareGroupStateApi,
@@ -118,7 +118,7 @@ function resultsIn<K extends ShareStateRequestKind>({
 function missingResult<K extends ShareStateRequestKind>(kind: K, request: StateRequest<K>): SharePartitionResult<K> {
   const response = refuseShareStateRequest(
     kind,
-    shareStateRequestOf(request, request.data),
+    buildShareStateRequest(request, request.data),
     ErrorCode.NETWORK_EXCEPTION,
   );
   return response.results[0]!.partitions[0]! as SharePartitionResult<K>;

@@ -21,7 +21,7 @@ import {
 import { ErrorCode } from '@skarab/protocol';
 import type { ShareCoordinatorHost } from '../coordinator/share-coordinator-host.ts';
 import type { RequestShareState } from './remote-share-state.ts';
-import { shareStateRequestOf } from './share-state-request.ts';
+import { buildShareStateRequest } from './share-state-request.ts';
 
 interface SharePersisterOptions {
   readonly nodeId: number;
@@ -140,7 +140,7 @@ export class SharePersister {
     data: SharePartitionRequest<K>,
   ): Promise<SharePartitionResult<K>> {
     const { nodeId, local, remote, leaderOf, logger } = this.#options;
-    const request = shareStateRequestOf(key, data);
+    const request = buildShareStateRequest(key, data);
     const fail = (errorCode: ErrorCode) => onlyResult(refuseShareStateRequest(kind, request, errorCode))!;
     try {
       const leader = leaderOf(local.partitionFor(key)) ?? -1;

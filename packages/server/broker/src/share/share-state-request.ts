@@ -10,7 +10,7 @@ export interface ShareStateKey {
   readonly topicId: Uuid;
 }
 
-export function shareStateRequestOf<K extends ShareStateRequestKind>(
+export function buildShareStateRequest<K extends ShareStateRequestKind>(
   { groupId, topicId }: ShareStateKey,
   data: SharePartitionRequest<K>,
 ): ShareStateRequest<K> {

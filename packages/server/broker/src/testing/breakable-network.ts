@@ -32,7 +32,7 @@ export class BreakableNetwork {
   }
 
   /** Returns the dialer for connections from the node `from`. */
-  dialerOf(from: number): Dialer {
+  createDialer(from: number): Dialer {
     return { dial: (address, events) => this.#dial(from, address, events) };
   }
 

@@ -93,7 +93,7 @@ export class ClusterBroker {
     const link = new ControllerLink(controller, source, latency);
     const config = new DynamicBrokerConfig(BrokerConfig.fromProperties(this.#properties()));
     const levelledLogger = LevelledLogger.over(logger.child({ broker: this.id }));
-    const dialer = network.dialerOf(this.id);
+    const dialer = network.createDialer(this.id);
     const server = await BrokerServer.create({
       clusterId,
       failedDirectories: new Map(),

@@ -7,7 +7,7 @@ import { LogHost } from '@skarab/log';
 import { formatDirectories, MetadataNode, readBootstrap } from '@skarab/metadata';
 import { openRaftLog, raftLogDirectory } from '@skarab/raft';
 import { MemoryStorage } from '@skarab/storage';
-import { configSchemaOf } from '../config/config-schema.ts';
+import { buildConfigSchema } from '../config/config-schema.ts';
 
 interface ClusterControllerOptions {
   readonly clusterId: string;
@@ -53,7 +53,7 @@ export async function startClusterController(options: ClusterControllerOptions):
     storage,
     directory: raftLogDirectory(DIRECTORY),
     bootstrap: readBootstrap(storage, DIRECTORY),
-    configSchema: configSchemaOf(config),
+    configSchema: buildConfigSchema(config),
     staticConfig: current.originals,
     topicDefaults: {
       numPartitions: current.get('num.partitions'),

@@ -14,7 +14,7 @@ import {
   RemoteLogManager,
   type SegmentStore,
   type StoreSettings,
-  storeSettingsOf,
+  parseStoreSettings,
   type TieringCluster,
   TieringCounts,
 } from '@skarab/tiered';
@@ -73,7 +73,7 @@ export class BrokerTiering {
       const reason = `brokers use ${REMOTE_LOG_METADATA_TOPIC} with their inter-broker listener and user, keep all its records, and never give up creating it`;
       logger.warn({ names: settings.unused }, `these configurations have no effect: ${reason}`);
     }
-    const ofStore = storeSettingsOf(current.originals, current.get('remote.log.storage.manager.impl.prefix'));
+    const ofStore = parseStoreSettings(current.originals, current.get('remote.log.storage.manager.impl.prefix'));
     // The cache on disk lies outside the log directories, and the storage of the node may know only those.
     const storage = options.storage.isOnDisk === true ? new DiskStorage() : options.storage;
     const store = await openSegmentStore(withIndexRetention(ofStore, current), { ...options, storage, logger });

@@ -11,7 +11,7 @@ export function clientOf({ cluster, clock, random }: Simulation): ClusterClient 
   return new ClusterClient({
     bootstrap: cluster.brokers.map(({ port }) => ({ host: '127.0.0.1', port })),
     clientId: 'test',
-    dialer: cluster.network.dialerOf(0),
+    dialer: cluster.network.createDialer(0),
     setupTimeout: { initialMs: SETUP_TIMEOUT_MS, maxMs: SETUP_TIMEOUT_MS },
     reconnect: BACKOFF,
     retry: BACKOFF,

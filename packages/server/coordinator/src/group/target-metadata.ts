@@ -18,7 +18,7 @@ export function isNextTargetDue({ timestampMs }: TargetMetadata, intervalMs: num
 }
 
 /** Returns the metadata that a record stores. `value` is null for a tombstone. */
-export function targetMetadataOf(
+export function computeTargetMetadata(
   value: { assignmentEpoch: number; assignmentTimestamp: bigint } | null,
 ): TargetMetadata {
   return value === null ? NO_TARGET : { epoch: value.assignmentEpoch, timestampMs: Number(value.assignmentTimestamp) };

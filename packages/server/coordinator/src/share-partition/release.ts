@@ -10,7 +10,7 @@ import { isTerminal, RecordState } from './record-state.ts';
 import { type InFlightRecords, type StateChange, stateChange } from './in-flight-records.ts';
 
 /** Starts releasing all records of a member. */
-export function releaseOf(inFlightRecords: InFlightRecords, memberId: string): StateChange[] {
+export function planRelease(inFlightRecords: InFlightRecords, memberId: string): StateChange[] {
   const changes: StateChange[] = [];
   for (const batch of inFlightRecords.batches) {
     if (batch.whole?.memberId === memberId) splitAtStart(inFlightRecords, batch);

@@ -19,7 +19,7 @@ import type { FetchedRecords } from './fetched-records.ts';
 import { type PersistedState, restoreLedger } from './persisted-state.ts';
 import { persisterProblem } from './persister-problem.ts';
 import { isTerminal, RecordState } from './record-state.ts';
-import { releaseExpired, releaseOf } from './release.ts';
+import { releaseExpired, planRelease } from './release.ts';
 import { InFlightRecords, type SharePartitionSettings, type StateChange } from './in-flight-records.ts';
 import type { ShareProblem } from './share-problem.ts';
 
@@ -170,7 +170,7 @@ export class SharePartition {
 
   /** Releases all records of a member that has left. */
   release(memberId: string, complete: ChangeCompletion): void {
-    this.#persist(releaseOf(this.#inFlightRecords, memberId), complete);
+    this.#persist(planRelease(this.#inFlightRecords, memberId), complete);
   }
 
   /** Called when the start of the partition's log moves. */

@@ -13,7 +13,7 @@ import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts';
 import { answered } from '../runtime/decision.ts';
 import type { RuntimeEffect } from '../runtime/effects.ts';
 import { earliest } from '../runtime/partition-context.ts';
-import { deleteStatesOf } from './deciders/delete-state.ts';
+import { deleteTopicStates } from './deciders/delete-state.ts';
 import { snapshotColdPartitions } from './deciders/snapshot-cold-partitions.ts';
 import type { StateResult } from './deciders/state-result.ts';
 import type { ShareRecord } from './records/share-record.ts';
@@ -169,7 +169,7 @@ export class ShareCoordinator extends Coordinator<ShareStateShard, ShareRecord, 
   /** Deletes the states of the topics in all shards. */
   onTopicsDeleted(topicIds: ReadonlySet<Uuid>, nowMs: number): void {
     for (const partition of this.runtime.partitions())
-      this.runtime.submit(partition, (shard) => deleteStatesOf(shard, topicIds), nowMs);
+      this.runtime.submit(partition, (shard) => deleteTopicStates(shard, topicIds), nowMs);
   }
 
   /** Must be called when the deadline returned by `nextDeadlineMs` is reached. */

@@ -119,7 +119,7 @@ export type AnyControllerCall = (
 ) => Promise<object>;
 
 /** Creates a controller whose methods are provided by `callOf`. */
-export function controllerOf(callOf: (name: ControllerMethodName) => AnyControllerCall): ControllerApi {
+export function createControllerApi(callOf: (name: ControllerMethodName) => AnyControllerCall): ControllerApi {
   const names = Object.keys(controllerMethods) as ControllerMethodName[];
   return Object.fromEntries(names.map((name) => [name, callOf(name)])) as unknown as ControllerApi;
 }

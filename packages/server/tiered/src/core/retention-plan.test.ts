@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { finishNow, randomUuid, seededRandom } from '@skarab/base';
 import { RemoteLog } from './remote-log.ts';
 import { type RemoteSegment, SegmentState } from './remote-segment.ts';
-import { garbageOf, type Leader, type RetainedLog, retainedFrom } from './retention-plan.ts';
+import { findGarbage, type Leader, type RetainedLog, retainedFrom } from './retention-plan.ts';
 import { SegmentTable } from './segment-table.ts';
 
 const random = seededRandom(1);
@@ -52,7 +52,7 @@ const LEADER: Leader = {
   isBeingCopied: () => false,
 };
 const garbage = (remote: RemoteLog, log: Partial<RetainedLog> = {}) =>
-  finishNow(garbageOf(remote, { ...LOG, ...log }, LEADER)).segments.map(({ id }) => id);
+  finishNow(findGarbage(remote, { ...LOG, ...log }, LEADER)).segments.map(({ id }) => id);
 
 const first = segment({ 0: 0 }, 10);
 const partlyLost = segment({ 0: 10, 1: 18 }, 20);

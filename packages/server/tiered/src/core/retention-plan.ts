@@ -82,7 +82,7 @@ function sizeOf({ segment, startOffset, nextOffset }: Piece): number {
 }
 
 /** Returns the segments that no replica needs. `log.logStartOffset` must be durable. */
-export function* garbageOf(remote: RemoteLog, log: RetainedLog, leader: Leader): Steps<RemoteGarbage> {
+export function* findGarbage(remote: RemoteLog, log: RetainedLog, leader: Leader): Steps<RemoteGarbage> {
   const garbage = { segments: [] as RemoteSegment[], count: 0, bytes: 0, storedBytes: 0 };
   let visited = 0;
   for (const segment of remote.table.all()) {

@@ -7,7 +7,7 @@ import { finishInTurns, randomUuid, type Uuid } from '@skarab/base';
 import type { ClosedSegment } from '@skarab/log';
 import type { RemoteLog } from '../core/remote-log.ts';
 import { type RemoteSegment, SegmentState } from '../core/remote-segment.ts';
-import { garbageOf, type RetainedLog, retainedFrom } from '../core/retention-plan.ts';
+import { findGarbage, type RetainedLog, retainedFrom } from '../core/retention-plan.ts';
 import type { TieredReplica, TieringEnvironment } from '../ports.ts';
 import { repeat } from './repeated-task.ts';
 import type { CopyAttempt, SegmentTransfers } from './segment-transfers.ts';
@@ -154,7 +154,7 @@ export class LeaderTasks {
       faulty: this.#partition.faulty,
       isBeingCopied: (id: Uuid) => id === this.#copying,
     };
-    const { segments, count, bytes, storedBytes } = await finishInTurns(garbageOf(remote, log, leader), clock);
+    const { segments, count, bytes, storedBytes } = await finishInTurns(findGarbage(remote, log, leader), clock);
     const computationMs = clock.monotonicMs() - startMs;
     Object.assign(this.status, { storedBytes, deleteLagSegments: count, deleteLagBytes: bytes, computationMs });
     if (count === 0) return false;

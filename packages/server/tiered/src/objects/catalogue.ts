@@ -6,7 +6,7 @@ import type { Bucket } from './bucket.ts';
 import { LoadingCache } from './cache/loading-cache.ts';
 import { decrypt, IV_SIZE, type KeyRing, TAG_SIZE } from './format/encryption.ts';
 import { decodeManifest, decodeSummary, INDEX_KINDS, MAX_MANIFEST_SIZE, type Manifest } from './format/manifest.ts';
-import { type ObjectKeys, objectKeysOf } from './format/object-keys.ts';
+import { type ObjectKeys, buildObjectKeys } from './format/object-keys.ts';
 import { checksumOf } from './format/pieces.ts';
 import type { IndexKind, NamedSegment, SegmentSummary, StoredSegment, StoreStats } from './segment-store.ts';
 import type { StoreSettings } from './settings/read-properties.ts';
@@ -82,7 +82,7 @@ export class Catalogue {
   }
 
   summaryOf(segment: NamedSegment): Promise<SegmentSummary> {
-    const keys = objectKeysOf({ ...segment, size: 0, customMetadata: null }, this.#prefix);
+    const keys = buildObjectKeys({ ...segment, size: 0, customMetadata: null }, this.#prefix);
     return this.#manifestLoads.run(() =>
       this.#readManifest(keys, (bytes) => decodeSummary(bytes, segment.startOffset)),
     );
@@ -126,7 +126,7 @@ export class Catalogue {
   }
 
   async #loadManifest(segment: StoredSegment): Promise<OpenSegment> {
-    const keys = objectKeysOf(segment, this.#prefix);
+    const keys = buildObjectKeys(segment, this.#prefix);
     return this.#readManifest(keys, (bytes) => ({
       id: segment.id,
       keys,

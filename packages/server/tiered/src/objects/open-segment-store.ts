@@ -6,14 +6,14 @@ import type { Storage } from '@skarab/storage';
 import { Bucket } from './bucket.ts';
 import { Catalogue } from './catalogue.ts';
 import { KeyRing } from './format/encryption.ts';
-import { directoryOf, MANIFEST_SUFFIX, objectKeysOf, segmentOfKey } from './format/object-keys.ts';
+import { directoryOf, MANIFEST_SUFFIX, buildObjectKeys, segmentOfKey } from './format/object-keys.ts';
 import { openObjectStore } from './open-object-store.ts';
 import { SegmentReader } from './segment-reader.ts';
 import type { CacheStats, SegmentObject, SegmentStore, StoredSegment, StoreStats } from './segment-store.ts';
 import { SegmentWriter } from './segment-writer.ts';
 import type { StoreSettings } from './settings/read-properties.ts';
 
-export { type StoreSettings, storeSettingsOf } from './settings/read-properties.ts';
+export { type StoreSettings, parseStoreSettings } from './settings/read-properties.ts';
 
 const PROBE = 'skarab-check-';
 
@@ -31,7 +31,7 @@ export interface SegmentStoreContext {
  * Logs the notes of the settings. Does not contact the store. Errors: `ConfigError` for a file of keys or a directory of the cache that cannot be used.
  *
  * @example
- * const store = await openSegmentStore(storeSettingsOf(new Map([['url', 's3://bucket/prefix']])), context);
+ * const store = await openSegmentStore(parseStoreSettings(new Map([['url', 's3://bucket/prefix']])), context);
  * await store.check(signal);
  */
 export async function openSegmentStore(settings: StoreSettings, context: SegmentStoreContext): Promise<SegmentStore> {
@@ -51,7 +51,7 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
   const writer = new SegmentWriter(settings, bucket, keyRing, clock);
   const masked = <Result>(call: Promise<Result>): Promise<Result> =>
     settings.masksPrefix && prefix !== '' ? withoutPrefix(call, prefix) : call;
-  const keysOf = (segment: StoredSegment): string[] => Object.values(objectKeysOf(segment, prefix));
+  const keysOf = (segment: StoredSegment): string[] => Object.values(buildObjectKeys(segment, prefix));
   const forget = (segment: StoredSegment): void => {
     catalogue.forget(segment);
     reader.forget(segment);

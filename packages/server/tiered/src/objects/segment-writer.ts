@@ -14,7 +14,7 @@ import {
   MAX_CHUNK_COUNT,
   MAX_INDEX_SIZE,
 } from './format/manifest.ts';
-import { customMetadataOf, objectKeysOf } from './format/object-keys.ts';
+import { buildCustomMetadata, buildObjectKeys } from './format/object-keys.ts';
 import { checksumOf, PAGE_SIZE } from './format/pieces.ts';
 import { compressed } from './format/zstd.ts';
 import type { CopyOptions, IndexKind, SegmentFiles, SegmentSummary, StoredSegment } from './segment-store.ts';
@@ -74,7 +74,7 @@ export class SegmentWriter {
   ): Promise<Uint8Array | null> {
     const { prefix, chunkSize, compresses, hasHeuristic, encrypts, keyPairId, customFields } = this.#settings;
     const { signal } = options;
-    const keys = objectKeysOf(segment, prefix);
+    const keys = buildObjectKeys(segment, prefix);
     const isCompressed = compresses && !(hasHeuristic && (await beginsCompressed(log)));
     const dataKey = encrypts ? this.#keyRing.newKey(keyPairId!) : undefined;
     // A copy that could not be read must not count as finished.
@@ -102,7 +102,7 @@ export class SegmentWriter {
       indexes: places,
     });
     size += await this.#bucket.put(keys.manifest, [manifest], signal);
-    return customMetadataOf(segment, customFields, prefix, size);
+    return buildCustomMetadata(segment, customFields, prefix, size);
   }
 
   async *#blocksOf(upload: Upload): AsyncGenerator<Uint8Array> {

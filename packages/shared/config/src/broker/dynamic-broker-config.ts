@@ -6,7 +6,7 @@
  * because stored configurations have passed them, or were set before this start. Source: DynamicBrokerConfig.
  */
 import { ConfigError } from '@skarab/base';
-import { type ConfigProblem, configProblemOf, invalidRequest } from '../config-problem.ts';
+import { type ConfigProblem, catchConfigProblem, invalidRequest } from '../config-problem.ts';
 import { formatValue } from '../config-value.ts';
 import { type ConfigProviderFactory, withResolvedVariables } from '../config-variables.ts';
 import { BrokerConfig } from './broker-config.ts';
@@ -117,12 +117,12 @@ export class DynamicBrokerConfig {
       const fault = this.#check(next) ?? reconfigurationFault(this.#current, next);
       if (fault !== undefined) throw ruleError('', reconfigurationMessage(fault));
     };
-    return configProblemOf(() => this.#tryLayer(configs, perBroker, check), invalidRequest);
+    return catchConfigProblem(() => this.#tryLayer(configs, perBroker, check), invalidRequest);
   }
 
   /** Returns a problem if one of `names`, which an alteration sets in the valid layer `configs`, is a restriction without effect. */
   validateRestrictions(configs: Configs, perBroker: boolean, names: readonly string[]): ConfigProblem | undefined {
-    return configProblemOf(() =>
+    return catchConfigProblem(() =>
       this.#tryLayer(configs, perBroker, (next) => checkAlteredRestrictions(next, names, perBroker)),
     );
   }

@@ -3,7 +3,7 @@
  * it, and is then more open than its operator thinks.
  */
 import { ConfigError, nearest } from '@skarab/base';
-import { type ConfigProblem, configProblemOf } from '../config-problem.ts';
+import { type ConfigProblem, catchConfigProblem } from '../config-problem.ts';
 import { misspelledName } from '../misspelled-name.ts';
 import { brokerConfigDef } from '../resource-defs.ts';
 import { ignoredAuthentication } from './ignored-authentication.ts';
@@ -106,7 +106,7 @@ export function checkAlteredRestrictions(next: ParsedBrokerConfig, names: readon
 
 /** Checks what a controller can check of a broker's configuration, whose listeners it does not know. */
 export function validateRestrictionNames(names: readonly string[]): ConfigProblem | undefined {
-  return configProblemOf(() => {
+  return catchConfigProblem(() => {
     for (const name of names) checkSpelling(name, meantName(name, [], new Map()));
   });
 }

@@ -7,7 +7,7 @@ import { JavaPattern } from '@skarab/base/java-regex';
 import { ruleError } from '../broker/requirement.ts';
 import {
   type ConfigProblem,
-  configProblemOf,
+  catchConfigProblem,
   invalidRequest,
   isConfigProblem,
   withoutNulls,
@@ -52,7 +52,7 @@ export function validateClientMetricsConfigs(
   for (const name of configs.keys()) {
     if (!clientMetricsConfigDef.has(name)) return invalidRequest(`Unknown client metrics configuration: ${name}`);
   }
-  const malformed = configProblemOf(() => void clientMetricsConfigDef.parse(configs));
+  const malformed = catchConfigProblem(() => void clientMetricsConfigDef.parse(configs));
   if (malformed !== undefined) return malformed;
   const values = clientMetricsConfigDef.parse(configs);
   const intervalMs = Number(values.get('interval.ms'));
@@ -62,7 +62,7 @@ export function validateClientMetricsConfigs(
     );
   }
   const match = values.get('match');
-  return configProblemOf(() => {
+  return catchConfigProblem(() => {
     for (const pattern of Array.isArray(match) ? match : []) parsePattern(pattern);
   });
 }

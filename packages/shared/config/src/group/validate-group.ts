@@ -7,7 +7,7 @@ import type { BrokerConfig } from '../broker/broker-config.ts';
 import { requireKnown, ruleError } from '../broker/requirement.ts';
 import {
   type ConfigProblem,
-  configProblemOf,
+  catchConfigProblem,
   invalidRequest,
   isConfigProblem,
   withoutNulls,
@@ -27,7 +27,7 @@ export function validateGroupConfigs(
   if (groupId === '') return invalidRequest('Default group resources are not allowed.');
   const configs = withoutNulls(overrides, 'group');
   if (isConfigProblem(configs)) return configs;
-  return configProblemOf(() => {
+  return catchConfigProblem(() => {
     requireKnown(groupConfigDef, 'group', configs.keys());
     const values = groupValues(configs, broker);
     for (const bounds of groupBounds) {

@@ -60,7 +60,7 @@ export interface LogConfig {
 }
 
 /** Returns the configuration of logs from the values of a topic. */
-export function logConfigOf(values: ConfigValues<TopicConfigValues>): LogConfig {
+export function buildLogConfig(values: ConfigValues<TopicConfigValues>): LogConfig {
   const cleanupPolicy = values.get('cleanup.policy');
   const compressionType = values.get('compression.type') as BrokerCompressionType;
   const isTiered = values.get('remote.storage.enable');
@@ -103,7 +103,7 @@ export function logConfigOf(values: ConfigValues<TopicConfigValues>): LogConfig 
 
 /** Parses the configurations of a topic that apply to logs, with Kafka's defaults for the others. Errors: `ConfigError`. */
 export function parseLogConfig(texts: Readonly<Record<string, string>> = {}): LogConfig {
-  return logConfigOf(new ConfigValues(topicConfigDef.parse(new Map(Object.entries(texts)))));
+  return buildLogConfig(new ConfigValues(topicConfigDef.parse(new Map(Object.entries(texts)))));
 }
 
 /** Kafka's defaults. */

@@ -8,7 +8,7 @@ import { ConfigValues } from '../config-values.ts';
 import type { TopicConfigValues } from '../generated/topic-configs.ts';
 import { topicConfigDef } from '../resource-defs.ts';
 import { parseThrottledReplicas, type ThrottledReplica } from '../throttled-replicas.ts';
-import { type LogConfig, logConfigOf } from './log-config.ts';
+import { type LogConfig, buildLogConfig } from './log-config.ts';
 import { topicDefaults } from './topic-defaults.ts';
 
 export interface TopicConfig extends LogConfig {
@@ -29,7 +29,7 @@ export type ThrottledReplicas = '*' | readonly ThrottledReplica[];
 export function resolveTopicConfig(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): TopicConfig {
   const values = topicValues(overrides, broker);
   return {
-    ...logConfigOf(values),
+    ...buildLogConfig(values),
     minInsyncReplicas: values.get('min.insync.replicas'),
     leaderThrottledReplicas: parseThrottledReplicas(values.get('leader.replication.throttled.replicas')) ?? [],
     followerThrottledReplicas: parseThrottledReplicas(values.get('follower.replication.throttled.replicas')) ?? [],

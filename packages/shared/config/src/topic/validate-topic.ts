@@ -5,7 +5,7 @@
  */
 import type { BrokerConfig } from '../broker/broker-config.ts';
 import { requireKnown, ruleError } from '../broker/requirement.ts';
-import { type ConfigProblem, configProblemOf, isConfigProblem, withoutNulls } from '../config-problem.ts';
+import { type ConfigProblem, catchConfigProblem, isConfigProblem, withoutNulls } from '../config-problem.ts';
 import type { ConfigValues } from '../config-values.ts';
 import type { TopicConfigValues } from '../generated/topic-configs.ts';
 import { topicConfigDef } from '../resource-defs.ts';
@@ -24,7 +24,7 @@ export function validateTopicConfigs(
 ): ConfigProblem | undefined {
   const configs = withoutNulls(overrides, 'topic');
   if (isConfigProblem(configs)) return configs;
-  return configProblemOf(() => {
+  return catchConfigProblem(() => {
     requireKnown(topicConfigDef, 'topic', configs.keys());
     const values = topicValues(configs, broker);
     checkCompactionLags(values);

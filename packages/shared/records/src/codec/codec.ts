@@ -20,18 +20,18 @@ export function compress(type: CompressionType, bytes: Uint8Array, level?: numbe
     case 'none':
       return bytes;
     case 'gzip':
-      return gzip(bytes, levelOf(type, level));
+      return gzip(bytes, checkedLevel(type, level));
     case 'snappy':
       return snappyCompress(bytes);
     case 'lz4':
-      return lz4Compress(bytes, levelOf(type, level));
+      return lz4Compress(bytes, checkedLevel(type, level));
     case 'zstd':
-      return zstdCompress(bytes, levelOf(type, level));
+      return zstdCompress(bytes, checkedLevel(type, level));
   }
 }
 
 /** Validates a level; undefined selects the default. */
-export function levelOf(type: 'gzip' | 'lz4' | 'zstd', level: number | undefined): number {
+export function checkedLevel(type: 'gzip' | 'lz4' | 'zstd', level: number | undefined): number {
   const levels = compressionLevels[type]!;
   if (level === undefined || level === levels.default) return levels.default;
   assert(level >= levels.min && level <= levels.max, `${type} has no level ${level}`);

@@ -4,7 +4,7 @@
 import { Buffer } from 'node:buffer';
 import { promisify } from 'node:util';
 import type { BatchBuilder } from '../batch-builder.ts';
-import { compress, levelOf } from '../codec/codec.ts';
+import { compress, checkedLevel } from '../codec/codec.ts';
 import { zlib } from '../codec/node-zlib.ts';
 import { zstdCompressOptions } from '../codec/zstd.ts';
 import type { CompressionType } from '../compression-type.ts';
@@ -31,9 +31,9 @@ async function compressed(
   }
   // Most output then fits into one chunk.
   const chunkSize = bytes.length / 2;
-  if (type === 'gzip') return promisify(zlib().gzip)(bytes, { level: levelOf(type, level), chunkSize });
+  if (type === 'gzip') return promisify(zlib().gzip)(bytes, { level: checkedLevel(type, level), chunkSize });
   if (type === 'zstd')
-    return promisify(zlib().zstdCompress)(bytes, { ...zstdCompressOptions(levelOf(type, level)), chunkSize });
+    return promisify(zlib().zstdCompress)(bytes, { ...zstdCompressOptions(checkedLevel(type, level)), chunkSize });
   const packed: Uint8Array[] = [];
   for await (const piece of compressPieces(type, pacedPieces(bytes, pause), level)) packed.push(piece);
   return Buffer.concat(packed);

@@ -10,7 +10,7 @@
 import { Buffer } from 'node:buffer';
 import { pipeline, type Transform } from 'node:stream';
 import { CorruptDataError } from '@skarab/base';
-import { compress, levelOf } from '../codec/codec.ts';
+import { compress, checkedLevel } from '../codec/codec.ts';
 import { LZ4_FRAME_END_SIZE, LZ4_FRAME_HEADER_SIZE, lz4Blocks } from '../codec/lz4.ts';
 import { MAX_BLOCK_SIZE } from '../codec/match-plan.ts';
 import { zlib } from '../codec/node-zlib.ts';
@@ -64,13 +64,13 @@ export function compressPieces(
     case 'none':
       return pieces;
     case 'gzip':
-      return piped(pieces, zlib().createGzip({ level: levelOf(type, level), chunkSize: PIECE_BYTES }));
+      return piped(pieces, zlib().createGzip({ level: checkedLevel(type, level), chunkSize: PIECE_BYTES }));
     case 'snappy':
       return compressBlocks(type, pieces, level, SNAPPY_STREAM_HEADER_SIZE, 0);
     case 'lz4':
       return compressBlocks(type, pieces, level, LZ4_FRAME_HEADER_SIZE, LZ4_FRAME_END_SIZE);
     case 'zstd': {
-      const options = zstdCompressOptions(levelOf(type, level));
+      const options = zstdCompressOptions(checkedLevel(type, level));
       return piped(pieces, zlib().createZstdCompress({ ...options, chunkSize: PIECE_BYTES }));
     }
   }

@@ -34,11 +34,11 @@ export function isTrustedChain(chain: readonly X509Certificate[], trusted: reado
   );
 }
 
-export function certificateOf(der: Buffer): X509Certificate {
+export function parseCertificate(der: Buffer): X509Certificate {
   return new (crypto().X509Certificate)(der);
 }
 
 /** `pkcs8`: a PrivateKeyInfo. */
-export function privateKeyOf(pkcs8: Buffer): KeyObject {
+export function parsePrivateKey(pkcs8: Buffer): KeyObject {
   return crypto().createPrivateKey({ key: pkcs8, format: 'der', type: 'pkcs8' });
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { getCiphers } from 'node:tls';
-import { openSslNameOf } from './cipher-suites.ts';
+import { toOpenSslName } from './cipher-suites.ts';
 
 test('translates the names of cipher suites to those of OpenSSL', () => {
   const names = {
@@ -16,7 +16,7 @@ test('translates the names of cipher suites to those of OpenSSL', () => {
   };
   const available = new Set(getCiphers());
   for (const [name, expected] of Object.entries(names)) {
-    assert.equal(openSslNameOf(name), expected);
+    assert.equal(toOpenSslName(name), expected);
     assert.ok(available.has(expected.toLowerCase()), expected);
   }
 });

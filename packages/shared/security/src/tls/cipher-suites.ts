@@ -3,7 +3,7 @@
  */
 
 /** Returns OpenSSL's name, e.g. ECDHE-RSA-AES128-GCM-SHA256 for TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256. Those of TLS 1.3 have only one name. */
-export function openSslNameOf(suite: string): string {
+export function toOpenSslName(suite: string): string {
   if (!suite.includes('_WITH_')) return suite;
   return suite
     .replace(/^(TLS|SSL)_/, '')

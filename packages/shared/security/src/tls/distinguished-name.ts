@@ -4,7 +4,7 @@
  * Source: X500Principal.getName(), RFC 2253.
  */
 import type { X509Certificate } from 'node:crypto';
-import { DerTag, type DerValue, elementsOf, objectIdOf, readDer } from '../core/der/reader.ts';
+import { DerTag, type DerValue, readElements, readObjectId, readDer } from '../core/der/reader.ts';
 
 /** Java writes all other attributes by their numbers, and their values in hexadecimal. */
 const keywords: Readonly<Record<string, string>> = {
@@ -30,21 +30,21 @@ const textTags: ReadonlySet<number> = new Set([
 const EXPLICIT_VERSION = 0xa0;
 
 export function subjectOf({ raw }: X509Certificate): string {
-  const fields = elementsOf(elementsOf(readDer(raw))[0]);
+  const fields = readElements(readElements(readDer(raw))[0]);
   return formatName(fields[fields[0]?.tag === EXPLICIT_VERSION ? 5 : 4]);
 }
 
 /** Returns the text of an X.501 name. */
 export function formatName(name: DerValue | undefined): string {
-  return elementsOf(name)
+  return readElements(name)
     .reverse()
-    .map((relativeName) => elementsOf(relativeName).map(formatAttribute).join('+'))
+    .map((relativeName) => readElements(relativeName).map(formatAttribute).join('+'))
     .join(',');
 }
 
 function formatAttribute(attribute: DerValue | undefined): string {
-  const [type, value] = elementsOf(attribute);
-  const id = objectIdOf(type);
+  const [type, value] = readElements(attribute);
+  const id = readObjectId(type);
   const keyword = keywords[id];
   if (value === undefined) return `${keyword ?? id}=`;
   if (keyword === undefined || !textTags.has(value.tag)) return `${keyword ?? id}=#${value.bytes.toString('hex')}`;

@@ -6,8 +6,8 @@ import { Buffer } from 'node:buffer';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { CorruptDataError, crypto } from '@skarab/base';
 import { ByteCursor } from '../byte-cursor.ts';
-import { elementsOf, octetsOf, readDer } from '../core/der/reader.ts';
-import { type CertificateStore, certificateOf, type KeyEntry, privateKeyOf } from './certificate-store.ts';
+import { readElements, readOctets, readDer } from '../core/der/reader.ts';
+import { type CertificateStore, parseCertificate, type KeyEntry, parsePrivateKey } from './certificate-store.ts';
 import { StorePasswordError, utf16PasswordOf } from './store-encryption.ts';
 
 const MAGIC = 0xfeedfeed;
@@ -32,7 +32,7 @@ export function readJks(
   const version = int32();
   const certificate = (): X509Certificate => {
     if (version === 2) cursor.counted(2); // the type, which is always X.509
-    return certificateOf(cursor.counted(4));
+    return parseCertificate(cursor.counted(4));
   };
   const keys: KeyEntry[] = [];
   const trusted: X509Certificate[] = [];
@@ -43,7 +43,7 @@ export function readJks(
     if (tag === TRUSTED_CERTIFICATE) trusted.push(certificate());
     else if (tag === KEY_ENTRY) {
       const protectedKey = cursor.counted(4);
-      const privateKey = (): KeyObject => privateKeyOf(decryptKey(protectedKey, keyPassword ?? ''));
+      const privateKey = (): KeyObject => parsePrivateKey(decryptKey(protectedKey, keyPassword ?? ''));
       keys.push({ alias, privateKey, chain: Array.from({ length: int32() }, certificate) });
     } else throw new CorruptDataError(`unknown entry ${tag} in a JKS store`);
   }
@@ -58,7 +58,7 @@ function checkDigest(bytes: Buffer, password: string): void {
 
 /** The key is combined with a stream of digests, each of the password and the digest before it. Source: sun.security.provider.KeyProtector. */
 function decryptKey(protectedKey: Buffer, password: string): Buffer {
-  const content = octetsOf(elementsOf(readDer(protectedKey))[1]);
+  const content = readOctets(readElements(readDer(protectedKey))[1]);
   const secret = utf16PasswordOf(password);
   let stream = content.subarray(0, DIGEST_BYTES);
   const key = Buffer.from(content.subarray(DIGEST_BYTES, -DIGEST_BYTES));

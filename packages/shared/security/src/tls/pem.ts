@@ -5,7 +5,7 @@
 import { Buffer } from 'node:buffer';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { crypto } from '@skarab/base';
-import { certificateOf } from './certificate-store.ts';
+import { parseCertificate } from './certificate-store.ts';
 
 interface PemBlock {
   /** Such as `CERTIFICATE`. */
@@ -19,7 +19,7 @@ const parameterLine = /^.*:.*$/gm;
 /** Returns the certificates in their order. Errors: those of node:crypto for invalid ones. */
 export function certificatesIn(text: string): X509Certificate[] {
   return blocksOf(text).flatMap(({ label, content }) =>
-    label.endsWith('CERTIFICATE') ? [certificateOf(content)] : [],
+    label.endsWith('CERTIFICATE') ? [parseCertificate(content)] : [],
   );
 }
 

@@ -6,8 +6,8 @@
 import { Buffer } from 'node:buffer';
 import type { X509Certificate } from 'node:crypto';
 import { CorruptDataError } from '@skarab/base';
-import { type DerValue, elementsOf, objectIdOf, octetsOf, readDer } from '../core/der/reader.ts';
-import { type CertificateStore, certificateOf, privateKeyOf } from './certificate-store.ts';
+import { type DerValue, readElements, readObjectId, readOctets, readDer } from '../core/der/reader.ts';
+import { type CertificateStore, parseCertificate, parsePrivateKey } from './certificate-store.ts';
 import { checkMac, decryptWithPassword, StorePasswordError } from './store-encryption.ts';
 
 export const DATA = '1.2.840.113549.1.7.1';
@@ -34,14 +34,14 @@ export function readPkcs12(
   password: string | undefined,
   keyPassword: string | undefined,
 ): CertificateStore {
-  const [, authenticated, macData] = elementsOf(readDer(bytes));
-  const content = octetsOf(contentOf(authenticated).content);
+  const [, authenticated, macData] = readElements(readDer(bytes));
+  const content = readOctets(contentOf(authenticated).content);
   if (macData !== undefined && password !== undefined) checkMac(macData, content, password);
-  const bags = elementsOf(readDer(content)).flatMap((part) => bagsOf(part, password));
+  const bags = readElements(readDer(content)).flatMap((part) => bagsOf(part, password));
   const certificates = bags
     .filter(({ type }) => type === CERTIFICATE_BAG)
     .map(({ value, attributes }) => ({
-      certificate: certificateOf(octetsOf(firstOf(elementsOf(value)[1]))),
+      certificate: parseCertificate(readOctets(firstOf(readElements(value)[1]))),
       keyId: attributes.get(LOCAL_KEY_ID)?.content,
       isTrusted: attributes.has(TRUSTED_KEY_USAGE),
     }));
@@ -54,7 +54,7 @@ export function readPkcs12(
       return {
         // Java numbers entries without a name.
         alias: nameOf(attributes.get(FRIENDLY_NAME)) || String(index + 1),
-        privateKey: () => privateKeyOf(type === KEY_BAG ? value.bytes : decryptKey(value, keyPassword)),
+        privateKey: () => parsePrivateKey(type === KEY_BAG ? value.bytes : decryptKey(value, keyPassword)),
         chain: own === undefined ? [] : chainOf(own.certificate, known),
       };
     });
@@ -63,41 +63,41 @@ export function readPkcs12(
 
 function bagsOf(part: DerValue | undefined, password: string | undefined): Bag[] {
   const { type, content } = contentOf(part);
-  if (type === DATA) return readBags(octetsOf(content));
+  if (type === DATA) return readBags(readOctets(content));
   if (type !== ENCRYPTED_DATA) throw new CorruptDataError(`unsupported content ${type} in a PKCS #12 store`);
   if (password === undefined) throw new StorePasswordError();
-  const [, algorithm, encrypted] = elementsOf(elementsOf(content)[1]);
-  return readBags(decryptWithPassword(algorithm, octetsOf(encrypted), password));
+  const [, algorithm, encrypted] = readElements(readElements(content)[1]);
+  return readBags(decryptWithPassword(algorithm, readOctets(encrypted), password));
 }
 
 function readBags(safeContents: Buffer): Bag[] {
-  return elementsOf(readDer(safeContents)).flatMap((bag) => {
-    const [type, value, attributes] = elementsOf(bag);
-    const id = objectIdOf(type);
+  return readElements(readDer(safeContents)).flatMap((bag) => {
+    const [type, value, attributes] = readElements(bag);
+    const id = readObjectId(type);
     const inner = firstOf(value);
     if (inner === undefined) throw new CorruptDataError('empty entry in a PKCS #12 store');
     if (id === NESTED_BAGS) return readBags(inner.bytes);
-    const named = elementsOf(attributes).map((attribute): [string, DerValue | undefined] => {
-      const [name, values] = elementsOf(attribute);
-      return [objectIdOf(name), firstOf(values)];
+    const named = readElements(attributes).map((attribute): [string, DerValue | undefined] => {
+      const [name, values] = readElements(attribute);
+      return [readObjectId(name), firstOf(values)];
     });
     return [{ type: id, value: inner, attributes: new Map(named) }];
   });
 }
 
 function contentOf(info: DerValue | undefined): { type: string; content: DerValue | undefined } {
-  const [type, content] = elementsOf(info);
-  return { type: objectIdOf(type), content: firstOf(content) };
+  const [type, content] = readElements(info);
+  return { type: readObjectId(type), content: firstOf(content) };
 }
 
 function firstOf(value: DerValue | undefined): DerValue | undefined {
-  return elementsOf(value)[0];
+  return readElements(value)[0];
 }
 
 function decryptKey(value: DerValue, password: string | undefined): Buffer {
   if (password === undefined) throw new StorePasswordError();
-  const [algorithm, encrypted] = elementsOf(value);
-  return decryptWithPassword(algorithm, octetsOf(encrypted), password);
+  const [algorithm, encrypted] = readElements(value);
+  return decryptWithPassword(algorithm, readOctets(encrypted), password);
 }
 
 /** Returns the certificate, its issuer, the issuer of that, and so on, as far as the store has them. */

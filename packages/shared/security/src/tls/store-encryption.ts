@@ -3,7 +3,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, crypto } from '@skarab/base';
-import { DerTag, type DerValue, elementsOf, integerOf, objectIdOf, octetsOf } from '../core/der/reader.ts';
+import { DerTag, type DerValue, readElements, readInteger, readObjectId, readOctets } from '../core/der/reader.ts';
 import { decryptRc2Cbc } from './rc2.ts';
 
 /** The password of a store is wrong. */
@@ -49,14 +49,14 @@ const MAX_ITERATIONS = 5_000_000;
 
 /** Decrypts by an AlgorithmIdentifier. Errors: StorePasswordError, CorruptDataError. */
 export function decryptWithPassword(algorithm: DerValue | undefined, encrypted: Buffer, password: string): Buffer {
-  const [id, parameters] = elementsOf(algorithm);
-  const name = objectIdOf(id);
+  const [id, parameters] = readElements(algorithm);
+  const name = readObjectId(id);
   if (name === PBES2) return decryptPbes2(parameters, encrypted, password);
   const scheme = pkcs12Ciphers[name];
   if (scheme === undefined) throw new CorruptDataError(`unsupported encryption ${name}`);
-  const [salt, count] = elementsOf(parameters);
+  const [salt, count] = readElements(parameters);
   const derive = (purpose: number, length: number): Buffer =>
-    derivePkcs12('sha1', password, octetsOf(salt), iterationsOf(count), purpose, length);
+    derivePkcs12('sha1', password, readOctets(salt), iterationsOf(count), purpose, length);
   const key = derive(Purpose.KEY, scheme.keyBytes);
   const iv = derive(Purpose.IV, 8);
   if (scheme.cipher === 'des-ede3-cbc') return decipher(scheme.cipher, key, iv, encrypted);
@@ -67,19 +67,19 @@ export function decryptWithPassword(algorithm: DerValue | undefined, encrypted: 
 
 /** Checks the MacData of a store. Errors: StorePasswordError, CorruptDataError. */
 export function checkMac(macData: DerValue, content: Buffer, password: string): void {
-  const [digestInfo, salt, count] = elementsOf(macData);
-  const [algorithm, expected] = elementsOf(digestInfo);
-  const id = objectIdOf(elementsOf(algorithm)[0]);
+  const [digestInfo, salt, count] = readElements(macData);
+  const [algorithm, expected] = readElements(digestInfo);
+  const id = readObjectId(readElements(algorithm)[0]);
   const digest = digests[id];
   if (digest === undefined) throw new CorruptDataError(`unsupported message authentication ${id}`);
-  const mac = octetsOf(expected);
+  const mac = readOctets(expected);
   const iterations = count === undefined ? 1 : iterationsOf(count);
-  const actual = macOf(content, password, { digest, salt: octetsOf(salt), iterations, length: mac.length });
+  const actual = computeMac(content, password, { digest, salt: readOctets(salt), iterations, length: mac.length });
   if (!actual.equals(mac)) throw new StorePasswordError();
 }
 
 /** Returns the code that shows that a store is unchanged. `length` is that of the digest, in bytes. */
-export function macOf(
+export function computeMac(
   content: Buffer,
   password: string,
   { digest, salt, iterations, length }: { digest: string; salt: Buffer; iterations: number; length: number },
@@ -94,16 +94,16 @@ export function utf16PasswordOf(password: string): Buffer {
 }
 
 function decryptPbes2(parameters: DerValue | undefined, encrypted: Buffer, password: string): Buffer {
-  const [derivation, encryption] = elementsOf(parameters);
-  const [salt, count, ...rest] = elementsOf(elementsOf(derivation)[1]);
-  const [cipherId, iv] = elementsOf(encryption);
-  const cipher = ciphers[objectIdOf(cipherId)];
+  const [derivation, encryption] = readElements(parameters);
+  const [salt, count, ...rest] = readElements(readElements(derivation)[1]);
+  const [cipherId, iv] = readElements(encryption);
+  const cipher = ciphers[readObjectId(cipherId)];
   const prf = rest.find((one) => one?.tag === DerTag.SEQUENCE);
-  const digest = prf === undefined ? 'sha1' : pseudoRandomFunctions[objectIdOf(elementsOf(prf)[0])];
+  const digest = prf === undefined ? 'sha1' : pseudoRandomFunctions[readObjectId(readElements(prf)[0])];
   if (cipher === undefined || digest === undefined)
-    throw new CorruptDataError(`unsupported encryption ${objectIdOf(cipherId)}`);
-  const key = crypto().pbkdf2Sync(password, octetsOf(salt), iterationsOf(count), cipher.keyBytes, digest);
-  return decipher(cipher.name, key, octetsOf(iv), encrypted);
+    throw new CorruptDataError(`unsupported encryption ${readObjectId(cipherId)}`);
+  const key = crypto().pbkdf2Sync(password, readOctets(salt), iterationsOf(count), cipher.keyBytes, digest);
+  return decipher(cipher.name, key, readOctets(iv), encrypted);
 }
 
 function decipher(name: string, key: Buffer, iv: Buffer, encrypted: Buffer): Buffer {
@@ -116,7 +116,7 @@ function decipher(name: string, key: Buffer, iv: Buffer, encrypted: Buffer): Buf
 }
 
 function iterationsOf(count: DerValue | undefined): number {
-  const iterations = integerOf(count);
+  const iterations = readInteger(count);
   if (iterations < 1 || iterations > MAX_ITERATIONS)
     throw new CorruptDataError(`${iterations} iterations, ${MAX_ITERATIONS} are the limit`);
   return iterations;

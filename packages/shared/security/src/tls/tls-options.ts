@@ -8,7 +8,7 @@ import type { KeyObject, X509Certificate } from 'node:crypto';
 import type { SecureContext, SecureContextOptions, SecureVersion, TlsOptions } from 'node:tls';
 import { ConfigError, crypto } from '@skarab/base';
 import { type CertificateStore, isTrustedChain, type KeyEntry } from './certificate-store.ts';
-import { openSslNameOf } from './cipher-suites.ts';
+import { toOpenSslName } from './cipher-suites.ts';
 import { type FileReader, loadKeyStore, loadTrustStore, type SslConfigs } from './ssl-stores.ts';
 
 /** Java, too, no longer speaks older versions, even if they are enabled. */
@@ -152,7 +152,7 @@ function cipherOption(configs: SslConfigs): Pick<SecureContextOptions, 'ciphers'
   const suites = configs.get('ssl.cipher.suites');
   if (suites.length === 0) return {};
   const supported = new Set(process.getBuiltinModule('node:tls').getCiphers());
-  const names = suites.map(openSslNameOf).filter((name) => supported.has(name.toLowerCase()));
+  const names = suites.map(toOpenSslName).filter((name) => supported.has(name.toLowerCase()));
   if (names.length > 0) return { ciphers: names.join(':') };
   throw new ConfigError('ssl.cipher.suites', suites.join(','), 'none of these cipher suites is available');
 }

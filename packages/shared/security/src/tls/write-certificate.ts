@@ -3,9 +3,9 @@ import { Buffer } from 'node:buffer';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { crypto } from '@skarab/base';
-import { DerTag, elementsOf, objectIdOf, octetsOf, readDer } from '../core/der/reader.ts';
+import { DerTag, readElements, readObjectId, readOctets, readDer } from '../core/der/reader.ts';
 import { encodeDer, encodeInteger, explicit, NULL, objectId, octets, sequence, setOf } from '../core/der/writer.ts';
-import { certificateOf } from './certificate-store.ts';
+import { parseCertificate } from './certificate-store.ts';
 
 export interface CertificateRequest {
   /** A name, or a certificate whose subject is taken over byte for byte. */
@@ -57,7 +57,7 @@ export function writeCertificate(request: CertificateRequest, issuer: Issuer): X
     keyInfo,
     explicit(3, sequence(...extensions)),
   );
-  return certificateOf(
+  return parseCertificate(
     Buffer.from(sequence(content, algorithm, bits(0, crypto().sign('sha256', content, issuer.key)))),
   );
 }
@@ -68,7 +68,7 @@ function extension(id: string, value: Uint8Array, ...critical: readonly Uint8Arr
 
 /** Returns the fields of the signed part, from the serial number on. */
 function fieldsOf({ raw }: X509Certificate) {
-  const fields = elementsOf(elementsOf(readDer(raw))[0]);
+  const fields = readElements(readElements(readDer(raw))[0]);
   return fields[0]?.tag === DerTag.INTEGER ? fields : fields.slice(1);
 }
 
@@ -76,10 +76,10 @@ function keyIdOf(certificate: X509Certificate): Buffer | undefined {
   const extensions = fieldsOf(certificate).find((field) => field?.tag === 0xa3);
   const found =
     extensions &&
-    elementsOf(elementsOf(extensions)[0])
-      .map(elementsOf)
-      .find(([id]) => objectIdOf(id) === KEY_ID);
-  return found && octetsOf(readDer(octetsOf(found.at(-1))));
+    readElements(readElements(extensions)[0])
+      .map(readElements)
+      .find(([id]) => readObjectId(id) === KEY_ID);
+  return found && readOctets(readDer(readOctets(found.at(-1))));
 }
 
 function nameOf(subject: CertificateRequest['subject']): Uint8Array {

@@ -4,7 +4,7 @@ import type { KeyObject, X509Certificate } from 'node:crypto';
 import { crypto } from '@skarab/base';
 import { encodeDer, encodeInteger, explicit, NULL, objectId, octets, sequence, setOf } from '../core/der/writer.ts';
 import { CERTIFICATE_BAG, DATA, ENCRYPTED_KEY_BAG, FRIENDLY_NAME, LOCAL_KEY_ID, TRUSTED_KEY_USAGE } from './pkcs12.ts';
-import { macOf, utf16PasswordOf } from './store-encryption.ts';
+import { computeMac, utf16PasswordOf } from './store-encryption.ts';
 
 export interface Pkcs12Contents {
   readonly key?: { readonly alias: string; readonly privateKey: KeyObject; readonly chain: readonly X509Certificate[] };
@@ -45,7 +45,7 @@ export function writePkcs12({ key, trusted = new Map() }: Pkcs12Contents, passwo
   }
   const content = sequence(data(sequence(...bags)));
   const salt = crypto().randomBytes(16);
-  const mac = macOf(Buffer.from(content), password, { digest: 'sha256', salt, iterations: ITERATIONS, length: 32 });
+  const mac = computeMac(Buffer.from(content), password, { digest: 'sha256', salt, iterations: ITERATIONS, length: 32 });
   const digestInfo = sequence(sequence(objectId('2.16.840.1.101.3.4.2.1'), NULL), octets(mac));
   return Buffer.from(
     sequence(encodeInteger(3), data(content), sequence(digestInfo, octets(salt), encodeInteger(ITERATIONS))),

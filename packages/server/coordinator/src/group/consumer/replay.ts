@@ -9,7 +9,7 @@ import { LEAVE_EPOCH } from '../member-epoch.ts';
 import type { ConsumerGroupRecord } from '../records/consumer-group-records.ts';
 import type { RecordOf } from '../records/group-record.ts';
 import { type ReplayDependencies, removeGroup, replayedGroup } from '../replayed-group.ts';
-import { targetMetadataOf } from '../target-metadata.ts';
+import { computeTargetMetadata } from '../target-metadata.ts';
 import { assignmentOf, NO_PARTITIONS } from './assignment.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import { newConsumerMember, withCurrentAssignment, withMetadata } from './consumer-member.ts';
@@ -32,7 +32,7 @@ export function replayConsumerGroupRecord(deps: ReplayDependencies, record: Cons
       deps.topics.trackChange(group, () => replayMember(group, record));
       break;
     case 'consumerGroupTargetAssignmentMetadata':
-      group.setTarget(targetMetadataOf(record.value));
+      group.setTarget(computeTargetMetadata(record.value));
       break;
     case 'consumerGroupTargetAssignmentMember':
       replayTarget(group, record);

@@ -8,7 +8,7 @@ import { assignmentOf, NO_PARTITIONS } from '../consumer/assignment.ts';
 import { LEAVE_EPOCH } from '../member-epoch.ts';
 import type { ShareGroupRecord } from '../records/share-group-records.ts';
 import { type ReplayDependencies, removeGroup, replayedGroup } from '../replayed-group.ts';
-import { targetMetadataOf } from '../target-metadata.ts';
+import { computeTargetMetadata } from '../target-metadata.ts';
 import { ShareGroup } from './share-group.ts';
 import { newShareMember } from './share-member.ts';
 import type { ShareStatePartitions, StatePartitions } from './state-partitions.ts';
@@ -36,7 +36,7 @@ export function replayShareGroupRecord(deps: ReplayDependencies, record: ShareGr
       });
       break;
     case 'shareGroupTargetAssignmentMetadata':
-      group.target.set(targetMetadataOf(record.value));
+      group.target.set(computeTargetMetadata(record.value));
       break;
     case 'shareGroupTargetAssignmentMember':
       if (record.value === null) group.targets.delete(record.key.memberId);

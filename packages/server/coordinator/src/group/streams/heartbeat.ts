@@ -19,7 +19,7 @@ import type { ShardDependencies } from '../shard-dependencies.ts';
 import { nextTasks } from './current-tasks.ts';
 import { partitionsByEndpoint } from './endpoints.ts';
 import { fenceStreamsMember } from './fence.ts';
-import { streamsGroupToJoin, streamsMemberOf } from './group-to-join.ts';
+import { streamsGroupToJoin, findStreamsMember } from './group-to-join.ts';
 import { awaitTaskRevocation, endTaskRevocation, renewStreamsSession, type StreamsSessionDependencies } from './sessions.ts';
 import { StreamsStatus, type TopologyStatus } from './status.ts';
 import { StreamsGroup } from './streams-group.ts';
@@ -68,7 +68,7 @@ function stayInGroup(
   const records: GroupRecord[] = [];
   const group = streamsGroupToJoin(deps, groupId, memberEpoch === 0, records);
   if ('kind' in group) return group;
-  const before = streamsMemberOf(group, request);
+  const before = findStreamsMember(group, request);
   if ('kind' in before) return before;
   const after = memberAfter(before, context, request);
   const hasChanged = !isSameStreamsMember(after, before);

@@ -8,7 +8,7 @@ import { LEAVE_EPOCH } from '../member-epoch.ts';
 import type { RecordOf } from '../records/group-record.ts';
 import type { StreamsGroupRecord } from '../records/streams-group-records.ts';
 import { type ReplayDependencies, removeGroup, replayedGroup } from '../replayed-group.ts';
-import { targetMetadataOf } from '../target-metadata.ts';
+import { computeTargetMetadata } from '../target-metadata.ts';
 import { StreamsGroup } from './streams-group.ts';
 import { newStreamsMember, withCurrentTasks, withStreamsMetadata } from './streams-member.ts';
 import { NO_EPOCH_TASKS, taskSetOf } from './tasks.ts';
@@ -29,7 +29,7 @@ export function replayStreamsGroupRecord(deps: ReplayDependencies, record: Strea
       replayMember(group, record);
       break;
     case 'streamsGroupTargetAssignmentMetadata':
-      group.target.set(targetMetadataOf(record.value));
+      group.target.set(computeTargetMetadata(record.value));
       break;
     case 'streamsGroupTargetAssignmentMember': {
       const { key, value } = record;

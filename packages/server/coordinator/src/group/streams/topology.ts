@@ -53,7 +53,7 @@ export function requiredTopics({ subtopologies }: Topology): string[] {
 }
 
 /** Returns the record value of a topology that a member has sent. */
-export function topologyValueOf({
+export function toTopologyValue({
   epoch,
   subtopologies,
 }: StreamsGroupHeartbeatRequestTopology): StreamsGroupTopologyValue {

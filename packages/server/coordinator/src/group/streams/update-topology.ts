@@ -17,7 +17,7 @@ import { StreamsStatus, type TopologyStatus } from './status.ts';
 import type { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
 import { STANDBY_COUNT } from './target-tasks.ts';
-import { isSameTopology, requiredTopics, type Topology, topologyOf, topologyValueOf } from './topology.ts';
+import { isSameTopology, requiredTopics, type Topology, topologyOf, toTopologyValue } from './topology.ts';
 
 /** A heartbeat with its member and group. */
 interface MemberHeartbeat {
@@ -89,7 +89,7 @@ function chooseTopology(
   if (sent === null) return known ?? rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
   const ids = new Set(sent.subtopologies.map(({ subtopologyId }) => subtopologyId));
   if (sent.epoch < 0 || ids.size < sent.subtopologies.length) return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
-  const value = topologyValueOf(sent);
+  const value = toTopologyValue(sent);
   const fresh = topologyOf(value);
   if (known === null) {
     records.push(streamsTopologyRecord(groupId, value));

@@ -20,7 +20,7 @@ export function deleteState(shard: ShareStateShard, key: SharePartitionKey): Dec
 }
 
 /** Decides the deletion of all states of the topics. */
-export function deleteStatesOf(shard: ShareStateShard, topicIds: ReadonlySet<Uuid>): Decision<null, ShareRecord> {
+export function deleteTopicStates(shard: ShareStateShard, topicIds: ReadonlySet<Uuid>): Decision<null, ShareRecord> {
   const keys = [...shard.states()].map(({ key }) => key).filter(({ topicId }) => topicIds.has(topicId));
   return decided(keys.map(shareStateTombstone), null);
 }

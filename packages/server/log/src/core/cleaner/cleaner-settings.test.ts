@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ConfigError } from '@skarab/base';
-import { type CleanerConfigs, cleanerSettingsOf, defaultCleanerSettings, limitsOf } from './cleaner-settings.ts';
+import { type CleanerConfigs, buildCleanerSettings, defaultCleanerSettings, limitsOf } from './cleaner-settings.ts';
 
 const defaults = {
   'log.cleaner.enable': true,
@@ -15,7 +15,7 @@ const defaults = {
 
 const read = (configs: Partial<CleanerConfigs>) => {
   const all = { ...defaults, ...configs } as CleanerConfigs;
-  return cleanerSettingsOf((name) => all[name]);
+  return buildCleanerSettings((name) => all[name]);
 };
 
 test('reads the settings from the configuration, and rejects an offset map that is too small', () => {

@@ -43,7 +43,7 @@ export const defaultCleanerSettings: CleanerSettings = {
 export type CleanerConfigs = Pick<BrokerConfigValues, keyof BrokerConfigValues & `log.cleaner.${string}`>;
 
 /** Reads the settings from a broker's configuration. Errors: `ConfigError` if the offset map would be too small to clean any log. */
-export function cleanerSettingsOf(
+export function buildCleanerSettings(
   get: <Name extends keyof CleanerConfigs>(name: Name) => CleanerConfigs[Name],
 ): CleanerSettings {
   const settings: CleanerSettings = {

@@ -28,7 +28,7 @@ function pathOf(segment: NamedSegment): string {
 }
 
 /** Errors: `DamagedSegmentError` if the custom metadata is not the plugin's. */
-export function objectKeysOf(segment: StoredSegment, prefix: string): ObjectKeys {
+export function buildObjectKeys(segment: StoredSegment, prefix: string): ObjectKeys {
   const texts = customTextsOf(segment);
   const start = (texts.get(PREFIX_TAG) ?? prefix) + (texts.get(KEY_TAG) ?? pathOf(segment));
   return { log: `${start}.log`, indexes: `${start}.indexes`, manifest: start + MANIFEST_SUFFIX };
@@ -49,7 +49,7 @@ export function segmentOfKey(key: string, prefix: string): NamedSegment | undefi
 }
 
 /** Returns the chosen fields as Kafka's tagged fields, or null if there are none. `storedSize` is the size of all three objects. */
-export function customMetadataOf(
+export function buildCustomMetadata(
   segment: StoredSegment,
   fields: readonly string[],
   prefix: string,

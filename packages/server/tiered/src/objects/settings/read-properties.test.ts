@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { storeSettingsOf } from './read-properties.ts';
+import { parseStoreSettings } from './read-properties.ts';
 
-const read = (properties: Record<string, string>) => storeSettingsOf(new Map(Object.entries(properties)));
+const read = (properties: Record<string, string>) => parseStoreSettings(new Map(Object.entries(properties)));
 const PLUGIN = 'io.aiven.kafka.tieredstorage';
 
 test('a URL stands for the plugin’s settings', () => {
@@ -66,7 +66,7 @@ test('the size of the chunk cache is that of the disk if there is a path, and no
 });
 
 test('errors and notes name a setting as the user must write it', () => {
-  const prefixed = (...properties: [string, string][]) => storeSettingsOf(new Map(properties), 'rsm.config.');
+  const prefixed = (...properties: [string, string][]) => parseStoreSettings(new Map(properties), 'rsm.config.');
   assert.throws(() => prefixed(['url', 's3://data']), /The setting rsm\.config\.url of tiered storage is required/);
   assert.throws(() => prefixed(['rsm.config.url', 'url']), {
     option: 'rsm.config.url',

@@ -62,7 +62,7 @@ const NEEDLESS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Reads the properties that begin with `namePrefix`, such as `rsm.config.`. Errors: `ConfigError`. */
-export function storeSettingsOf(properties: Properties, namePrefix = ''): StoreSettings {
+export function parseStoreSettings(properties: Properties, namePrefix = ''): StoreSettings {
   const found = [...properties].filter(([name]) => name.startsWith(namePrefix));
   try {
     return read(new Map(found.map(([name, text]) => [name.slice(namePrefix.length), text])), namePrefix);

@@ -2,7 +2,7 @@
 import { type Clock, seededRandom, silentLogger, systemClock } from '@skarab/base';
 import { FaultyObjectStore } from '@skarab/object-store/testing';
 import { MemoryStorage, type Storage } from '@skarab/storage';
-import { openSegmentStore, storeSettingsOf } from '../open-segment-store.ts';
+import { openSegmentStore, parseStoreSettings } from '../open-segment-store.ts';
 import type { SegmentStore } from '../segment-store.ts';
 
 interface Dependencies {
@@ -21,7 +21,7 @@ export async function openTestStore(
     bucket = new FaultyObjectStore({ clock, random }),
     storage = new MemoryStorage(),
   } = deps;
-  const settings = storeSettingsOf(new Map(Object.entries({ url: 's3://bucket', ...properties })));
+  const settings = parseStoreSettings(new Map(Object.entries({ url: 's3://bucket', ...properties })));
   return {
     store: await openSegmentStore(settings, { clock, random, logger: silentLogger, storage, objectStore: bucket }),
     bucket,

@@ -11,7 +11,7 @@ import {
   zoneNames,
   zoneOffsets,
 } from './calendar.ts';
-import { partsOf } from './date-pattern.ts';
+import { parseDatePattern } from './date-pattern.ts';
 
 /** Where the clock stands that a text shows. */
 export interface DateFormatOptions {
@@ -86,7 +86,7 @@ const FIELDS: Readonly<Record<string, Print>> = {
  */
 export function dateFormat(pattern: string, { timeZone }: DateFormatOptions = {}): (timeMs: number) => string {
   const offsetAt = zoneOffsets(timeZone);
-  const parts = partsOf(pattern).map((part): ((time: LocalTime) => string) => {
+  const parts = parseDatePattern(pattern).map((part): ((time: LocalTime) => string) => {
     if (typeof part === 'string') return () => part;
     if (part.letter === 'z') {
       const name = zoneNames(timeZone, part.width < 4 ? 'short' : 'long');

@@ -1,7 +1,7 @@
 /** Reads times by a Java pattern, as leniently as Java does. Source: java.text.SimpleDateFormat. */
 import { DAY_MS, dayOf, HOUR_MS, MINUTE_MS, MONTHS, WEEKDAYS, weekdayOf, zoneOffsets } from './calendar.ts';
 import type { DateFormatOptions } from './date-format.ts';
-import { type DateField, partsOf } from './date-pattern.ts';
+import { type DateField, parseDatePattern } from './date-pattern.ts';
 
 /** What a text may leave open. */
 export interface DateParserOptions extends DateFormatOptions {
@@ -92,7 +92,7 @@ export function dateParser(
   const [offsetAt, firstYear] = [zoneOffsets(timeZone), new Date(nowMs).getUTCFullYear() - 80];
   const isNumber = (part: DateField | string | undefined): boolean =>
     typeof part === 'object' && wordsOf(part) === undefined;
-  const parts = partsOf(pattern).map((part, index, all) => {
+  const parts = parseDatePattern(pattern).map((part, index, all) => {
     if (typeof part === 'string') return part;
     // Only its width ends a number that another number follows.
     const digits = `-?\\d{1,${isNumber(all[index + 1]) ? part.width : 15}}`;

@@ -12,7 +12,7 @@ export interface DateField {
 }
 
 /** Splits a pattern into fields and literal texts. Errors: `StateError`. */
-export function partsOf(pattern: string): (DateField | string)[] {
+export function parseDatePattern(pattern: string): (DateField | string)[] {
   return [...pattern.matchAll(PART)].map(([text, quoted, letter]) => {
     if (text === "'") throw new StateError('Unterminated quote');
     if (letter === undefined) return (quoted ?? text).replaceAll("''", "'");

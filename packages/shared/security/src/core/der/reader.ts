@@ -84,18 +84,18 @@ export function readUntrustedDer(bytes: Uint8Array): DerValue[] {
 }
 
 /** Returns the elements of a sequence or set, some of which may be missing. Errors: CorruptDataError. */
-export function elementsOf(value: DerValue | undefined): (DerValue | undefined)[] {
+export function readElements(value: DerValue | undefined): (DerValue | undefined)[] {
   return value === undefined ? [] : readAllDer(value.content);
 }
 
 /** Returns the bytes of an octet string, which BER may split into several. Errors: CorruptDataError if it is missing. */
-export function octetsOf(value: DerValue | undefined): Buffer {
+export function readOctets(value: DerValue | undefined): Buffer {
   if (value === undefined) throw new CorruptDataError('missing ASN.1 octet string');
-  return (value.tag & CONSTRUCTED) === 0 ? value.content : Buffer.concat(readAllDer(value.content).map(octetsOf));
+  return (value.tag & CONSTRUCTED) === 0 ? value.content : Buffer.concat(readAllDer(value.content).map(readOctets));
 }
 
 /** Returns an object identifier as text, such as `2.5.4.3`. Errors: CorruptDataError if it is missing. */
-export function objectIdOf(value: DerValue | undefined): string {
+export function readObjectId(value: DerValue | undefined): string {
   if (value?.tag !== DerTag.OBJECT_ID) throw new CorruptDataError('missing ASN.1 object identifier');
   const numbers: number[] = [];
   let number = 0;
@@ -112,7 +112,7 @@ export function objectIdOf(value: DerValue | undefined): string {
 }
 
 /** Returns a small integer. Errors: CorruptDataError. */
-export function integerOf(value: DerValue | undefined): number {
+export function readInteger(value: DerValue | undefined): number {
   if (value?.tag !== DerTag.INTEGER || value.content.length === 0 || value.content.length > 6)
     throw new CorruptDataError('missing ASN.1 integer');
   return value.content.readIntBE(0, value.content.length);

@@ -3,9 +3,9 @@
  */
 import { Buffer } from 'node:buffer';
 import { StateError } from '@skarab/base';
-import { DerTag, integerOf } from '../der/reader.ts';
+import { DerTag, readInteger } from '../der/reader.ts';
 import { encodeDer, encodeInteger } from '../der/writer.ts';
-import { encodeFields, encodeText, encodeTime, readFields, requiredField, timeOf } from './asn1-types.ts';
+import { encodeFields, encodeText, encodeTime, readFields, requiredField, readTime } from './asn1-types.ts';
 import { decrypt, encrypt, type KerberosKey } from './encryption.ts';
 import {
   Application,
@@ -79,8 +79,8 @@ export function readServiceResponse(bytes: Uint8Array, { key }: ServiceTicket, n
   const plain = decrypt(key, KeyUsage.AP_RESPONSE, readEncrypted(requiredField(response, 2)).bytes);
   const part = readFields(plain, Application.AP_RESPONSE_PART);
   const isOfRequest =
-    timeOf(requiredField(part, 0)) === Math.floor(nowMs / 1000) * 1000 &&
-    integerOf(requiredField(part, 1)) === microsecondsOf(nowMs);
+    readTime(requiredField(part, 0)) === Math.floor(nowMs / 1000) * 1000 &&
+    readInteger(requiredField(part, 1)) === microsecondsOf(nowMs);
   if (!isOfRequest) throw new StateError('the service has responded to another request');
   const subkey = part.get(2);
   return { key: subkey === undefined ? key : readKey(subkey), hasAcceptorKey: subkey !== undefined };

@@ -2,9 +2,9 @@
  * Accepts the request with which a client authenticates to a service (AP-REQ, RFC 4120, section 3.2).
  */
 import { CorruptDataError } from '@skarab/base';
-import { type DerValue, integerOf } from '../der/reader.ts';
+import { type DerValue, readInteger } from '../der/reader.ts';
 import { encodeInteger } from '../der/writer.ts';
-import { readFields, requiredField, textOf, timeOf } from './asn1-types.ts';
+import { readFields, requiredField, textOf, readTime } from './asn1-types.ts';
 import { decrypt, encrypt, type KerberosKey } from './encryption.ts';
 import type { KeytabEntry } from './keytab.ts';
 import {
@@ -64,7 +64,7 @@ export function acceptRequest(message: Uint8Array, options: AcceptorOptions): Ke
   checkTimes(ticketPart, authenticator, options.nowMs);
   const [subkey, sequence] = [authenticator.get(6), authenticator.get(7)];
   const isMutual = ((requiredField(request, 2).content[1] ?? 0) & MUTUAL_REQUIRED) !== 0;
-  const firstSequence = sequence === undefined ? 0 : unsigned(integerOf(sequence));
+  const firstSequence = sequence === undefined ? 0 : unsigned(readInteger(sequence));
   return {
     principal,
     authenticator: encrypted.bytes,
@@ -88,11 +88,11 @@ function checkTimes(
   authenticator: ReadonlyMap<number, DerValue>,
   nowMs: number,
 ): void {
-  const startMs = timeOf(ticket.get(6) ?? requiredField(ticket, 5));
-  const endMs = timeOf(requiredField(ticket, 7));
+  const startMs = readTime(ticket.get(6) ?? requiredField(ticket, 5));
+  const endMs = readTime(requiredField(ticket, 7));
   const isValid = startMs <= nowMs + MAX_CLOCK_SKEW_MS && nowMs <= endMs + MAX_CLOCK_SKEW_MS;
   if (!isValid) throw new CorruptDataError('the ticket has expired or is not valid yet');
-  const skewMs = Math.abs(timeOf(requiredField(authenticator, 5)) - nowMs);
+  const skewMs = Math.abs(readTime(requiredField(authenticator, 5)) - nowMs);
   if (!(skewMs <= MAX_CLOCK_SKEW_MS)) throw new CorruptDataError(`the clock of the client differs by ${skewMs} ms`);
 }
 

@@ -31,7 +31,7 @@ export function textOf({ content }: DerValue): string {
 }
 
 /** Returns milliseconds since 1970. */
-export function timeOf(value: DerValue): number {
+export function readTime(value: DerValue): number {
   const [, year, month, day, hour, minute, second] =
     /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/.exec(textOf(value)) ?? [];
   return Date.UTC(Number(year), Number(month) - 1, Number(day), Number(hour), Number(minute), Number(second));

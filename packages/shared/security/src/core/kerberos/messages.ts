@@ -1,6 +1,6 @@
 /** Parts that several messages of Kerberos share (RFC 4120, section 5). */
 import { Buffer } from 'node:buffer';
-import { DerTag, type DerValue, integerOf, readUntrustedDer } from '../der/reader.ts';
+import { DerTag, type DerValue, readInteger, readUntrustedDer } from '../der/reader.ts';
 import { encodeDer, encodeInteger } from '../der/writer.ts';
 import { encodeFields, encodeText, readFields, requiredField, textOf } from './asn1-types.ts';
 import type { KerberosKey } from './encryption.ts';
@@ -46,8 +46,8 @@ export function readEncrypted(value: DerValue): EncryptedData {
   const fields = readFields(encoded(value));
   const version = fields.get(1);
   return {
-    type: integerOf(requiredField(fields, 0)),
-    version: version === undefined ? undefined : integerOf(version),
+    type: readInteger(requiredField(fields, 0)),
+    version: version === undefined ? undefined : readInteger(version),
     bytes: requiredField(fields, 2).content,
   };
 }
@@ -58,7 +58,7 @@ export function encodeEncrypted(type: number, bytes: Uint8Array): Uint8Array {
 
 export function readKey(value: DerValue): KerberosKey {
   const fields = readFields(encoded(value));
-  return { type: integerOf(requiredField(fields, 0)), value: requiredField(fields, 1).content };
+  return { type: readInteger(requiredField(fields, 0)), value: requiredField(fields, 1).content };
 }
 
 /** Returns `kafka/host` for a PrincipalName. */

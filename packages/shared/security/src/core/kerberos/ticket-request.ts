@@ -5,10 +5,10 @@
  * ticket-granting ticket, as after kinit, uses that (TGS-REQ).
  */
 import { StateError } from '@skarab/base';
-import { DerTag, integerOf, readUntrustedDer } from '../der/reader.ts';
+import { DerTag, readInteger, readUntrustedDer } from '../der/reader.ts';
 import { encodeDer, encodeInteger } from '../der/writer.ts';
 import { apRequest, type KeyCredential, type ServiceTicket } from './ap-initiator.ts';
-import { encodeFields, encodeText, encodeTime, readFields, requiredField, textOf, timeOf } from './asn1-types.ts';
+import { encodeFields, encodeText, encodeTime, readFields, requiredField, textOf, readTime } from './asn1-types.ts';
 import { CHECKSUM_TYPES, checksum, decrypt, ENCRYPTION_TYPES, encrypt } from './encryption.ts';
 import {
   Application,
@@ -103,7 +103,7 @@ export function readTicketResponse(bytes: Uint8Array, { credential, nonce }: Tic
   if (readUntrustedDer(bytes)[0]?.tag === DerTag.APPLICATION + Application.ERROR) {
     const error = readFields(bytes, Application.ERROR);
     const text = error.get(11);
-    const code = integerOf(requiredField(error, 6));
+    const code = readInteger(requiredField(error, 6));
     throw new StateError(`Kerberos error ${code}${text === undefined ? '' : `: ${textOf(text)}`}`);
   }
   const { client, realm, key } = credential;
@@ -116,13 +116,13 @@ export function readTicketResponse(bytes: Uint8Array, { credential, nonce }: Tic
   // MIT Kerberos may use the type of a response for a ticket-granting ticket.
   const [outer] = readUntrustedDer(plain);
   const part = readFields(outer!.content);
-  if (integerOf(requiredField(part, 2)) !== nonce)
+  if (readInteger(requiredField(part, 2)) !== nonce)
     throw new StateError('the response of Kerberos is for another request');
   return {
     client,
     realm,
     ticket: encoded(requiredField(response, 5)),
     key: readKey(requiredField(part, 0)),
-    endMs: timeOf(requiredField(part, 7)),
+    endMs: readTime(requiredField(part, 7)),
   };
 }

@@ -78,7 +78,7 @@ export class KerberosLogin {
     const [client = '', realm = ''] = this.#principal.split('@');
     return gssapiClient({
       credential: () => ({ client, realm, key: newestKey(this.#keytab(), this.#principal) }),
-      serviceName: serviceNameOf(this.#module, serviceName),
+      serviceName: resolveServiceName(this.#module, serviceName),
       conf: this.#conf,
       ...this.#options,
     });
@@ -86,7 +86,7 @@ export class KerberosLogin {
 }
 
 /** Returns the first part of the brokers' principal. `configured` is `sasl.kerberos.service.name`. Errors: `ConfigError` if it is missing. */
-export function serviceNameOf(module: LoginModule | undefined, configured: string | null): string {
+export function resolveServiceName(module: LoginModule | undefined, configured: string | null): string {
   const name = configured ?? module?.options.get('serviceName');
   if (name !== undefined) return name;
   const text = 'No serviceName defined in either JAAS or Kafka config';

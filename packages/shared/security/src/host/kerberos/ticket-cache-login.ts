@@ -12,7 +12,7 @@ import type { ServiceTicket } from '../../core/kerberos/ap-initiator.ts';
 import { grantingTicketIn } from '../../core/kerberos/ticket-cache.ts';
 import type { SaslClient } from '../../sasl-client.ts';
 import { gssapiClient } from './gssapi-client.ts';
-import { type KerberosLoginOptions, serviceNameOf } from './kerberos-login.ts';
+import { type KerberosLoginOptions, resolveServiceName } from './kerberos-login.ts';
 import { Krb5Conf } from './krb5-conf.ts';
 
 /** Whether a login module uses the tickets of kinit instead of a keytab. */
@@ -31,7 +31,7 @@ export function ticketCacheClient(
   const conf = new Krb5Conf(options.systemProperties);
   return gssapiClient({
     credential: () => validTicketIn(file, options.clock.nowMs()),
-    serviceName: serviceNameOf(module, serviceName),
+    serviceName: resolveServiceName(module, serviceName),
     conf,
     ...options,
   });
