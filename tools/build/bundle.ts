@@ -62,7 +62,10 @@ async function build(name: string, entry: string, directory: string): Promise<Bu
     codeSplitting: {
       groups: [
         // Every command loads this chunk, and few need JSON or Java's dates, patterns, hashes and numbers.
-        { name: 'base', test: /packages[\\/]shared[\\/]base[\\/](?!src[\\/](json|java[\\/](dates|regex|hash-|number-)))/ },
+        {
+          name: 'base',
+          test: /packages[\\/]shared[\\/]base[\\/](?!src[\\/](json|java[\\/](dates|regex|hash-|number-)))/,
+        },
         {
           name: 'shared',
           test: /packages[\\/]shared[\\/]protocol[\\/]/,

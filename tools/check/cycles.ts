@@ -1,9 +1,9 @@
-/** Finds files that import each other in a circle. Imports of types and imports on demand count, because a reader must follow them too. */
+/** Finds files that import each other in a cycle. Imports of types and imports on demand count, because a reader must follow them too. */
 import { dirname, join } from 'node:path/posix';
 import { importsOf } from './source-text.ts';
 import { type Finding, typeScriptFiles, type Workspace } from './workspace.ts';
 
-/** Reports each import that closes a circle. */
+/** Reports each import that closes a cycle. */
 export function checkCycles(workspace: Workspace): Finding[] {
   const texts = new Map(typeScriptFiles(workspace).map(({ path, text }) => [path, text]));
   const findings: Finding[] = [];
@@ -17,8 +17,8 @@ export function checkCycles(workspace: Workspace): Finding[] {
       const target = join(dirname(path), specifier);
       if (!trail.includes(target)) visit(target, [...trail, target]);
       else {
-        const circle = [...trail.slice(trail.indexOf(target)), target].join(' → ');
-        findings.push({ level: 'error', where: `${path}:${line}`, what: `closes a circle of imports: ${circle}` });
+        const cycle = [...trail.slice(trail.indexOf(target)), target].join(' → ');
+        findings.push({ level: 'error', where: `${path}:${line}`, what: `closes a cycle of imports: ${cycle}` });
       }
     }
   };

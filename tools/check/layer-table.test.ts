@@ -9,16 +9,16 @@ test('services use clients, never the broker', () => {
   assert(allowed('services/gateway', 'shared/http'));
   assert.equal(
     forbiddenImport('services/gateway', 'server/broker'),
-    'services/gateway may not import from the tower of server/broker',
+    'services/gateway may not import from the package group of server/broker',
   );
 });
 
-test('a package uses only lower floors of its tower', () => {
+test('a package uses only lower layers of its package group', () => {
   assert(allowed('clients/serde', 'clients/client') && !allowed('clients/client', 'clients/serde'));
   assert(!allowed('clients/serde', 'clients/kafkajs'));
 });
 
-test('programs use all towers, and nothing uses a program', () => {
+test('programs use all package groups, and nothing uses a program', () => {
   for (const used of ['server/broker', 'services/gateway', 'clients/client']) assert(allowed('programs/cli', used));
   assert(!allowed('server/broker', 'programs/cli') && !allowed('services/gateway', 'programs/testing'));
 });

@@ -1,7 +1,7 @@
 /**
- * Every package's floor and tower. `layers.ts` checks the imports of the repository against this table.
+ * Every package's layer and package group. `layers.ts` checks the imports of the repository against this table.
  *
- * A package imports only from lower floors. The towers of the server and the clients never import each other: they meet on the wire. Services
+ * A package imports only from lower layers. The package groups of the server and the clients never import each other: they meet on the wire. Services
  * stand on the clients, so that they work with any Kafka. Programs may use everything.
  */
 
@@ -13,7 +13,7 @@ export interface Layer {
   readonly nodeModules?: readonly string[];
 }
 
-/** By directory below packages/, which is `TOWER/NAME`. */
+/** By directory below packages/, which is `GROUP/NAME`. */
 export const layers: Readonly<Record<string, Layer>> = {
   'shared/base': { layer: 0 },
   'shared/protocol': { layer: 1, pure: true },
@@ -70,9 +70,9 @@ export const layers: Readonly<Record<string, Layer>> = {
 export function forbiddenImport(from: string, to: string): string | undefined {
   const [importer, imported] = [layers[from], layers[to]];
   if (importer === undefined || imported === undefined) return undefined;
-  if (!mayMeet(groupOf(from), groupOf(to))) return `${from} may not import from the tower of ${to}`;
+  if (!mayMeet(groupOf(from), groupOf(to))) return `${from} may not import from the package group of ${to}`;
   if (imported.layer < importer.layer) return undefined;
-  return `${from} (floor ${importer.layer}) may not import ${to} (floor ${imported.layer})`;
+  return `${from} (layer ${importer.layer}) may not import ${to} (layer ${imported.layer})`;
 }
 
 const groupOf = (directory: string): string => directory.slice(0, directory.indexOf('/'));

@@ -72,18 +72,18 @@ test('a valid workspace has no findings', () => {
   assert.deepEqual(findingLines(workspace), []);
 });
 
-test('a package must have a floor, a README and a complete manifest', () => {
+test('a package must have a layer, a README and a complete manifest', () => {
   const workspace = tree({ 'packages/shared/zoo/src/index.ts': '' }, { zoo: { name: 'zoo', license: '' } });
   const without = { ...workspace, files: workspace.files.filter(({ path }) => !path.endsWith('README.md')) };
   assert.deepEqual(findingLines(without), [
-    'error: packages/shared/zoo: has no floor in tools/check/layer-table.ts',
+    'error: packages/shared/zoo: has no layer in tools/check/layer-table.ts',
     'error: packages/shared/zoo: has no README.md',
     'error: packages/shared/zoo: package.json "name" must be @skarab/zoo',
     'error: packages/shared/zoo: package.json has no "license"',
   ]);
 });
 
-test('imports from a higher floor or the other tower are errors', () => {
+test('imports from a higher layer or the other package group are errors', () => {
   const workspace = tree(
     {
       'packages/shared/base/src/index.ts': '',
@@ -94,10 +94,10 @@ test('imports from a higher floor or the other tower are errors', () => {
     { log: needs('@skarab/raft'), client: needs('@skarab/log') },
   );
   assert.deepEqual(findingLines(workspace), [
-    'error: packages/server/log/package.json: server/log (floor 2) may not import server/raft (floor 3)',
-    'error: packages/clients/client/package.json: clients/client may not import from the tower of server/log',
-    'error: packages/server/log/src/index.ts:1: server/log (floor 2) may not import server/raft (floor 3)',
-    'error: packages/clients/client/src/index.ts:1: clients/client may not import from the tower of server/log',
+    'error: packages/server/log/package.json: server/log (layer 3) may not import server/raft (layer 4)',
+    'error: packages/clients/client/package.json: clients/client may not import from the package group of server/log',
+    'error: packages/server/log/src/index.ts:1: server/log (layer 3) may not import server/raft (layer 4)',
+    'error: packages/clients/client/src/index.ts:1: clients/client may not import from the package group of server/log',
   ]);
 });
 
@@ -151,7 +151,7 @@ test('asynchrony, clocks, randomness and I/O in pure code are errors', () => {
   ]);
 });
 
-test('a circle of imports is an error, also through types and imports on demand', () => {
+test('a cycle of imports is an error, also through types and imports on demand', () => {
   const workspace = tree({
     'tools/a.ts': "import './b.ts';\nimport './d.ts';\n",
     'tools/b.ts': "await import('./c.ts');\nimport './d.ts';\n",
@@ -159,7 +159,7 @@ test('a circle of imports is an error, also through types and imports on demand'
     'tools/d.ts': '',
   });
   assert.deepEqual(findingLines(workspace), [
-    'error: tools/c.ts:1: closes a circle of imports: tools/b.ts → tools/c.ts → tools/b.ts',
+    'error: tools/c.ts:1: closes a cycle of imports: tools/b.ts → tools/c.ts → tools/b.ts',
   ]);
 });
 
@@ -225,7 +225,7 @@ test('services name the clock and randomness of the system only as defaults of o
 test('components in .tsx files are checked like all other code', () => {
   const workspace = tree({ 'tools/a.tsx': "import './b.tsx';\n", 'tools/b.tsx': "import './a.tsx';\n" });
   assert.deepEqual(findingLines(workspace), [
-    'error: tools/b.tsx:1: closes a circle of imports: tools/a.tsx → tools/b.tsx → tools/a.tsx',
+    'error: tools/b.tsx:1: closes a cycle of imports: tools/a.tsx → tools/b.tsx → tools/a.tsx',
   ]);
 });
 

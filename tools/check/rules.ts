@@ -2,7 +2,7 @@
  * Rules for packages, their imports and pure code, as functions from the workspace to findings. layers.ts runs them.
  */
 import { basename, dirname, join, normalize } from 'node:path/posix';
-import { layers, forbiddenImport } from './layer-table.ts';
+import { forbiddenImport, layers } from './layer-table.ts';
 import { blankLiterals, type Import, importsOf, lineOf } from './source-text.ts';
 import {
   type Finding,
@@ -23,13 +23,13 @@ const error = (where: string, what: string): Finding => ({ level: 'error', where
 /** Returns `@scope/name` or `name` of a bare specifier. */
 const packageNameOf = (specifier: string): string => specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/');
 
-/** Every package has a floor, a README and a complete manifest. */
+/** Every package has a layer, a README and a complete manifest. */
 export const checkPackages: Rule = (workspace) => {
   const paths = new Set(workspace.files.map((file) => file.path));
   return workspace.packages.flatMap(({ directory, manifest }) => {
     const where = `packages/${directory}`;
     const wrong: string[] = [];
-    if (layers[directory] === undefined) wrong.push('has no floor in tools/check/layer-table.ts');
+    if (layers[directory] === undefined) wrong.push('has no layer in tools/check/layer-table.ts');
     if (!paths.has(`${where}/README.md`)) wrong.push('has no README.md');
     const name = directory === 'programs/cli' ? 'skarab' : `@skarab/${basename(directory)}`;
     if (manifest.name !== name) wrong.push(`package.json "name" must be ${name}`);
@@ -120,7 +120,7 @@ export const checkTestDependencies: Rule = (workspace) =>
 const usedNames = (files: readonly SourceFile[]): Set<string> =>
   new Set(files.flatMap((file) => importsOf(file.text).map(({ specifier }) => packageNameOf(specifier))));
 
-/** Product code and manifests depend only on lower floors, and not on the other tower. */
+/** Product code and manifests depend only on lower layers, and not on the other package group. */
 export const checkLayers: Rule = (workspace) => {
   const directoryOf = new Map(workspace.packages.map(({ directory, manifest }) => [manifest.name, directory]));
   const judge = (from: string, name: string, where: string): Finding[] => {

@@ -89,7 +89,7 @@ export function projectManifestOf(workspace: Workspace, path: string): Manifest 
   return {};
 }
 
-/** True for tests and tools, which may import development dependencies and from any floor. */
+/** True for tests and tools, which may import development dependencies and from any layer. */
 export function isTest(path: string): boolean {
   return (
     path.endsWith('.test.ts') ||

@@ -12,7 +12,7 @@ import { type TestContext, test } from 'node:test';
 import { until } from '../../harness/eventually.ts';
 import { type Distribution, requireKafkaJvm, startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
 import { freePort } from '../../harness/ports.ts';
-import { type ThirdPartySoftware, requireThirdParty, scratchDirectory, skarab, writeProperties } from '../harness.ts';
+import { requireThirdParty, scratchDirectory, skarab, type ThirdPartySoftware, writeProperties } from '../harness.ts';
 import { type IdentityFiles, STORE_PASSWORD, StoreDirectory } from './stores.ts';
 
 const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';

@@ -5,7 +5,7 @@ import { foregroundClock as clock, silentLogger, systemRandom } from '@skarab/ba
 import { Kafka } from '@skarab/client';
 import { iterateBatches } from '@skarab/records';
 import { MemoryStorage } from '@skarab/storage';
-import { auditStore, openSegmentStore, REMOTE_LOG_METADATA_TOPIC, parseStoreSettings } from '@skarab/tiered';
+import { auditStore, openSegmentStore, parseStoreSettings, REMOTE_LOG_METADATA_TOPIC } from '@skarab/tiered';
 import { ClusterWatch } from '../../harness/cluster/cluster-watch.ts';
 import type { ProcessCluster } from '../../harness/cluster/process-cluster.ts';
 import { replicaDigest } from '../../harness/cluster/replicas.ts';

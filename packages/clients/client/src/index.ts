@@ -84,11 +84,11 @@ export type {
   ClientCredentialsAuth,
   DelegationTokenAuth,
   KerberosOptions,
+  OAuthTokenAuth,
   PasswordAuth,
   SaslOptions,
   StoreOptions,
   TlsOptions,
-  OAuthTokenAuth,
 } from './cluster/client-security.ts';
 export { Cluster, type KafkaOptions } from './cluster/cluster.ts';
 export { Consumer, type PartitionPosition, type SeekTarget } from './consumer/consumer.ts';

@@ -2,7 +2,7 @@
  * Observes the requests of connections, by reading the headers of the frames that pass.
  */
 import { Buffer } from 'node:buffer';
-import type { SocketChannel, SocketEvents, Dialer } from '@skarab/connections';
+import type { Dialer, SocketChannel, SocketEvents } from '@skarab/connections';
 import { ApiKey } from '@skarab/protocol';
 import { type NetworkObserver, ObservedRequests } from './observed-requests.ts';
 
@@ -15,7 +15,7 @@ export function observedDialer(dialer: Dialer, clientId: string, observe: Networ
   return {
     dial(address, events) {
       const requests = new ObservedRequests(address, clientId, observe);
-      return observedConversation(dialer.dial(address, observedEvents(events, requests)), requests);
+      return observedSocket(dialer.dial(address, observedEvents(events, requests)), requests);
     },
   };
 }
@@ -41,7 +41,7 @@ function observedEvents(events: SocketEvents, requests: ObservedRequests): Socke
 }
 
 /** The client writes one request at a time. */
-function observedConversation(socket: SocketChannel, requests: ObservedRequests): SocketChannel {
+function observedSocket(socket: SocketChannel, requests: ObservedRequests): SocketChannel {
   return {
     write(chunks, onWritten) {
       const [first] = chunks;

@@ -18,9 +18,9 @@ import type { AdminClient } from './client/admin-client.ts';
 import {
   type CommandLine,
   commandLineHelp,
+  type PositionalArguments,
   parseCommandLine,
   type ToolCommand,
-  type PositionalArguments,
   usageLines,
 } from './command-line.ts';
 import { parseToolArguments, type ToolArguments, type ToolOptions } from './tool-arguments.ts';

@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
-import type { Address, SocketChannel, Dialer } from '@skarab/connections';
+import type { Address, Dialer, SocketChannel } from '@skarab/connections';
 import { connect, PLAINTEXT, type Security } from './connect.ts';
 
 const RECEIVE_BUFFER_BYTES = 256 * 1024;

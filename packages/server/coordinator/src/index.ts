@@ -1,7 +1,6 @@
 // Group coordinator
 
 export { readAssignment } from './group/consumer/embedded-protocol.ts';
-export { errorResponse } from './group/router/error-response.ts';
 export type { ConsumerGroupConfig, GroupConfigs } from './group/group-configs.ts';
 export { type CommittedOffset, GroupCoordinator, type GroupEffect } from './group/group-coordinator.ts';
 export { type GroupCoordinatorConfig, groupCoordinatorConfigFrom } from './group/group-coordinator-config.ts';
@@ -18,6 +17,7 @@ export { planOffsetDelete } from './group/request/offset-delete-plan.ts';
 export { offsetFetchGroups, offsetFetchResponse, planOffsetFetch } from './group/request/offset-fetch-plan.ts';
 export type { TopicsView } from './group/request/topics-view.ts';
 export { planTxnOffsetCommit } from './group/request/txn-offset-commit-plan.ts';
+export { errorResponse } from './group/router/error-response.ts';
 export type { ShareStates, StatesToInitialize } from './group/share/heartbeat.ts';
 export type { AlteredOffsets, ForgottenTopics, OffsetsToDelete } from './group/share/offsets.ts';
 export type { StatesToDelete } from './group/share/states.ts';
@@ -42,9 +42,9 @@ export type { AcknowledgementBatch } from './share-partition/acknowledge.ts';
 export type { AcquiredRecords } from './share-partition/acquired-records.ts';
 
 export type { FetchedBatch, FetchedRecords } from './share-partition/fetched-records.ts';
+export type { SharePartitionSettings } from './share-partition/in-flight-records.ts';
 export type { PersistedState } from './share-partition/persisted-state.ts';
 export { AcknowledgeType } from './share-partition/record-state.ts';
-export type { SharePartitionSettings } from './share-partition/in-flight-records.ts';
 export { SharePartition, type SharePartitionEffect, type WriteStateEffect } from './share-partition/share-partition.ts';
 export type { ShareProblem } from './share-partition/share-problem.ts';
 // Transaction coordinator

@@ -13,6 +13,6 @@ export type { PendingRead } from './host/prepared-reads.ts';
 export { planRebuild, type TopicPlan } from './host/rebuild-plan.ts';
 export { RemoteLogManager } from './host/remote-log-manager.ts';
 export { auditStore, OBJECTS_PER_SEGMENT, type StoreAudit } from './host/store-audit.ts';
-export { openSegmentStore, type StoreSettings, parseStoreSettings } from './objects/open-segment-store.ts';
+export { openSegmentStore, parseStoreSettings, type StoreSettings } from './objects/open-segment-store.ts';
 export type { SegmentStore } from './objects/segment-store.ts';
 export type { TieredReplica, TieringCluster } from './ports.ts';

@@ -2,6 +2,7 @@ export type { BrokerCall, Call, MemberCall, MemberStep } from './core/call.ts';
 export { ClusterMetadata, type PartitionLeader } from './core/cluster-metadata.ts';
 export { hasErrorCode, isCoordinatorGone } from './core/error-codes.ts';
 export { type FetchPosition, FetchSessionHandler, type SessionRequest } from './core/fetch-session-handler.ts';
+export { probeAddress } from './host/address-probe.ts';
 export { Attempts } from './host/attempts.ts';
 export { BatchPerBroker, MAX_BATCH_ITEMS } from './host/batch-per-broker.ts';
 export type { Bootstrap, SeenBrokers } from './host/bootstrap-servers.ts';
@@ -11,7 +12,6 @@ export { CoordinatorChannel, CoordinatorType } from './host/coordinator-channel.
 export { type AddressLookup, lookUpAddresses } from './host/moved-name.ts';
 export { type ChannelSettings, NodeChannel, type NodeChannelOptions } from './host/node-channel.ts';
 export { NodeChannels } from './host/node-channels.ts';
-export { probeAddress } from './host/address-probe.ts';
 export { backgroundTcpDialer, tcpDialer } from './host/tcp-dialer.ts';
 export { type ClientTls, tlsDialer } from './host/tls-dialer.ts';
-export type { Address, ConnectionObserver, SocketChannel, SocketEvents, Dialer } from './ports.ts';
+export type { Address, ConnectionObserver, Dialer, SocketChannel, SocketEvents } from './ports.ts';

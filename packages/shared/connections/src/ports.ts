@@ -41,7 +41,7 @@ export interface SocketChannel {
   close(code?: string): void;
 }
 
-/** Opens conversations. */
+/** Opens connections. */
 export interface Dialer {
   dial(address: Address, events: SocketEvents): SocketChannel;
 }

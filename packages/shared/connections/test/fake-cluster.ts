@@ -2,7 +2,7 @@
  * Nodes in memory that respond as a test says, behind the `Dialer` of a client under test.
  */
 import { Buffer } from 'node:buffer';
-import type { Address, SocketChannel, SocketEvents, Dialer } from '@skarab/connections';
+import type { Address, Dialer, SocketChannel, SocketEvents } from '@skarab/connections';
 import {
   ApiKey,
   apiCodecs,

@@ -1,7 +1,7 @@
 export { isLoopback } from './admission/allowed-hosts.ts';
 export { Authentication } from './admission/authentication.ts';
-export { hashPassword } from './admission/password-entry.ts';
 export { PasswordAuthenticator } from './admission/password-authenticator.ts';
+export { hashPassword } from './admission/password-entry.ts';
 export { ByteCollector } from './byte-collector.ts';
 export { ANONYMOUS_CALLER, type Caller, type CallerCredentials } from './caller.ts';
 export { healthRoutes } from './health-routes.ts';

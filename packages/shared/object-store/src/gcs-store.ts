@@ -19,7 +19,7 @@ import {
   type ReadOptions,
   type StoredObject,
 } from './object-store.ts';
-import { hashInTurns, computeMd5, splitIntoParts } from './parts.ts';
+import { computeMd5, hashInTurns, splitIntoParts } from './parts.ts';
 import { receiveRange } from './range.ts';
 import { type RequestOptions, Requests } from './requests.ts';
 

@@ -19,7 +19,7 @@ import {
 import type { Logger } from '@skarab/base';
 import { newAgent } from './agents.ts';
 import type { ListedObject, ObjectInfo, ObjectStore, PutOptions, ReadOptions, StoredObject } from './object-store.ts';
-import { computeMd5, splitIntoParts, SLICE_BYTES, slicesInTurns } from './parts.ts';
+import { computeMd5, SLICE_BYTES, slicesInTurns, splitIntoParts } from './parts.ts';
 import { receiveRange } from './range.ts';
 import { type Failure, failureOfStatus, type RequestOptions, Requests, unreachable } from './requests.ts';
 

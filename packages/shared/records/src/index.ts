@@ -40,8 +40,8 @@ export {
 export { crc32c } from './crc32c.ts';
 export { compressInBackground } from './host/background-compression.ts';
 export { inspectBatch } from './host/batch-inspection.ts';
-export { findRecord } from './host/record-search.ts';
 export type { Pause } from './host/piecewise-decoding.ts';
+export { findRecord } from './host/record-search.ts';
 export { murmur2, partitionForKey } from './key-partition.ts';
 export { batchAt, LegacyBatch, legacyTimestamp } from './legacy-batch.ts';
 export { checkMessageCrc, type LegacyMessage, readMessageSet } from './message-set.ts';
@@ -49,7 +49,7 @@ export { ExpansionAllowance, ONE_TURN } from './one-turn.ts';
 export { validateProduceBatches } from './produce-request.ts';
 export type { DecodedRecord, FieldValue, RecordHeader, SimpleRecord, TextRecord } from './record.ts';
 export { RecordBatch } from './record-batch.ts';
-export { type RecordPositions, RecordReader, readHeadersAt } from './record-reader.ts';
 export type { RecordOutline } from './record-outline-decoder.ts';
+export { type RecordPositions, RecordReader, readHeadersAt } from './record-reader.ts';
 export { decrementSequence, incrementSequence } from './sequence.ts';
 export type { AppendOrigin, RecordError, ValidationFailure } from './validation.ts';

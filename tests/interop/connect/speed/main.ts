@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describeResults, type Results, parseOptions, renderComparison, residentOf, selectByName } from '@skarab/bench';
+import { describeResults, parseOptions, type Results, renderComparison, residentOf, selectByName } from '@skarab/bench';
 import { Kafka } from '@skarab/client';
 import { Progress } from '@skarab/command-line';
 import { startWorkerProcess, type WorkerProcess, workerProperties } from '../../../harness/connect/worker-process.ts';

@@ -13,8 +13,8 @@ import { join } from 'node:path';
 import {
   connectWhenReady,
   describeResults,
-  type Results,
   parseOptions,
+  type Results,
   renderComparison,
   residentIn,
 } from '@skarab/bench';

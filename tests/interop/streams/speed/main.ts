@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { mkdtempDisposableSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeResults, type Results, parseOptions, renderComparison, selectByName } from '@skarab/bench';
+import { describeResults, parseOptions, type Results, renderComparison, selectByName } from '@skarab/bench';
 import { Kafka } from '@skarab/client';
 import { Progress } from '@skarab/command-line';
 import { requireKafkaJvm, startBrokerProcess } from '../../../harness/kafka-jvm/jvm.ts';

@@ -1,7 +1,7 @@
 /** What the cases of the benchmark share. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Results, LineProcess } from '@skarab/bench';
+import type { LineProcess, Results } from '@skarab/bench';
 import type { Admin, Kafka } from '@skarab/client';
 import { PARTITIONS } from './inputs.ts';
 

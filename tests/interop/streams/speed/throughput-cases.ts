@@ -1,6 +1,6 @@
 /** Cases in which one member works off a backlog: an input, or a changelog. */
 import assert from 'node:assert/strict';
-import { cpuSecondsOf, type Results, type LineProcess, resetPeak, residentOf } from '@skarab/bench';
+import { cpuSecondsOf, type LineProcess, type Results, resetPeak, residentOf } from '@skarab/bench';
 import { untilDrained } from '../../../harness/streams/group-progress.ts';
 import { kilobytes, load, nexmark, PARTITIONS, texts } from './inputs.ts';
 import { newApplication, type Stage, type StreamsCase, TIMEOUT_MS, warmUpMs } from './stage.ts';

@@ -10,10 +10,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   describeResults,
-  type Results,
   JvmInstallation,
   LineProcess,
   parseOptions,
+  type Results,
   renderComparison,
   selectByName,
 } from '@skarab/bench';

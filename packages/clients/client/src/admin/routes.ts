@@ -9,7 +9,7 @@ import { CoordinatorType, isCoordinatorGone, type PartitionLeader } from '@skara
 import { type Api, ErrorCode, findCoordinatorApi, metadataApi, newFindCoordinatorRequest } from '@skarab/protocol';
 import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { AdminCluster } from './admin-cluster.ts';
-import { toKafkaError, type Outcomes, onlyResult, outcomesOf } from './outcomes.ts';
+import { type Outcomes, onlyResult, outcomesOf, toKafkaError } from './outcomes.ts';
 import { errorIn, type PossibleFailure } from './response-errors.ts';
 
 /** Calls `send` for each leader with its partitions, and again for partitions whose leader has moved. */

@@ -14,12 +14,12 @@ import { producerSettings } from '../settings/producer-settings.ts';
 import { type ClientKind, metricsResource } from '../telemetry/client-metrics.ts';
 import {
   type ClientContext,
+  type ClientEnvironment,
   type Endpoint,
   openContext,
   parseBootstrapServers,
-  type ClientEnvironment,
 } from './client-context.ts';
-import { createDialer, type SaslOptions, createSaslClient, type TlsOptions } from './client-security.ts';
+import { createDialer, createSaslClient, type SaslOptions, type TlsOptions } from './client-security.ts';
 
 type Servers = string | readonly string[];
 
@@ -54,7 +54,17 @@ export class Cluster {
   /** Does not connect yet. Errors: `ConfigError` for unknown options, malformed addresses and invalid security settings. */
   constructor(options: KafkaOptions) {
     checkNames([...Object.keys(connectionSettings), ...OWN_OPTIONS], { ...options });
-    const { bootstrapServers, tls, sasl, dialer = createDialer(tls), clock, random, logger, tracing, ...common } = options;
+    const {
+      bootstrapServers,
+      tls,
+      sasl,
+      dialer = createDialer(tls),
+      clock,
+      random,
+      logger,
+      tracing,
+      ...common
+    } = options;
     this.#endpoint = {
       bootstrap:
         typeof bootstrapServers === 'function'

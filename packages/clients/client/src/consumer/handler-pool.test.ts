@@ -5,8 +5,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Delivery } from '../core/consumer/assigned-partition.ts';
 import { HandlerPool } from './handler-pool.ts';
-import type { RecordSupply } from './record-supply.ts';
 import { InProgressWork } from './in-progress-work.ts';
+import type { RecordSupply } from './record-supply.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;

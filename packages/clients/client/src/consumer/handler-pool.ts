@@ -7,8 +7,8 @@ import { ConfigError } from '@skarab/base';
 import type { Delivery } from '../core/consumer/assigned-partition.ts';
 import type { ConsumerRecord } from '../core/consumer/consumer-record.ts';
 import { checkInteger } from './check-integer.ts';
-import type { RecordSupply } from './record-supply.ts';
 import { runAs, type Worker } from './in-progress-work.ts';
+import type { RecordSupply } from './record-supply.ts';
 
 /** The options of `Consumer.forEach`. */
 export interface HandlerOptions {

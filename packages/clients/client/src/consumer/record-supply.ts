@@ -18,13 +18,13 @@ import { Commits } from './commits.ts';
 import { ConsumeLoop } from './consume-loop.ts';
 import { type ConsumerConfig, resetTimestamp, type Topics } from './consumer-config.ts';
 import { GroupOffsets, type OwnedOffset } from './group-offsets.ts';
+import { InProgressWork, type Worker } from './in-progress-work.ts';
 import { OffsetLookup } from './offset-lookup.ts';
 import { PartitionListeners } from './partition-listeners.ts';
 import { positionResets } from './position-resets.ts';
 import { prepare } from './record-preparation.ts';
 import { StartingPositions } from './starting-positions.ts';
 import { Subscription } from './subscription.ts';
-import { type Worker, InProgressWork } from './in-progress-work.ts';
 
 /** How long the application may work on fetched records before heartbeats and responses get a turn of the event loop. */
 const SLICE_MS = 20;

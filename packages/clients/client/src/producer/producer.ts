@@ -8,6 +8,7 @@ import { Sender, type SettledBatch } from '../core/producer/sender.ts';
 import type { ClientMetric } from '../telemetry/client-metrics.ts';
 import { ProducerTelemetry } from '../telemetry/producer-telemetry.ts';
 import { AbortableSends } from './abortable-sends.ts';
+import { tiedDeliveries } from './grouped-deliveries.ts';
 import { ProduceLoop } from './produce-loop.ts';
 import type { ProducerConfig } from './producer-config.ts';
 import { requestProducerId } from './producer-id.ts';
@@ -23,7 +24,6 @@ import {
 import type { Entry, RecordDelivery } from './record-entry.ts';
 import { RecordIntake, type Serializers, type Turn } from './record-intake.ts';
 import { SendDelivery } from './send-delivery.ts';
-import { tiedDeliveries } from './grouped-deliveries.ts';
 import type { OpenTransaction, Transaction } from './transaction.ts';
 import { handleOfCurrent, type TransactionHandle, withoutEnd } from './transaction-handle.ts';
 import { Transactions } from './transactions.ts';

@@ -1,8 +1,9 @@
 /**
  * Iterates over the records of a share consumer: asking for the next one accepts the last one, and ending the loop releases it.
  */
-import { LoopIterator } from '../consumer/loop-iterator.ts';
+
 import { runAs } from '../consumer/in-progress-work.ts';
+import { LoopIterator } from '../consumer/loop-iterator.ts';
 import { AcknowledgeType, type ShareRecord } from '../core/share/share-record.ts';
 import type { ShareSupply } from './share-supply.ts';
 

@@ -49,7 +49,13 @@ export interface TransactionDependencies {
   readonly onEnded: () => void;
 }
 
-export function createTransaction({ open, sendBatch, members, isConnected, onEnded }: TransactionDependencies): Transaction {
+export function createTransaction({
+  open,
+  sendBatch,
+  members,
+  isConnected,
+  onEnded,
+}: TransactionDependencies): Transaction {
   const calls = new PendingCalls();
   const sentOffsets: [groupId: string, offsets: OffsetToCommit[]][] = [];
   let state: 'open' | 'ending' | 'ended' = 'open';

@@ -7,7 +7,7 @@
  */
 import type { Measurement } from '../report/metrics.ts';
 import type { Run, WarmupState } from '../report/report.ts';
-import type { RunSize, LoadProcesses, LoadScenario } from '../scenarios/scenario.ts';
+import type { LoadProcesses, LoadScenario, RunSize } from '../scenarios/scenario.ts';
 import type { SystemUnderTest } from '../systems/system.ts';
 import type { ServerPool } from './server-pool.ts';
 import { settle } from './settle.ts';

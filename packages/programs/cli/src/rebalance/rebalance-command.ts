@@ -1,6 +1,6 @@
 /** `skarab rebalance`: shows what is uneven in a cluster and what it would move, and moves it after a yes. */
 import { type Command, parseWithOperands } from '@skarab/command-line';
-import { options, buildRequest } from './rebalance-options.ts';
+import { buildRequest, options } from './rebalance-options.ts';
 
 export const rebalanceCommand: Command = {
   name: 'skarab rebalance',

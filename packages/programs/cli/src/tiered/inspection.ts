@@ -9,8 +9,8 @@ import {
   type InspectedCluster,
   type LogOffsets,
   openSegmentStore,
-  type SegmentStore,
   parseStoreSettings,
+  type SegmentStore,
 } from '@skarab/tiered';
 import type { InspectionRequest } from './inspection-options.ts';
 import { MetadataReader } from './metadata-reader.ts';

@@ -107,7 +107,10 @@ export class Archive extends WritingWorkload implements Workload {
     await this.untilWritesAreAccepted();
     await this.stopAll('writers', [...this.producers, ...this.#transactors]);
     for (const topic of topics) await allEqual(simulation, topic, 1, replicationFactor);
-    await this.#until('everything is copied, and the bucket is in order', () => this.#lag() ?? findViolation(simulation));
+    await this.#until(
+      'everything is copied, and the bucket is in order',
+      () => this.#lag() ?? findViolation(simulation),
+    );
     for (const i of topics.keys()) await this.#validate(i);
     await this.stopAll('readers', this.#readers);
     simulation.checks.delete(this.#tiers.check);

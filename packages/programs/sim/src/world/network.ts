@@ -6,7 +6,7 @@
  */
 import { type Clock, type Random, TransportError } from '@skarab/base';
 import { type BoundPort, MemoryListener } from '@skarab/broker/testing';
-import type { Address, SocketChannel, SocketEvents, Dialer } from '@skarab/connections';
+import type { Address, Dialer, SocketChannel, SocketEvents } from '@skarab/connections';
 import type { ListenerOptions, ServerListener } from '@skarab/network';
 import { SimDns } from './dns.ts';
 import type { NetworkConditions } from './lane.ts';

@@ -5,7 +5,7 @@
  */
 import type { Clock } from '@skarab/base';
 import { ProcessClock } from '@skarab/broker/testing';
-import type { Address, SocketChannel, SocketEvents, Dialer } from '@skarab/connections';
+import type { Address, Dialer, SocketChannel, SocketEvents } from '@skarab/connections';
 import { Changes } from './changes.ts';
 import type { SimNetwork } from './network.ts';
 

@@ -1,7 +1,7 @@
 /**
  * The network between clients and brokers, with faults that a test switches on and off.
  */
-import type { Address, SocketChannel, SocketEvents, Dialer } from '@skarab/connections';
+import type { Address, Dialer, SocketChannel, SocketEvents } from '@skarab/connections';
 import { type ListenerOptions, type ServerListener, tcpTransport } from '@skarab/network';
 import { checkFields } from '../options/known-fields.ts';
 import { backgroundNetwork } from './background-network.ts';

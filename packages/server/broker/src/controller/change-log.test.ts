@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Logger, silentLogger } from '@skarab/base';
-import { type AnyControllerCall, controllerOf } from '@skarab/metadata';
+import { type AnyControllerCall, createControllerApi } from '@skarab/metadata';
 import {
   ErrorCode,
   newAclCreation,
@@ -27,7 +27,7 @@ function controllerWith(response: object) {
   return {
     lines,
     controller: withChangeLog(
-      controllerOf(() => respond),
+      createControllerApi(() => respond),
       logger,
     ),
   };

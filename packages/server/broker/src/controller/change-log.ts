@@ -11,7 +11,7 @@ import {
   type ControllerRequest,
   type ControllerRequestContext,
   type ControllerResponse,
-  controllerOf,
+  createControllerApi,
   ElectionType,
 } from '@skarab/metadata';
 import { type AclCreation, ErrorCode } from '@skarab/protocol';
@@ -149,7 +149,7 @@ function aclText(acl: Omit<AclCreation, 'resourcePatternType'>, patternType: num
 
 /** Returns the same controller, which logs the changes that clients request. */
 export function withChangeLog(controller: ControllerApi, logger: Logger): ControllerApi {
-  return controllerOf((name) => {
+  return createControllerApi((name) => {
     const call = controller[name] as AnyControllerCall;
     const change = changes[name] as Change<ControllerMethodName> | undefined;
     if (change === undefined) return call;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Clock, type LogFields, type Logger, silentLogger, systemClock } from '@skarab/base';
-import { controllerOf, EMPTY_IMAGE, MetadataDelta, type MetadataImage } from '@skarab/metadata';
+import { createControllerApi, EMPTY_IMAGE, MetadataDelta, type MetadataImage } from '@skarab/metadata';
 import {
   type BrokerHeartbeatRequest,
   newBrokerHeartbeatRequest,
@@ -40,7 +40,7 @@ class Cluster {
   }
 
   heartbeat(request: BrokerHeartbeatRequest): Promise<unknown> {
-    const controller = this.#events.withHeartbeats(controllerOf(() => async () => ({})));
+    const controller = this.#events.withHeartbeats(createControllerApi(() => async () => ({})));
     return controller.processBrokerHeartbeat({ requestVersion: 1 }, request);
   }
 

@@ -5,7 +5,7 @@
  * Source: org.apache.kafka.controller.EventPerformanceMonitor; `controller.performance.always.log.threshold.ms`, `….sample.period.ms`.
  */
 import type { Clock, Logger, Timer } from '@skarab/base';
-import { type AnyControllerCall, type ControllerApi, controllerOf } from '@skarab/metadata';
+import { type AnyControllerCall, type ControllerApi, createControllerApi } from '@skarab/metadata';
 
 interface EventPerformanceOptions {
   readonly alwaysLogThresholdMs: number;
@@ -31,7 +31,7 @@ export class EventPerformance {
   /** Returns the same controller, with each operation timed. */
   timed(controller: ControllerApi): ControllerApi {
     const { clock } = this.#options;
-    return controllerOf((name) => (...args) => {
+    return createControllerApi((name) => (...args) => {
       const startMs = clock.monotonicMs();
       const response = (controller[name] as AnyControllerCall)(...args);
       this.#observe(name, clock.monotonicMs() - startMs);

@@ -9,7 +9,7 @@ import {
   type ControllerApi,
   type ControllerMethod,
   controllerMethods,
-  controllerOf,
+  createControllerApi,
   type RequestOrigin,
 } from '@skarab/metadata';
 import {
@@ -31,7 +31,7 @@ const LENGTH_BYTES = 4;
  * Walk: create-topics 4 — sends the request to the active controller in an envelope with the principal of the client.
  */
 export function remoteController(channels: ControllerChannels): ControllerApi {
-  return controllerOf((name) => {
+  return createControllerApi((name) => {
     const { api, route }: ControllerMethod = controllerMethods[name];
     if (route !== 'envelope') return (_context, request) => channels[route].call(api, request);
     return ({ requestVersion, origin }, request) =>

@@ -5,7 +5,7 @@
  * but a call within the process has none.
  */
 import type { Clock } from '@skarab/base';
-import { type AnyControllerCall, type ControllerApi, controllerOf } from '@skarab/metadata';
+import { type AnyControllerCall, type ControllerApi, createControllerApi } from '@skarab/metadata';
 
 /** Returns a controller that repeats a heartbeat every `intervalMs` until the first one has its response. */
 export function withRepeatedHeartbeats(own: ControllerApi, clock: Clock, intervalMs: number): ControllerApi {
@@ -18,5 +18,5 @@ export function withRepeatedHeartbeats(own: ControllerApi, clock: Clock, interva
     let timer = clock.after(intervalMs, repeat);
     return own.processBrokerHeartbeat(context, request).finally(() => timer.cancel());
   };
-  return { ...controllerOf((name) => own[name] as AnyControllerCall), processBrokerHeartbeat };
+  return { ...createControllerApi((name) => own[name] as AnyControllerCall), processBrokerHeartbeat };
 }

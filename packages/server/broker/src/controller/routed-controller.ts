@@ -1,7 +1,7 @@
 /**
  * One controller for all callers on a node: the node's own while it leads the quorum, else the active controller on another node.
  */
-import { type AnyControllerCall, type ControllerApi, controllerOf } from '@skarab/metadata';
+import { type AnyControllerCall, type ControllerApi, createControllerApi } from '@skarab/metadata';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 
 interface ControllerRoutes {
@@ -18,7 +18,7 @@ interface ControllerRoutes {
  * Walk: create-topics 3 — uses the controller of this node if it is active, otherwise the remote one.
  */
 export function routedController({ own, remote, maxAttempts }: ControllerRoutes): ControllerApi {
-  return controllerOf((name) => async (...args) => {
+  return createControllerApi((name) => async (...args) => {
     for (let attempt = 1; ; attempt++) {
       const call = (own() ?? remote)[name] as AnyControllerCall;
       try {

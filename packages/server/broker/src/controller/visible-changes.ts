@@ -14,7 +14,7 @@ import {
   type ControllerApi,
   type ControllerMethod,
   controllerMethods,
-  controllerOf,
+  createControllerApi,
 } from '@skarab/metadata';
 
 export interface VisibleChangesDependencies {
@@ -34,7 +34,7 @@ const MAX_WAIT_MS = 10_000;
  * Walk: create-topics 2 — delays the response until this broker has applied the change, so that the client finds its topics.
  */
 export function withVisibleChanges(controller: ControllerApi, deps: VisibleChangesDependencies): ControllerApi {
-  return controllerOf((name) => {
+  return createControllerApi((name) => {
     const call = controller[name] as AnyControllerCall;
     const { changesMetadata }: ControllerMethod = controllerMethods[name];
     if (changesMetadata !== true) return call;

@@ -33,7 +33,12 @@ import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { leaderHint } from '../metadata/leader-hints.ts';
 import { ConnectionLocks } from '../produce/connection-locks.ts';
-import { type AppendDependencies, ProduceAppends, TOPIC_IDS_VERSION, checkTopicAccess } from '../produce/produce-appends.ts';
+import {
+  type AppendDependencies,
+  checkTopicAccess,
+  ProduceAppends,
+  TOPIC_IDS_VERSION,
+} from '../produce/produce-appends.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
 import type { Purgatory } from '../replica/purgatory.ts';
 import { hasTransactionalBatch } from '../replica/transactional-batch.ts';

@@ -26,7 +26,9 @@ interface AlterReplicaLogDirsDependencies {
   readonly isCordoned: (directory: string) => boolean;
 }
 
-export function alterReplicaLogDirsHandler(deps: AlterReplicaLogDirsDependencies): HandlerOf<typeof alterReplicaLogDirsApi> {
+export function alterReplicaLogDirsHandler(
+  deps: AlterReplicaLogDirsDependencies,
+): HandlerOf<typeof alterReplicaLogDirsApi> {
   return {
     api: alterReplicaLogDirsApi,
     handle: (context, request) => {

@@ -44,7 +44,10 @@ const REQUESTED_TOPICS: Readonly<Record<number, (request: object) => readonly (s
 };
 
 /** Returns the same handlers, except that they find the topics that their requests need. */
-export function withTopicsOnDemand(handlers: readonly AnyApiHandler[], deps: TopicsOnDemandDependencies): AnyApiHandler[] {
+export function withTopicsOnDemand(
+  handlers: readonly AnyApiHandler[],
+  deps: TopicsOnDemandDependencies,
+): AnyApiHandler[] {
   return handlers.map((handler) => {
     const { key } = handler.api;
     if (key !== ApiKey.FIND_COORDINATOR && REQUESTED_TOPICS[key] === undefined) return handler;

@@ -21,7 +21,10 @@ const PREFIX = 'kafka_coordinator_group_groupmetadatamanager_num';
 /** States of classic groups, as ListGroups names them. */
 const CLASSIC_STATES = ['PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead', 'Empty'];
 
-export function addGroupMetrics(metrics: MetricsRegistry, { groups, endOffsets, clock }: GroupMetricsDependencies): void {
+export function addGroupMetrics(
+  metrics: MetricsRegistry,
+  { groups, endOffsets, clock }: GroupMetricsDependencies,
+): void {
   addStates(metrics, groups);
   const consumerLag = new ConsumerLag({
     committedOffsets: () => groups.committedOffsets(),

@@ -17,7 +17,7 @@ import { compressionTypeOf } from '@skarab/records';
 import type { ProducerIds } from '../controller/producer-ids.ts';
 import { buildClusterChange, buildClusterImage } from '../coordinator/cluster-image.ts';
 import type { CoordinatorDriver } from '../coordinator/coordinator-driver.ts';
-import { createGroupConfigs, buildGroupCoordinatorConfig } from '../coordinator/group-configs.ts';
+import { buildGroupCoordinatorConfig, createGroupConfigs } from '../coordinator/group-configs.ts';
 import { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { LocalMarkers } from '../coordinator/local-markers.ts';
 import { MarkerSender } from '../coordinator/marker-sender.ts';
@@ -298,7 +298,11 @@ function hasShareGroups(image: MetadataImage): boolean {
   return (image.features.finalizedVersions.get(SHARE_VERSION_FEATURE) ?? 0) >= 1;
 }
 
-function peersFor({ config, newestImage, links }: CoordinatorDependencies, name: string, maxInFlight = 1): NodeChannels {
+function peersFor(
+  { config, newestImage, links }: CoordinatorDependencies,
+  name: string,
+  maxInFlight = 1,
+): NodeChannels {
   const { current } = config;
   const clientId = `${name}-${current.nodeId}`;
   const purpose = { clientId, maxInFlight, requestTimeoutMs: current.get('request.timeout.ms'), reconnect: RECONNECT };

@@ -17,8 +17,8 @@ import type { BrokerTiering } from '../tiering/broker-tiering.ts';
 import type { BrokerCoordinators } from './broker-coordinators.ts';
 import type { BrokerLogs } from './broker-logs.ts';
 import type { BrokerReplication } from './broker-replication.ts';
-import type { NodeEnvironment } from './node-environment.ts';
 import type { InterNodeChannels } from './inter-node-channels.ts';
+import type { NodeEnvironment } from './node-environment.ts';
 
 export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'dialer' | 'logins'> {
   readonly controller: ControllerApi;

@@ -6,8 +6,8 @@ import type { BrokerConfig } from '@skarab/config';
 import { type Address, type ChannelSettings, type Dialer, NodeChannel, NodeChannels } from '@skarab/connections';
 import { setSocketBuffers } from '@skarab/network';
 import type { SaslClient } from '@skarab/security';
+import { interNodeSasl, type Peers } from '../security/inter-node-sasl.ts';
 import type { LoginContexts } from '../security/login-contexts.ts';
-import { type Peers, interNodeSasl } from '../security/inter-node-sasl.ts';
 
 interface InterNodeChannelsOptions {
   readonly config: () => BrokerConfig;

@@ -17,10 +17,10 @@ import { ChannelTraffic } from '../quorum/channel-traffic.ts';
 import { QuorumProbe } from '../quorum/quorum-probe.ts';
 import { RaftChannels } from '../quorum/raft-channels.ts';
 import { ControllerServer } from './controller-server.ts';
+import { InterNodeChannels } from './inter-node-channels.ts';
 import { NodeController } from './node-controller.ts';
 import type { NodeEnvironment } from './node-environment.ts';
 import type { NodeLifecycle } from './node-lifecycle.ts';
-import { InterNodeChannels } from './inter-node-channels.ts';
 import { openNodeMetadata } from './node-metadata.ts';
 
 export interface NodeQuorum {
@@ -127,7 +127,10 @@ function watchController(
   return withChangeLog(events.withHeartbeats(performance.timed(metadata.controller)), clusterLogger);
 }
 
-function linksToControllers(environment: NodeEnvironment, observed = (dialer: Dialer): Dialer => dialer): InterNodeChannels {
+function linksToControllers(
+  environment: NodeEnvironment,
+  observed = (dialer: Dialer): Dialer => dialer,
+): InterNodeChannels {
   const { config, tls } = environment;
   const [listener = ''] = config.current.listeners.controllerNames;
   return new InterNodeChannels('controllers', {

@@ -2,7 +2,7 @@
  * Connects the conditions of readiness to the parts of a started node.
  */
 import type { LocalReplica, MetadataNode } from '@skarab/metadata';
-import { type NameService, AdvertisedNameCheck, systemNameService } from '../readiness/advertised-name-check.ts';
+import { AdvertisedNameCheck, type NameService, systemNameService } from '../readiness/advertised-name-check.ts';
 import { rejoining } from '../readiness/rejoining.ts';
 import type { BrokerServer } from './broker-server.ts';
 import type { NodeEnvironment } from './node-environment.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
-import type { SocketEvents, Dialer } from '@skarab/connections';
+import type { Dialer, SocketEvents } from '@skarab/connections';
 import { ChannelTraffic } from './channel-traffic.ts';
 
 test('counts the bytes of a conversation in both directions and passes everything on', () => {

@@ -7,7 +7,7 @@ export class ChannelTraffic {
   bytesIn = 0;
   bytesOut = 0;
 
-  /** Returns a dialer whose conversations are counted. */
+  /** Returns a dialer whose connections are counted. */
   counted(dialer: Dialer): Dialer {
     return {
       dial: (address, events) => {

@@ -26,7 +26,15 @@ function machine() {
       ownAddresses: () => ['127.0.0.1', address],
     };
     const logger = silentLogger;
-    const names = new AdvertisedNameCheck({ hosts, isNewCluster, directory: '/data', storage, nameService, clock, logger });
+    const names = new AdvertisedNameCheck({
+      hosts,
+      isNewCluster,
+      directory: '/data',
+      storage,
+      nameService,
+      clock,
+      logger,
+    });
     const reasons = new Set<string>();
     for (; seconds < 100; seconds++) {
       names.reasonToWait();

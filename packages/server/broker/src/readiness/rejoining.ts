@@ -4,8 +4,8 @@
  * Once the node has rejoined, it stays so: a later lag or a failure of DNS must not take a serving node from its clients.
  */
 import type { Clock } from '@skarab/base';
-import { CatchUp, type LocalReplica } from './catch-up.ts';
 import type { AdvertisedNameCheck } from './advertised-name-check.ts';
+import { CatchUp, type LocalReplica } from './catch-up.ts';
 
 interface RejoiningOptions {
   readonly nodeId: number;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ReplicaView, createReplicaSelector, selectRackAware } from './replica-selector.ts';
+import { createReplicaSelector, type ReplicaView, selectRackAware } from './replica-selector.ts';
 
 const leader = { brokerId: 1, rack: 'a', logEndOffset: 100, lagMs: 0 };
 

@@ -24,7 +24,7 @@ import {
   readShareGroupStateSummaryApi,
   writeShareGroupStateApi,
 } from '@skarab/protocol';
-import { type ShareStateKey, buildShareStateRequest } from './share-state-request.ts';
+import { buildShareStateRequest, type ShareStateKey } from './share-state-request.ts';
 
 const apis: { readonly [K in ShareStateRequestKind]: Api<ShareStateRequest<K>, ShareStateResponse<K>> } = {
   initialize: initializeShareGroupStateApi,

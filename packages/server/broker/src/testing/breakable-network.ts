@@ -5,7 +5,7 @@
  * A paused node receives its pending events when it resumes.
  */
 import { Buffer } from 'node:buffer';
-import type { Address, SocketChannel, SocketEvents, Dialer } from '@skarab/connections';
+import type { Address, Dialer, SocketChannel, SocketEvents } from '@skarab/connections';
 
 /** One connection between two nodes. */
 interface Wire {

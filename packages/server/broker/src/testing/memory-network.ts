@@ -5,7 +5,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { type Clock, TransportError } from '@skarab/base';
-import type { Address, SocketChannel, SocketEvents, Dialer } from '@skarab/connections';
+import type { Address, Dialer, SocketChannel, SocketEvents } from '@skarab/connections';
 import type { ListenerOptions, ServerListener } from '@skarab/network';
 import { DelayLine } from './delay-line.ts';
 import type { MemoryConnection } from './memory-connection.ts';

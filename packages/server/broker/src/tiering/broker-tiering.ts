@@ -10,18 +10,18 @@ import { ApiError, ErrorCode, newCreateTopicsRequest } from '@skarab/protocol';
 import { DiskStorage } from '@skarab/storage';
 import {
   openSegmentStore,
+  parseStoreSettings,
   REMOTE_LOG_METADATA_TOPIC,
   RemoteLogManager,
   type SegmentStore,
   type StoreSettings,
-  parseStoreSettings,
   type TieringCluster,
   TieringCounts,
 } from '@skarab/tiered';
 import type { BrokerRequests } from '../controller/broker-requests.ts';
 import type { BrokerLogs } from '../node/broker-logs.ts';
-import type { NodeEnvironment } from '../node/node-environment.ts';
 import type { InterNodeChannels } from '../node/inter-node-channels.ts';
+import type { NodeEnvironment } from '../node/node-environment.ts';
 import type { Partition } from '../replica/partition.ts';
 import { ReplicationQuota } from '../replica/replication-quota.ts';
 import { type MetadataTopicSettings, metadataTopicSettings } from './metadata-topic-settings.ts';

@@ -64,8 +64,7 @@ function tracedProduce(handler: AnyApiHandler, deps: TracingDependencies): AnyAp
     for (const [i, batch] of batches.entries()) watchAppend(deps, batch, ends[i], now);
     return whenFinished(result, (response) => {
       const endMs = now();
-      for (const batch of batches)
-        addAppends(deps, context, batch, response as ProduceResponse | null, startMs, endMs);
+      for (const batch of batches) addAppends(deps, context, batch, response as ProduceResponse | null, startMs, endMs);
     });
   };
 }
@@ -86,7 +85,12 @@ function stagedEnd({ replicas }: TracingDependencies, { topic, partition }: Plac
 }
 
 /** Notes when the batch is written. A batch that had to wait before it was appended is not followed. */
-function watchAppend(deps: TracingDependencies, batch: TracedBatch, endBefore: number | undefined, now: () => number): void {
+function watchAppend(
+  deps: TracingDependencies,
+  batch: TracedBatch,
+  endBefore: number | undefined,
+  now: () => number,
+): void {
   const end = stagedEnd(deps, batch);
   if (end === undefined || end === endBefore) return;
   deps.replicas.get(batch.topic, batch.partition)?.whenAcknowledged(1, end, () => {

@@ -35,7 +35,10 @@ import { StreamsGroup } from './streams/streams-group.ts';
 import { endInitialWait } from './streams/target-tasks.ts';
 
 /** Decides a JoinGroup. An empty consumer or streams group is replaced by a classic group. */
-export function classicJoin(deps: JoinDependencies & HeartbeatDependencies, joining: Joining): Verdict<null, GroupRecord> {
+export function classicJoin(
+  deps: JoinDependencies & HeartbeatDependencies,
+  joining: Joining,
+): Verdict<null, GroupRecord> {
   const group = deps.registry.get(joining.request.groupId);
   if (group instanceof ConsumerGroup)
     return group.isEmpty ? joinGroup(deps, joining) : joinConsumerGroup(deps, group, joining);

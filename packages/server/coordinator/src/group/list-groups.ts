@@ -20,7 +20,10 @@ export function groupFilterOf({ statesFilter, typesFilter }: ListGroupsRequest):
 }
 
 /** Returns the groups that match the filter. */
-export function listGroups({ registry }: Pick<ShardDependencies, 'registry'>, { states, types }: GroupFilter): ListedGroup[] {
+export function listGroups(
+  { registry }: Pick<ShardDependencies, 'registry'>,
+  { states, types }: GroupFilter,
+): ListedGroup[] {
   const listed: ListedGroup[] = [];
   for (const group of registry.committed()) {
     if (states.size > 0 && !states.has(filterNameOf(group.stateName))) continue;

@@ -4,9 +4,9 @@
  * Source: SharePartition.acknowledge.
  */
 import type { InFlightBatch } from './in-flight-batch.ts';
+import { type InFlightRecords, type StateChange, stateChange } from './in-flight-records.ts';
 import { type InFlightState, NO_MEMBER } from './in-flight-state.ts';
 import { AcknowledgeType, isTerminal, RecordState, stateAfter } from './record-state.ts';
-import { type InFlightRecords, type StateChange, stateChange } from './in-flight-records.ts';
 import { invalidRequest, invalidState, type ShareProblem } from './share-problem.ts';
 
 /** One type for all offsets of a range, or one per offset. */
@@ -42,7 +42,10 @@ export function acknowledgeBatch(
   }
   return null;
 
-  function batchesOf(from: InFlightRecords, { firstOffset: first }: AcknowledgementBatch): InFlightBatch[] | ShareProblem {
+  function batchesOf(
+    from: InFlightRecords,
+    { firstOffset: first }: AcknowledgementBatch,
+  ): InFlightBatch[] | ShareProblem {
     const isCut = from.batches.floor(first) === undefined && from.startsInside(firstOffset, lastOffset);
     const found = from.batchesFrom(isCut ? from.startOffset : first, lastOffset);
     if (found === undefined)
@@ -78,7 +81,15 @@ function acknowledgeInBatch(
     if (isSimple) {
       if (whole.state !== RecordState.ACQUIRED)
         return invalidState('The batch cannot be acknowledged. The batch is not in the acquired state.');
-      return acknowledgeState(inFlightRecords, whole, batch.firstOffset, batch.lastOffset, acknowledgeTypes[0]!, changes, nowMs);
+      return acknowledgeState(
+        inFlightRecords,
+        whole,
+        batch.firstOffset,
+        batch.lastOffset,
+        acknowledgeTypes[0]!,
+        changes,
+        nowMs,
+      );
     }
     if (whole.state !== RecordState.ACQUIRED)
       return invalidState('The batch cannot be acknowledged. The subset batch is not in the acquired state.');

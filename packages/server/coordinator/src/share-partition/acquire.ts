@@ -11,8 +11,8 @@ import { archiveRecords, archiveStale } from './archive.ts';
 import { isThrottled, throttleLimit } from './delivery-limits.ts';
 import { abortedRanges, type FetchedRecords } from './fetched-records.ts';
 import type { InFlightBatch } from './in-flight-batch.ts';
-import { RecordState } from './record-state.ts';
 import type { InFlightRecords } from './in-flight-records.ts';
+import { RecordState } from './record-state.ts';
 
 export function acquire(
   inFlightRecords: InFlightRecords,
@@ -134,7 +134,8 @@ function withoutAborted(inFlightRecords: InFlightRecords, acquired: Acquired, fe
   if (fetched.abortedTransactions.length === 0) return acquired;
   const aborted = abortedRanges(fetched);
   for (const { firstOffset, lastOffset } of aborted) {
-    const batches = inFlightRecords.batchesFrom(firstOffset, lastOffset) ?? inFlightRecords.batches.range(firstOffset, lastOffset);
+    const batches =
+      inFlightRecords.batchesFrom(firstOffset, lastOffset) ?? inFlightRecords.batches.range(firstOffset, lastOffset);
     archiveRecords(inFlightRecords, batches, firstOffset, lastOffset, RecordState.ACQUIRED, true);
   }
   const records = without(acquired.records, aborted);

@@ -4,8 +4,8 @@
  * Source: SharePartition.archiveRecords, updateCacheAndOffsets, maybeArchiveStaleBatches.
  */
 import type { InFlightBatch } from './in-flight-batch.ts';
-import { isTerminal, RecordState } from './record-state.ts';
 import type { InFlightRecords } from './in-flight-records.ts';
+import { isTerminal, RecordState } from './record-state.ts';
 
 /** Archives the offsets from `firstOffset` to `lastOffset` that are in state `from`. Returns whether there were any. */
 export function archiveRecords(

@@ -5,9 +5,9 @@
  */
 import { ErrorCode } from '@skarab/protocol';
 import { InFlightBatch } from './in-flight-batch.ts';
+import type { InFlightRecords } from './in-flight-records.ts';
 import { InFlightState, NO_MEMBER } from './in-flight-state.ts';
 import { isRecordState, isTerminal } from './record-state.ts';
-import type { InFlightRecords } from './in-flight-records.ts';
 import type { ShareProblem } from './share-problem.ts';
 
 /** Both offsets are inclusive. */

@@ -5,9 +5,9 @@
  */
 import type { AcquisitionLock } from './acquisition-locks.ts';
 import type { InFlightBatch } from './in-flight-batch.ts';
+import { type InFlightRecords, type StateChange, stateChange } from './in-flight-records.ts';
 import { NO_MEMBER } from './in-flight-state.ts';
 import { isTerminal, RecordState } from './record-state.ts';
-import { type InFlightRecords, type StateChange, stateChange } from './in-flight-records.ts';
 
 /** Starts releasing all records of a member. */
 export function planRelease(inFlightRecords: InFlightRecords, memberId: string): StateChange[] {
@@ -17,7 +17,8 @@ export function planRelease(inFlightRecords: InFlightRecords, memberId: string):
     for (const { firstOffset, lastOffset, state } of batch.states()) {
       if (state.memberId !== memberId && state.memberId !== NO_MEMBER) continue;
       if (state.state !== RecordState.ACQUIRED) continue;
-      if (!state.startLeaving(stateAt(inFlightRecords, lastOffset), inFlightRecords.settings.deliveryCountLimit)) continue;
+      if (!state.startLeaving(stateAt(inFlightRecords, lastOffset), inFlightRecords.settings.deliveryCountLimit))
+        continue;
       changes.push(stateChange(firstOffset, lastOffset, state));
       countDone(inFlightRecords, firstOffset, lastOffset, state.state);
     }
@@ -53,6 +54,12 @@ function stateAt({ startOffset }: InFlightRecords, lastOffset: number): RecordSt
   return lastOffset < startOffset ? RecordState.ARCHIVED : RecordState.AVAILABLE;
 }
 
-function countDone(inFlightRecords: InFlightRecords, firstOffset: number, lastOffset: number, state: RecordState): void {
-  if (isTerminal(state)) inFlightRecords.deliveryCompleteCount += inFlightRecords.countFromStart(firstOffset, lastOffset);
+function countDone(
+  inFlightRecords: InFlightRecords,
+  firstOffset: number,
+  lastOffset: number,
+  state: RecordState,
+): void {
+  if (isTerminal(state))
+    inFlightRecords.deliveryCompleteCount += inFlightRecords.countFromStart(firstOffset, lastOffset);
 }

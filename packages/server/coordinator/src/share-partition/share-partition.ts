@@ -16,11 +16,11 @@ import { acquire } from './acquire.ts';
 import { type Acquired, type Acquisition, nothingAcquired } from './acquisition.ts';
 import { moveToLogStart } from './archive.ts';
 import type { FetchedRecords } from './fetched-records.ts';
+import { InFlightRecords, type SharePartitionSettings, type StateChange } from './in-flight-records.ts';
 import { type PersistedState, restoreLedger } from './persisted-state.ts';
 import { persisterProblem } from './persister-problem.ts';
 import { isTerminal, RecordState } from './record-state.ts';
-import { releaseExpired, planRelease } from './release.ts';
-import { InFlightRecords, type SharePartitionSettings, type StateChange } from './in-flight-records.ts';
+import { planRelease, releaseExpired } from './release.ts';
 import type { ShareProblem } from './share-problem.ts';
 
 /** Read the persisted state as the leader of the partition's epoch, then call `onRead`. */

@@ -7,8 +7,8 @@ import { type Decision, decidedInParts } from '../runtime/decision.ts';
 import { startAllMarkers } from './complete-transaction.ts';
 import { fenceAndAbort } from './fence-and-abort.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
-import { NO_TIMEOUT_MS } from './transaction-metadata.ts';
 import type { TransactionDependencies } from './transaction-dependencies.ts';
+import { NO_TIMEOUT_MS } from './transaction-metadata.ts';
 import type { TransactionView } from './transaction-store.ts';
 
 /** Fences the producers of timed-out transactions and aborts these. Also starts markers that were not started after a late commit. */

@@ -7,8 +7,8 @@
 import { ErrorCode } from '@skarab/protocol';
 import { decided, rejected, type Verdict } from '../runtime/decision.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
-import { extended } from './transaction-metadata.ts';
 import { recordOf, type TransactionDependencies } from './transaction-dependencies.ts';
+import { extended } from './transaction-metadata.ts';
 import type { AddPartitionsCall, PartitionErrors, VerifyPartitionsCall } from './transaction-requests.ts';
 import { isPrepared } from './transaction-state.ts';
 

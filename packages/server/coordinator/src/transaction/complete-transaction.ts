@@ -8,9 +8,9 @@ import { ErrorCode, errorName } from '@skarab/protocol';
 import { type Decision, decided, nothing, type Verdict } from '../runtime/decision.ts';
 import { MARKER_RETRY_MS } from './pending-markers.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
+import { recordOf, type TransactionDependencies } from './transaction-dependencies.ts';
 import type { MarkerResult } from './transaction-effects.ts';
 import { completed, type TransactionMetadata } from './transaction-metadata.ts';
-import { recordOf, type TransactionDependencies } from './transaction-dependencies.ts';
 import { isPrepared } from './transaction-state.ts';
 
 /** The producer or the coordinator was superseded, and its successor ends the transaction. */

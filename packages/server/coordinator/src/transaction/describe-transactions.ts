@@ -9,8 +9,8 @@ import {
   type ListTransactionsResponseTransactionState,
   newDescribeTransactionsResponseTransactionState,
 } from '@skarab/protocol';
-import type { TransactionMetadata } from './transaction-metadata.ts';
 import type { TransactionDependencies } from './transaction-dependencies.ts';
+import type { TransactionMetadata } from './transaction-metadata.ts';
 import type { TransactionState } from './transaction-state.ts';
 
 /** Describes a transactional ID, without the partitions whose marker is already written. */

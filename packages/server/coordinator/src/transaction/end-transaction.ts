@@ -17,6 +17,7 @@ import { answered, rejected, type Verdict } from '../runtime/decision.ts';
 import { decideEnd } from './complete-transaction.ts';
 import { noProducer } from './init-producer-id.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
+import type { TransactionDependencies } from './transaction-dependencies.ts';
 import {
   completed,
   isEpochExhausted,
@@ -26,7 +27,6 @@ import {
   supportsEpochBump,
   type TransactionMetadata,
 } from './transaction-metadata.ts';
-import type { TransactionDependencies } from './transaction-dependencies.ts';
 import type { EndTransactionCall, ProducerResult } from './transaction-requests.ts';
 
 type EndVerdict = Verdict<ProducerResult, TransactionRecord>;

@@ -9,6 +9,7 @@ import { ErrorCode } from '@skarab/protocol';
 import { type Decision, type Rejection, rejected } from '../runtime/decision.ts';
 import { decideEnd } from './complete-transaction.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
+import type { TransactionDependencies } from './transaction-dependencies.ts';
 import {
   isEpochExhausted,
   MAX_PRODUCER_EPOCH,
@@ -17,7 +18,6 @@ import {
   prepared,
   supportsEpochBump,
 } from './transaction-metadata.ts';
-import type { TransactionDependencies } from './transaction-dependencies.ts';
 import type { TransactionView } from './transaction-store.ts';
 
 /** Decides the abort; `response` is sent once it is committed. */

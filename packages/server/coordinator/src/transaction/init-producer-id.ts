@@ -8,6 +8,7 @@ import { ErrorCode } from '@skarab/protocol';
 import { decided, rejected, type Verdict } from '../runtime/decision.ts';
 import { fenceAndAbort } from './fence-and-abort.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
+import { recordOf, type TransactionDependencies } from './transaction-dependencies.ts';
 import {
   initialized,
   isEpochExhausted,
@@ -17,7 +18,6 @@ import {
   newTransactionMetadata,
   type TransactionMetadata,
 } from './transaction-metadata.ts';
-import { recordOf, type TransactionDependencies } from './transaction-dependencies.ts';
 import type { InitProducerIdCall, ProducerIdAndEpoch, ProducerResult } from './transaction-requests.ts';
 
 /** Returns a result without a producer ID. */

@@ -10,8 +10,8 @@ import { startAllMarkers } from './complete-transaction.ts';
 import { expireIds } from './expire-ids.ts';
 import { PendingMarkers } from './pending-markers.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
-import type { WriteMarkersEffect } from './transaction-effects.ts';
 import type { TransactionDependencies } from './transaction-dependencies.ts';
+import type { WriteMarkersEffect } from './transaction-effects.ts';
 import { TransactionStore } from './transaction-store.ts';
 
 const ABORT_KEY = 'abort timed-out transactions';

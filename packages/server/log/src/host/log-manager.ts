@@ -19,10 +19,10 @@ import { loadDirectory } from './load-directory.ts';
 import { LogDirectories } from './log-directories.ts';
 import { LogDirectory } from './log-directory.ts';
 import { LogHost } from './log-host.ts';
+import { defaultUpkeepIntervals, LogMaintenance, type MaintenanceOwner } from './log-maintenance.ts';
 import type { CreateLogOptions, LogManagerOptions } from './log-manager-options.ts';
 import { LogMoves } from './log-moves.ts';
 import { LogTable } from './log-table.ts';
-import { defaultUpkeepIntervals, LogMaintenance, type MaintenanceOwner } from './log-maintenance.ts';
 import { closePartitionLog } from './open-log.ts';
 import { PartitionDirectories } from './partition-directories.ts';
 

@@ -6,7 +6,7 @@ import type { Bucket } from './bucket.ts';
 import { LoadingCache } from './cache/loading-cache.ts';
 import { decrypt, IV_SIZE, type KeyRing, TAG_SIZE } from './format/encryption.ts';
 import { decodeManifest, decodeSummary, INDEX_KINDS, MAX_MANIFEST_SIZE, type Manifest } from './format/manifest.ts';
-import { type ObjectKeys, buildObjectKeys } from './format/object-keys.ts';
+import { buildObjectKeys, type ObjectKeys } from './format/object-keys.ts';
 import { checksumOf } from './format/pieces.ts';
 import type { IndexKind, NamedSegment, SegmentSummary, StoredSegment, StoreStats } from './segment-store.ts';
 import type { StoreSettings } from './settings/read-properties.ts';

@@ -6,14 +6,14 @@ import type { Storage } from '@skarab/storage';
 import { Bucket } from './bucket.ts';
 import { Catalogue } from './catalogue.ts';
 import { KeyRing } from './format/encryption.ts';
-import { directoryOf, MANIFEST_SUFFIX, buildObjectKeys, segmentOfKey } from './format/object-keys.ts';
+import { buildObjectKeys, directoryOf, MANIFEST_SUFFIX, segmentOfKey } from './format/object-keys.ts';
 import { openObjectStore } from './open-object-store.ts';
 import { SegmentReader } from './segment-reader.ts';
 import type { CacheStats, SegmentObject, SegmentStore, StoredSegment, StoreStats } from './segment-store.ts';
 import { SegmentWriter } from './segment-writer.ts';
 import type { StoreSettings } from './settings/read-properties.ts';
 
-export { type StoreSettings, parseStoreSettings } from './settings/read-properties.ts';
+export { parseStoreSettings, type StoreSettings } from './settings/read-properties.ts';
 
 const PROBE = 'skarab-check-';
 

@@ -28,7 +28,10 @@ export class PasswordLogin {
       );
     this.#cluster = cluster;
     this.#clock = clock;
-    this.#logins = new PasswordAuthenticator({ knows: () => false, matches: (...login) => this.#matches(...login) }, clock);
+    this.#logins = new PasswordAuthenticator(
+      { knows: () => false, matches: (...login) => this.#matches(...login) },
+      clock,
+    );
   }
 
   /** Errors: Refusal 401, 502; HttpError 429, 503; KafkaError. */

@@ -8,7 +8,7 @@ import { ConfigValues } from '../config-values.ts';
 import type { TopicConfigValues } from '../generated/topic-configs.ts';
 import { topicConfigDef } from '../resource-defs.ts';
 import { parseThrottledReplicas, type ThrottledReplica } from '../throttled-replicas.ts';
-import { type LogConfig, buildLogConfig } from './log-config.ts';
+import { buildLogConfig, type LogConfig } from './log-config.ts';
 import { topicDefaults } from './topic-defaults.ts';
 
 export interface TopicConfig extends LogConfig {

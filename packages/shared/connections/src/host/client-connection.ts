@@ -28,7 +28,7 @@ import {
 import type { SaslClient } from '@skarab/security';
 import { ApiVersionsTable } from '../core/api-versions-table.ts';
 import { RequestsInFlight } from '../core/requests-in-flight.ts';
-import type { Address, SocketChannel, Dialer } from '../ports.ts';
+import type { Address, Dialer, SocketChannel } from '../ports.ts';
 import { SaslSession } from './sasl-session.ts';
 
 export interface ClientConnectionOptions {

@@ -5,7 +5,7 @@ import { Socket } from 'node:net';
 import { systemClock } from '@skarab/base';
 import type { Dialer } from '../ports.ts';
 import { abandonWhenMoved } from './moved-name.ts';
-import { onreadOption, wrapSocket } from './socket-conversation.ts';
+import { onreadOption, wrapSocket } from './socket-channel.ts';
 
 const dialer = (keepsProcessAlive: boolean): Dialer => ({
   dial({ host, port }, events) {

@@ -6,7 +6,7 @@ import type { ConnectionOptions, SecureContext } from 'node:tls';
 import { systemClock } from '@skarab/base';
 import type { Dialer } from '../ports.ts';
 import { abandonWhenMoved } from './moved-name.ts';
-import { onreadOption, wrapSocket } from './socket-conversation.ts';
+import { onreadOption, wrapSocket } from './socket-channel.ts';
 
 export interface ClientTls {
   /** Trusted certificates and, if the client has one, its own. */

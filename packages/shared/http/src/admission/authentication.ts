@@ -9,7 +9,7 @@ import { HttpError } from '../http-error.ts';
 import type { Incoming } from '../http-port.ts';
 import { networkOf } from './client-network.ts';
 import { isOnBehalf, type NodeTrust } from './node-trust.ts';
-import { type PasswordCredentials, PasswordAuthenticator } from './password-authenticator.ts';
+import { PasswordAuthenticator, type PasswordCredentials } from './password-authenticator.ts';
 import type { UserFile } from './user-file.ts';
 
 export interface AuthenticationOptions {

@@ -4,7 +4,7 @@
 import { Buffer } from 'node:buffer';
 import { promisify } from 'node:util';
 import type { BatchBuilder } from '../batch-builder.ts';
-import { compress, checkedLevel } from '../codec/codec.ts';
+import { checkedLevel, compress } from '../codec/codec.ts';
 import { zlib } from '../codec/node-zlib.ts';
 import { zstdCompressOptions } from '../codec/zstd.ts';
 import type { CompressionType } from '../compression-type.ts';

@@ -13,7 +13,7 @@ import { RecordBatch } from '../record-batch.ts';
 import { RecordCheck } from '../record-check.ts';
 import { batchFailure, recordFailure, ValidationErrorCode, type ValidationFailure } from '../validation.ts';
 import { compressPieces } from './codec-pieces.ts';
-import { type Pause, decodeInPieces } from './piecewise-decoding.ts';
+import { decodeInPieces, type Pause } from './piecewise-decoding.ts';
 
 /** The options for the records of a batch; offsets and epochs are needed only by `assignOffsets`. */
 export type InspectionOptions = Omit<AppendOptions, 'offsetStart' | 'leaderEpoch' | 'origin'>;

@@ -10,7 +10,7 @@
 import { Buffer } from 'node:buffer';
 import { pipeline, type Transform } from 'node:stream';
 import { CorruptDataError } from '@skarab/base';
-import { compress, checkedLevel } from '../codec/codec.ts';
+import { checkedLevel, compress } from '../codec/codec.ts';
 import { LZ4_FRAME_END_SIZE, LZ4_FRAME_HEADER_SIZE, lz4Blocks } from '../codec/lz4.ts';
 import { MAX_BLOCK_SIZE } from '../codec/match-plan.ts';
 import { zlib } from '../codec/node-zlib.ts';

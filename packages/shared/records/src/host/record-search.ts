@@ -4,7 +4,7 @@
 import { freeMemory } from '@skarab/base';
 import type { RecordBatch } from '../record-batch.ts';
 import { type RecordOutline, RecordOutlineDecoder } from '../record-outline-decoder.ts';
-import { type Pause, decodeInPieces } from './piecewise-decoding.ts';
+import { decodeInPieces, type Pause } from './piecewise-decoding.ts';
 
 /** Returns the first matching record, or null. Errors: `CorruptDataError`. */
 export async function findRecord(

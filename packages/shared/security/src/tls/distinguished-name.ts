@@ -4,7 +4,7 @@
  * Source: X500Principal.getName(), RFC 2253.
  */
 import type { X509Certificate } from 'node:crypto';
-import { DerTag, type DerValue, readElements, readObjectId, readDer } from '../core/der/reader.ts';
+import { DerTag, type DerValue, readDer, readElements, readObjectId } from '../core/der/reader.ts';
 
 /** Java writes all other attributes by their numbers, and their values in hexadecimal. */
 const keywords: Readonly<Record<string, string>> = {

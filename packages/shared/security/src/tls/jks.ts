@@ -6,8 +6,8 @@ import { Buffer } from 'node:buffer';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { CorruptDataError, crypto } from '@skarab/base';
 import { ByteCursor } from '../byte-cursor.ts';
-import { readElements, readOctets, readDer } from '../core/der/reader.ts';
-import { type CertificateStore, parseCertificate, type KeyEntry, parsePrivateKey } from './certificate-store.ts';
+import { readDer, readElements, readOctets } from '../core/der/reader.ts';
+import { type CertificateStore, type KeyEntry, parseCertificate, parsePrivateKey } from './certificate-store.ts';
 import { StorePasswordError, utf16PasswordOf } from './store-encryption.ts';
 
 const MAGIC = 0xfeedfeed;

@@ -6,7 +6,7 @@
 import { Buffer } from 'node:buffer';
 import type { X509Certificate } from 'node:crypto';
 import { CorruptDataError } from '@skarab/base';
-import { type DerValue, readElements, readObjectId, readOctets, readDer } from '../core/der/reader.ts';
+import { type DerValue, readDer, readElements, readObjectId, readOctets } from '../core/der/reader.ts';
 import { type CertificateStore, parseCertificate, parsePrivateKey } from './certificate-store.ts';
 import { checkMac, decryptWithPassword, StorePasswordError } from './store-encryption.ts';
 

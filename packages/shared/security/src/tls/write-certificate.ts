@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { crypto } from '@skarab/base';
-import { DerTag, readElements, readObjectId, readOctets, readDer } from '../core/der/reader.ts';
+import { DerTag, readDer, readElements, readObjectId, readOctets } from '../core/der/reader.ts';
 import { encodeDer, encodeInteger, explicit, NULL, objectId, octets, sequence, setOf } from '../core/der/writer.ts';
 import { parseCertificate } from './certificate-store.ts';
 

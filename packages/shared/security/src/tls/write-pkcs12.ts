@@ -45,7 +45,12 @@ export function writePkcs12({ key, trusted = new Map() }: Pkcs12Contents, passwo
   }
   const content = sequence(data(sequence(...bags)));
   const salt = crypto().randomBytes(16);
-  const mac = computeMac(Buffer.from(content), password, { digest: 'sha256', salt, iterations: ITERATIONS, length: 32 });
+  const mac = computeMac(Buffer.from(content), password, {
+    digest: 'sha256',
+    salt,
+    iterations: ITERATIONS,
+    length: 32,
+  });
   const digestInfo = sequence(sequence(objectId('2.16.840.1.101.3.4.2.1'), NULL), octets(mac));
   return Buffer.from(
     sequence(encodeInteger(3), data(content), sequence(digestInfo, octets(salt), encodeInteger(ITERATIONS))),

@@ -101,7 +101,11 @@ function joinNewMember(deps: JoinDependencies, group: ClassicGroup, joining: Joi
   return refuse(joining, memberId, ErrorCode.MEMBER_ID_REQUIRED);
 }
 
-function joinExistingMember(deps: JoinDependencies, group: ClassicGroup, joining: Joining): Decision<null, GroupRecord> {
+function joinExistingMember(
+  deps: JoinDependencies,
+  group: ClassicGroup,
+  joining: Joining,
+): Decision<null, GroupRecord> {
   const { request } = joining;
   const { memberId, groupInstanceId } = request;
   if (group.pendingJoinMembers.has(memberId)) {

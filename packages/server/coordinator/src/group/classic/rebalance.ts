@@ -171,13 +171,22 @@ function expirePendingSync(
 }
 
 /** Notes that a member has fetched its assignment; the last one stops the timer. */
-export function removePendingSync({ timers }: Pick<ShardDependencies, 'timers'>, group: ClassicGroup, memberId: string): void {
+export function removePendingSync(
+  { timers }: Pick<ShardDependencies, 'timers'>,
+  group: ClassicGroup,
+  memberId: string,
+): void {
   group.pendingSyncMembers.delete(memberId);
   if (group.pendingSyncMembers.size === 0) timers.cancel(syncKey(group.groupId));
 }
 
 /** Clears all assignments, and fails all parked SyncGroup requests. */
-export function propagateError(deps: SessionDependencies, group: ClassicGroup, errorCode: ErrorCode, nowMs: number): void {
+export function propagateError(
+  deps: SessionDependencies,
+  group: ClassicGroup,
+  errorCode: ErrorCode,
+  nowMs: number,
+): void {
   for (const member of group.members.values()) {
     member.assignment = EMPTY_BYTES;
     if (group.completeSync(member, newSyncGroupResponse({ errorCode }))) renewSession(deps, group, member, nowMs);

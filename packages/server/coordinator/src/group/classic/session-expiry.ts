@@ -32,7 +32,11 @@ export function expireSession(
 }
 
 /** Unlike a member that leaves, an expired session can end an initial rebalance before its delay. */
-function completeIfAllJoined(deps: RebalanceDependencies, group: ClassicGroup, nowMs: number): Decision<null, GroupRecord> {
+function completeIfAllJoined(
+  deps: RebalanceDependencies,
+  group: ClassicGroup,
+  nowMs: number,
+): Decision<null, GroupRecord> {
   const isComplete = group.isIn('PreparingRebalance') && group.hasAllMembersJoined;
   return isComplete ? completeJoinPhase(deps, group, nowMs) : nothing;
 }

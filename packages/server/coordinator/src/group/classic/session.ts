@@ -16,7 +16,12 @@ function sessionKey(groupId: string, memberId: string): string {
   return `heartbeat-${groupId}-${memberId}`;
 }
 
-export function renewSession(deps: SessionDependencies, group: ClassicGroup, member: ClassicMember, nowMs: number): void {
+export function renewSession(
+  deps: SessionDependencies,
+  group: ClassicGroup,
+  member: ClassicMember,
+  nowMs: number,
+): void {
   startSession(deps, group, member.memberId, member.sessionTimeoutMs, nowMs);
 }
 

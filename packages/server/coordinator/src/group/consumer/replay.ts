@@ -46,7 +46,11 @@ export function replayConsumerGroupRecord(deps: ReplayDependencies, record: Cons
   }
 }
 
-function replayEpoch(deps: ReplayDependencies, group: ConsumerGroup, { value }: RecordOf<'consumerGroupMetadata'>): void {
+function replayEpoch(
+  deps: ReplayDependencies,
+  group: ConsumerGroup,
+  { value }: RecordOf<'consumerGroupMetadata'>,
+): void {
   if (value !== null) {
     group.setEpoch(value.epoch, value.metadataHash);
     return;

@@ -43,7 +43,12 @@ export function renewConsumerSession(
 }
 
 /** Limits how long a member may take to revoke partitions, without which it cannot leave its epoch. */
-export function awaitRevocation(deps: MemberTimerDependencies, groupId: string, member: ConsumerMember, nowMs: number): void {
+export function awaitRevocation(
+  deps: MemberTimerDependencies,
+  groupId: string,
+  member: ConsumerMember,
+  nowMs: number,
+): void {
   const { memberId, memberEpoch, rebalanceTimeoutMs } = member;
   const reason = `it failed to transition from epoch ${memberEpoch} within ${rebalanceTimeoutMs}ms`;
   const timing = { nowMs, timeoutMs: rebalanceTimeoutMs };

@@ -87,7 +87,10 @@ function joinStatic(
   return replacement;
 }
 
-function stayStatic(group: ConsumerGroup, { memberId, instanceId, claim }: StaticSubscriber): ConsumerMember | Rejection {
+function stayStatic(
+  group: ConsumerGroup,
+  { memberId, instanceId, claim }: StaticSubscriber,
+): ConsumerMember | Rejection {
   const existing = group.staticMember(instanceId);
   if (existing === undefined) return unknownInstance(instanceId);
   const rejection =

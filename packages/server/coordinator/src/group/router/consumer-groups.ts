@@ -74,7 +74,10 @@ function refuseAssignor({ assignors }: GroupRouter, name: string | null): Reject
   return rejected(ErrorCode.UNSUPPORTED_ASSIGNOR, message);
 }
 
-export function consumerGroupDescribe(router: GroupRouter, { request, reply, nowMs }: Call<'consumerGroupDescribe'>): void {
+export function consumerGroupDescribe(
+  router: GroupRouter,
+  { request, reply, nowMs }: Call<'consumerGroupDescribe'>,
+): void {
   const newDescription = newConsumerGroupDescribeResponseDescribedGroup;
   const groups = describeEach(router, request.groupIds, newDescription, describeConsumerGroup, nowMs);
   reply.send(newConsumerGroupDescribeResponse({ groups }));

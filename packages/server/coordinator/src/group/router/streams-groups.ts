@@ -83,7 +83,10 @@ function refuseTasks(request: StreamsGroupHeartbeatRequest): Rejection | null {
   return null;
 }
 
-export function streamsGroupDescribe(router: GroupRouter, { request, reply, nowMs }: Call<'streamsGroupDescribe'>): void {
+export function streamsGroupDescribe(
+  router: GroupRouter,
+  { request, reply, nowMs }: Call<'streamsGroupDescribe'>,
+): void {
   const newDescription = newStreamsGroupDescribeResponseDescribedGroup;
   const groups = describeEach(router, request.groupIds, newDescription, describeStreamsGroup, nowMs);
   reply.send(newStreamsGroupDescribeResponse({ groups }));

@@ -9,7 +9,10 @@ import { type Call, type GroupRouter, whenWritten } from './call.ts';
 import { errorResponse } from './error-response.ts';
 
 /** The records become part of the producer's transaction. */
-export function txnOffsetCommit(router: GroupRouter, { context, request, reply, nowMs }: Call<'txnOffsetCommit'>): void {
+export function txnOffsetCommit(
+  router: GroupRouter,
+  { context, request, reply, nowMs }: Call<'txnOffsetCommit'>,
+): void {
   const { commit, verificationGuard } = request;
   const refuse = (error: ErrorCode): void =>
     reply.send(errorResponse('txnOffsetCommit', request, error, context.apiVersion));

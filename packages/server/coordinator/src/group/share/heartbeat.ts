@@ -32,7 +32,8 @@ import { missingStates, withInitializing } from './state-partitions.ts';
 import { maybeUpdateShareTarget } from './target-assignment.ts';
 
 /** The parts of a shard that members of a share group need. */
-type ShareHeartbeatDependencies = ShareSessionDependencies & Pick<ShardDependencies, 'timeline' | 'config' | 'initializationsSinceMs'>;
+type ShareHeartbeatDependencies = ShareSessionDependencies &
+  Pick<ShardDependencies, 'timeline' | 'config' | 'initializationsSinceMs'>;
 
 /** States that the share coordinator has initialized, or failed to initialize. */
 export interface ShareStates {

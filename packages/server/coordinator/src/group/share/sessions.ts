@@ -9,9 +9,17 @@ import { fenceShareMember, shareSessionKey } from './leave.ts';
 import { ShareGroup } from './share-group.ts';
 
 /** The parts of a shard that sessions of share group members need. */
-export type ShareSessionDependencies = Pick<ShardDependencies, 'registry' | 'timers' | 'topics' | 'groupConfigs' | 'logger'>;
+export type ShareSessionDependencies = Pick<
+  ShardDependencies,
+  'registry' | 'timers' | 'topics' | 'groupConfigs' | 'logger'
+>;
 
-export function renewShareSession(deps: ShareSessionDependencies, groupId: string, memberId: string, nowMs: number): void {
+export function renewShareSession(
+  deps: ShareSessionDependencies,
+  groupId: string,
+  memberId: string,
+  nowMs: number,
+): void {
   const { sessionTimeoutMs } = deps.groupConfigs.share(groupId);
   deps.timers.schedule(shareSessionKey(groupId, memberId), nowMs + sessionTimeoutMs, TIMER_RETRY_BACKOFF_MS, () => {
     const group = deps.registry.get(groupId);

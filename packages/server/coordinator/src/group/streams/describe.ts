@@ -27,7 +27,10 @@ import type { StreamsMember } from './streams-member.ts';
 import { sortedTaskIds, type TaskSet, type Tasks, withoutEpochs } from './tasks.ts';
 import type { Subtopology, TopicInfo, Topology } from './topology.ts';
 
-export function describeStreamsGroup({ registry }: Pick<ShardDependencies, 'registry'>, groupId: string): DescribedGroup {
+export function describeStreamsGroup(
+  { registry }: Pick<ShardDependencies, 'registry'>,
+  groupId: string,
+): DescribedGroup {
   const group = registry.getCommitted(groupId);
   if (!(group instanceof StreamsGroup)) {
     const { error: errorCode, message: errorMessage } = wrongGroup(group, groupId, 'streams');

@@ -44,7 +44,10 @@ export function streamsGroupToJoin(
 }
 
 /** Returns the member, or a new one if it joins. Refuses an unknown member or epoch. */
-export function findStreamsMember(group: StreamsGroup, request: StreamsGroupHeartbeatRequest): StreamsMember | Rejection {
+export function findStreamsMember(
+  group: StreamsGroup,
+  request: StreamsGroupHeartbeatRequest,
+): StreamsMember | Rejection {
   const { memberId, memberEpoch } = request;
   const member = group.members.get(memberId);
   if (memberEpoch === 0) return member ?? newStreamsMember(memberId);

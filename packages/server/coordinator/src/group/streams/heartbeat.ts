@@ -19,8 +19,13 @@ import type { ShardDependencies } from '../shard-dependencies.ts';
 import { nextTasks } from './current-tasks.ts';
 import { partitionsByEndpoint } from './endpoints.ts';
 import { fenceStreamsMember } from './fence.ts';
-import { streamsGroupToJoin, findStreamsMember } from './group-to-join.ts';
-import { awaitTaskRevocation, endTaskRevocation, renewStreamsSession, type StreamsSessionDependencies } from './sessions.ts';
+import { findStreamsMember, streamsGroupToJoin } from './group-to-join.ts';
+import {
+  awaitTaskRevocation,
+  endTaskRevocation,
+  renewStreamsSession,
+  type StreamsSessionDependencies,
+} from './sessions.ts';
 import { StreamsStatus, type TopologyStatus } from './status.ts';
 import { StreamsGroup } from './streams-group.ts';
 import {

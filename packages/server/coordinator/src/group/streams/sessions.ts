@@ -37,7 +37,11 @@ export function awaitTaskRevocation(
   );
 }
 
-export function endTaskRevocation({ timers }: Pick<ShardDependencies, 'timers'>, groupId: string, memberId: string): void {
+export function endTaskRevocation(
+  { timers }: Pick<ShardDependencies, 'timers'>,
+  groupId: string,
+  memberId: string,
+): void {
   timers.cancel(rebalanceKey(groupId, memberId));
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ConfigError } from '@skarab/base';
-import { type CleanerConfigs, buildCleanerSettings, defaultCleanerSettings, limitsOf } from './cleaner-settings.ts';
+import { buildCleanerSettings, type CleanerConfigs, defaultCleanerSettings, limitsOf } from './cleaner-settings.ts';
 
 const defaults = {
   'log.cleaner.enable': true,

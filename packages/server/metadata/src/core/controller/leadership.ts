@@ -30,7 +30,9 @@ export class Leadership {
   readonly #state: ControllerState;
   readonly #cluster: ClusterControl;
   readonly #configuration: ConfigurationControl;
-  #known: { readonly image: MetadataImage; readonly topic: TopicImage; readonly settings: ElectionSettings } | undefined;
+  #known:
+    | { readonly image: MetadataImage; readonly topic: TopicImage; readonly settings: ElectionSettings }
+    | undefined;
 
   constructor(state: ControllerState, cluster: ClusterControl, configuration: ConfigurationControl) {
     this.#state = state;

@@ -5,7 +5,7 @@ import { Buffer } from 'node:buffer';
 import { StateError } from '@skarab/base';
 import { DerTag, readInteger } from '../der/reader.ts';
 import { encodeDer, encodeInteger } from '../der/writer.ts';
-import { encodeFields, encodeText, encodeTime, readFields, requiredField, readTime } from './asn1-types.ts';
+import { encodeFields, encodeText, encodeTime, readFields, readTime, requiredField } from './asn1-types.ts';
 import { decrypt, encrypt, type KerberosKey } from './encryption.ts';
 import {
   Application,

@@ -4,7 +4,7 @@
 import { CorruptDataError } from '@skarab/base';
 import { type DerValue, readInteger } from '../der/reader.ts';
 import { encodeInteger } from '../der/writer.ts';
-import { readFields, requiredField, textOf, readTime } from './asn1-types.ts';
+import { readFields, readTime, requiredField, textOf } from './asn1-types.ts';
 import { decrypt, encrypt, type KerberosKey } from './encryption.ts';
 import type { KeytabEntry } from './keytab.ts';
 import {

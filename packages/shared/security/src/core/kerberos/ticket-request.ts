@@ -8,7 +8,7 @@ import { StateError } from '@skarab/base';
 import { DerTag, readInteger, readUntrustedDer } from '../der/reader.ts';
 import { encodeDer, encodeInteger } from '../der/writer.ts';
 import { apRequest, type KeyCredential, type ServiceTicket } from './ap-initiator.ts';
-import { encodeFields, encodeText, encodeTime, readFields, requiredField, textOf, readTime } from './asn1-types.ts';
+import { encodeFields, encodeText, encodeTime, readFields, readTime, requiredField, textOf } from './asn1-types.ts';
 import { CHECKSUM_TYPES, checksum, decrypt, ENCRYPTION_TYPES, encrypt } from './encryption.ts';
 import {
   Application,

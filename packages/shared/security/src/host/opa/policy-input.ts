@@ -10,15 +10,7 @@ import { clientHostOf } from '../../client-host.ts';
 /** `resourceName` is undefined if the operation on any resource of the type is meant. */
 export type PolicyQuery = Omit<Action, 'resourceName'> & { readonly resourceName: string | undefined };
 
-export function policyInput({
-  principal,
-  host,
-  operation,
-  resourceType,
-  resourceName,
-  request,
-  audit,
-}: PolicyQuery) {
+export function policyInput({ principal, host, operation, resourceType, resourceName, request, audit }: PolicyQuery) {
   const { apiKey, apiVersion, correlationId, clientId, clientSoftware } = request;
   return {
     requestContext: {
