@@ -1,4 +1,4 @@
-/** The rebalancer without its service: for `skarab rebalance`, and for programs that rebalance in their own process. */
+/** The rebalancer as a library, without the REST service. `skarab rebalance` and the Kubernetes operator use it in their own processes. */
 export type { ClusterSnapshot } from './core/cluster/snapshot.ts';
 export { type ExecutionStatus, hasEnded, statusText } from './core/execution/status.ts';
 export type { Proposal } from './core/proposal/proposal.ts';

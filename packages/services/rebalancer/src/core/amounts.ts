@@ -1,8 +1,8 @@
-/** Writes amounts for people. */
+/** Formats sizes, rates, counts and durations for people to read. */
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
 
-/** Returns a text such as `1.5 GiB`. */
+/** Formats a size, such as `1.5 GiB`. */
 export function bytesText(bytes: number): string {
   const power = Math.min(UNITS.length - 1, Math.max(0, Math.floor(Math.log2(Math.max(1, bytes)) / 10)));
   const value = bytes / 1024 ** power;
@@ -13,10 +13,10 @@ export const rateText = (bytesPerSecond: number): string => `${bytesText(bytesPe
 
 export const percentText = (share: number): string => `${Math.round(share * 100)}%`;
 
-/** Returns a text such as `1 replica` or `2 replicas`. */
+/** Formats a count with its noun, such as `1 replica` or `2 replicas`. */
 export const countText = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
-/** Returns a text such as `40 s`, `12 min` or `3.5 h`. */
+/** Formats a duration, such as `40 s`, `12 min` or `3.5 h`. */
 export function durationText(ms: number): string {
   if (ms < 100_000) return `${Math.ceil(ms / 1000)} s`;
   return ms < 6_000_000 ? `${Math.round(ms / 60_000)} min` : `${(ms / 3_600_000).toFixed(1)} h`;

@@ -1,11 +1,11 @@
 import { KafkaError } from '@skarab/base';
 
 /**
- * A request that the rebalancer refuses. Nothing has moved. The codes are:
- * - `INVALID_REQUEST`: it names a goal, topic or disk that does not exist, or has another mistake;
+ * The rebalancer has rejected a request, and nothing has moved. The codes are:
+ * - `INVALID_REQUEST`: the request names a goal, topic or disk that does not exist, or is otherwise invalid;
  * - `BROKER_NOT_AVAILABLE`: it names a broker that does not exist;
- * - `IMPOSSIBLE`: a hard goal cannot be met, and `obstacle` says which and where;
- * - `BUSY`: another execution has not ended.
+ * - `IMPOSSIBLE`: a hard goal cannot be met, and `obstacle` names the goal and the broker;
+ * - `BUSY`: another execution is in progress.
  */
 export class RebalanceError extends KafkaError {
   override readonly name: string = 'RebalanceError';
@@ -23,7 +23,7 @@ export class RebalanceError extends KafkaError {
 
 interface Obstacle {
   readonly goal: string;
-  /** Undefined if a replica has no broker at all. */
+  /** The broker at which the goal fails; undefined if the problem is a new replica for which no broker was found. */
   readonly brokerId: number | undefined;
 }
 

@@ -4,8 +4,8 @@ import { ConfigError } from '@skarab/base';
 export const CLIENT_PREFIX = 'client.';
 
 /**
- * Returns `bootstrap.servers` and the properties with the prefix `client.` of a rebalancer's file, for `Kafka.fromProperties`.
- * Errors: ConfigError if the file has its login without the prefix, as those of Cruise Control do.
+ * Returns the Kafka client properties from a rebalancer's configuration: `bootstrap.servers`, and those with the prefix `client.`.
+ * Errors: ConfigError if `security.protocol` is set without the prefix, as in a Cruise Control file, because it would be ignored.
  */
 export function clientProperties(properties: ReadonlyMap<string, string>): Map<string, string> {
   const protocol = properties.get('security.protocol') ?? 'PLAINTEXT';

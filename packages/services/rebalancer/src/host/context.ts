@@ -1,18 +1,18 @@
-/** What the hosts of a rebalancer share. */
+/** The dependencies that all I/O code of a rebalancer shares. */
 import { type Clock, type Logger, type Random, type Steps, TimeSlice } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import type { AdminCluster } from '@skarab/client/admin';
 
 export interface HostContext {
   readonly kafka: Kafka;
-  /** Returns the access for one call, whose requests and retries together take at most `timeoutMs`. */
+  /** Returns Admin API access for one operation, whose requests and retries together take at most `timeoutMs`. */
   readonly call: (timeoutMs?: number) => AdminCluster;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
 }
 
-/** Runs a task of many small steps, and yields to the event loop every few milliseconds. Errors: those of the task; the reason of the signal. */
+/** Runs a generator to its end, and yields to the event loop every few milliseconds. Errors: those of `work`; the signal's abort reason. */
 export async function finishInSlices<Result>(work: Steps<Result>, clock: Clock, signal?: AbortSignal): Promise<Result> {
   const slice = new TimeSlice(clock);
   for (;;) {

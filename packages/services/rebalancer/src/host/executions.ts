@@ -1,4 +1,4 @@
-/** Starts, continues and stops the executions of a cluster. It has one at a time, whichever rebalancers run. */
+/** Starts, resumes and stops executions. A cluster has at most one execution at a time, no matter how many rebalancers run. */
 import { ConcurrencyLimit, StateError } from '@skarab/base';
 import { OnDemand } from '@skarab/service';
 import type { ExecutionLimits } from '../core/execution/capacity.ts';
@@ -27,7 +27,7 @@ import { hasThrottlesToRestore, Throttles } from './throttles.ts';
 export interface RunningExecution {
   /** Returns the latest status. */
   status(): ExecutionStatus;
-  /** Resolves with the final status. It rejects if this process cannot go on, and the execution then remains open for `resume`. */
+  /** Resolves with the final status. It rejects if this process cannot continue; the execution then stays open, and `resume` can pick it up. */
   readonly ended: Promise<ExecutionStatus>;
 }
 
@@ -44,7 +44,7 @@ export class Executions {
   /** Resolves when the latest executor has released its lease. */
   #released: Promise<unknown> = Promise.resolve();
 
-  /** When `signal` aborts, a running execution is left open. */
+  /** When `signal` is aborted, a running execution is left open for another rebalancer to resume. */
   constructor(context: HostContext, limits: ExecutionLimits, signal: AbortSignal) {
     this.#context = context;
     this.#limits = limits;
@@ -53,8 +53,8 @@ export class Executions {
   }
 
   /**
-   * Resolves once the execution is in the state topic.
-   * Walk: rebalance 3 — checks the login's rights, takes the lease, and stores the proposal in the state topic.
+   * Starts executing a proposal. Resolves once the execution has been stored in the state topic.
+   * Walk: rebalance 3 — checks the rebalancer's ACLs, acquires the lease, and stores the proposal in the state topic.
    * Errors: RebalanceError BUSY; KafkaError.
    */
   start(proposal: Proposal, id: string, origin: Origin, limits: ExecutionLimits): Promise<RunningExecution> {
@@ -88,8 +88,8 @@ export class Executions {
   }
 
   /**
-   * Continues the execution that a rebalancer has left open, and restores throttles that one could not reach. Resolves with undefined if no execution is open.
-   * Errors: RebalanceError BUSY if its rebalancer is alive; KafkaError.
+   * Resumes the execution that another rebalancer has left open, or restores throttles that it could not restore. Resolves with undefined if no execution is open.
+   * Errors: RebalanceError BUSY if that rebalancer is still running; KafkaError.
    */
   resume(): Promise<RunningExecution | undefined> {
     return this.#run(async () => {
@@ -107,7 +107,7 @@ export class Executions {
     });
   }
 
-  /** Asks the open execution to stop, whichever rebalancer runs it. Resolves with whether there is one. Errors: KafkaError. */
+  /** Requests that the open execution stop, whichever rebalancer runs it. Resolves with false if no execution is open. Errors: KafkaError. */
   async stop(): Promise<boolean> {
     const store = await this.#open();
     const status = store && latestStatus(store);
@@ -129,12 +129,12 @@ export class Executions {
     return { ...record, status: { ...status, notes } };
   }
 
-  /** Errors: StateError if a later execution has replaced it. */
+  /** Loads an execution's proposal from the state topic, without its moves if `hasMoves` is false. Errors: StateError if a later execution has replaced it. */
   async proposalOf(record: ExecutionRecord, hasMoves = true): Promise<Proposal> {
     return loadProposal(await this.#store.get(), record, this.#context.clock, hasMoves);
   }
 
-  /** Call it after the signal has aborted. */
+  /** Waits for the executor to release its lease, and closes the state store. Abort the constructor's signal first. */
   async close(): Promise<void> {
     await this.#starting.run(() => this.#released);
     await this.#store.close();
@@ -160,7 +160,7 @@ export class Executions {
     }, this.#signal);
   }
 
-  /** Keeps the lease only if `prepare` returns an executor. */
+  /** Acquires the lease and calls `prepare`. The lease is released again unless `prepare` returns an executor. */
   async #underLease(
     store: StateStore,
     prepare: (lease: Lease) => Promise<Executor | undefined>,
@@ -175,7 +175,7 @@ export class Executions {
     }
   }
 
-  /** Resolves with the store at its end, or undefined if no execution has created its topic. */
+  /** Resolves with the state store, read to the end of its topic, or with undefined if no execution has created the topic yet. */
   async #open(): Promise<StateStore | undefined> {
     const { stateTopic } = this.#limits;
     const [topic] = await readTopics(this.#context, [stateTopic]);

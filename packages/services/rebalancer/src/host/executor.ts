@@ -1,4 +1,12 @@
-/** Runs one execution under the lease: it reads the cluster, lets `Execution` decide, sets the throttles, and sends the requests. */
+/**
+ * Runs one execution while holding the lease. In a loop, it reads the cluster, lets `Execution` decide, sets the throttles, and sends the requests.
+ *
+ * The process can crash at any point, and must not leave throttles or half-done work behind for good. So the proposal and the original throttles are in the state topic before anything changes, and progress is always read from the cluster.
+ *
+ * For example, a proposal has 300 moves, and the process is killed when 120 are done and 10 are in flight. The brokers complete those 10 under the throttle. When the lease has expired, after 20 seconds by default, another rebalancer loads the proposal. Its first snapshot shows which moves are done, so it starts only the remaining 170, and finally restores the original throttles.
+ *
+ * Retriable errors are retried for up to `execution.stall.timeout.ms`. After the first non-retriable error, the executor cancels the moves in flight, and the execution ends as `failed`.
+ */
 import { getOrInsert, KafkaError, sleep } from '@skarab/base';
 import { countText } from '../core/amounts.ts';
 import { deriveBrokerRates } from '../core/cluster/rates.ts';
@@ -14,13 +22,12 @@ import { readCluster, type Selection } from './read-cluster.ts';
 import { sendStep } from './send-step.ts';
 import { Throttles } from './throttles.ts';
 
-/** After a move has started or ended, the next check comes this soon, so that small partitions move quickly. */
+/** The pause before the next check after a move has started or ended, so that small partitions move quickly. It doubles while nothing changes. */
 const SHORTEST_PAUSE_MS = 50;
-/** How often the emptied brokers are checked, because they drop their replicas a moment after the controller. */
+/** How many times to check that removed brokers and disks are empty. A broker deletes a replica a moment after the controller has removed it. */
 const EMPTY_CHECKS = 6;
 
 export class Executor {
-  /** The latest status. */
   status: ExecutionStatus;
   readonly #context: HostContext;
   readonly #lease: Lease;
@@ -29,7 +36,7 @@ export class Executor {
   readonly #execution: Execution;
   readonly #throttles: Throttles;
   readonly #rate: ThrottleRate;
-  /** The errors that have ended the execution early. */
+  /** The messages of the errors that have aborted the execution. */
   readonly #faults: string[] = [];
   #previous: ClusterSnapshot | undefined;
   #start: { readonly progress: Progress; readonly atMs: number } | undefined;
@@ -47,8 +54,8 @@ export class Executor {
   }
 
   /**
-   * Resolves with the final status.
-   * Errors: the reason of the signal; KafkaError if the lease is lost or the cluster stays unreachable. The execution then remains open for another rebalancer.
+   * Runs the execution to its end, and resolves with the final status.
+   * Errors: the signal's abort reason; KafkaError if the lease is lost or the cluster stays unreachable. The execution then stays open for another rebalancer.
    */
   async run(signal: AbortSignal): Promise<ExecutionStatus> {
     const { clock } = this.#context;
@@ -79,7 +86,7 @@ export class Executor {
     const nowMs = context.clock.monotonicMs();
     const step = await finishInSlices(execution.step(moves, snapshot, nowMs), context.clock, signal);
     this.#rate.follow(snapshot.brokers, step.copying, nowMs);
-    // Moves are taken back even if the throttles cannot be set, which may be the reason for it.
+    // Skip the throttles after a fatal error. Setting them may be what failed, and the moves must still be cancelled.
     if (this.#faults.length === 0) await this.#throttles.apply(step, this.#rate.value, snapshot.brokers);
     signal.throwIfAborted();
     await sendStep(context, this.#lease, execution, step);
@@ -95,7 +102,7 @@ export class Executor {
     this.#lease.status = this.status;
   }
 
-  /** Walk: rebalance 7 — puts the throttles back, checks that removed brokers and disks are empty, and stores the outcome. */
+  /** Walk: rebalance 7 — restores the throttles, checks that removed brokers and disks are empty, and stores the final status. */
   async #finish(signal: AbortSignal): Promise<ExecutionStatus> {
     const { progress, notes } = this.#execution;
     const faults = [...this.#faults, ...(await this.#throttles.restore())];
@@ -115,7 +122,7 @@ export class Executor {
     return status;
   }
 
-  /** Returns a sentence for each broker or disk that should be empty and is not, because partitions were created on it meanwhile. */
+  /** Returns a sentence for each removed broker or disk that still has replicas, as happens if partitions were created on it during the execution. */
   async #leftovers(signal: AbortSignal): Promise<string[]> {
     const { emptied } = this.#proposal;
     for (let check = 1; emptied.length > 0; check++) {
@@ -133,7 +140,7 @@ export class Executor {
     return [];
   }
 
-  /** Repeats `work` after errors that may pass, for as long as an execution may stall. */
+  /** Retries `work` after retriable errors, for at most the stall timeout. */
   async #retrying<Result>(work: () => Promise<Result>, signal: AbortSignal): Promise<Result> {
     const { clock, logger } = this.#context;
     const { stallMs, checkIntervalMs } = this.#record.limits;

@@ -1,8 +1,8 @@
-/** Applies the services' check of restrictions where the rebalancer runs without its service. */
+/** Rejects ignored settings that look like restrictions, as the service does, for programs that use the rebalancer as a library. */
 import { PropertyCatalogue } from '@skarab/service';
 import { engineSettings } from './rebalancer.ts';
 
-/** Without the service there is no web server to restrict, and no capacity is ever estimated. */
+/** These properties are exempt: a library has no web server to restrict, takes its Kafka client from the caller, and never estimates capacity. */
 const OF_OTHERS = /^(client|webserver)\.|\.capacity\.estimation$/;
 
 /** @throws ConfigError if a property is meant to limit what the rebalancer does, but has no effect. */

@@ -1,4 +1,4 @@
-/** What the state topic holds about executions, by name. */
+/** The records about executions that are stored in the state topic. */
 import { type Clock, StateError, TimeSlice } from '@skarab/base';
 import type { ExecutionLimits } from '../core/execution/capacity.ts';
 import type { ExecutionStatus } from '../core/execution/status.ts';
@@ -6,15 +6,15 @@ import type { Proposal } from '../core/proposal/proposal.ts';
 import { type Lease, publishedStatus } from './lease.ts';
 import type { StateStore } from './state-store.ts';
 
-/** The latest execution. */
+/** The stored record of the latest execution. */
 export interface ExecutionRecord {
   readonly status: ExecutionStatus;
   readonly limits: ExecutionLimits;
-  /** Into how many records the JSON of its proposal is split. */
+  /** The number of records into which the proposal's JSON is split. */
   readonly parts: number;
-  /** The executions before it, latest first. */
+  /** The final statuses of earlier executions, newest first. */
   readonly earlier: readonly ExecutionStatus[];
-  /** The brokers that were removed or demoted, and to which no later proposal has given replicas or leaders. */
+  /** The brokers that earlier executions have removed (or, in `demotedBrokers`, demoted), and that have not been given replicas or leaders since. */
   readonly removedBrokers: readonly number[];
   readonly demotedBrokers: readonly number[];
 }
@@ -22,12 +22,12 @@ export interface ExecutionRecord {
 const EXECUTION = 'execution';
 const STOP = 'stop';
 const MAX_EARLIER = 25;
-/** A part stays far below the brokers' limit on the size of a record, although quoting enlarges it. */
+/** The number of characters in one record of a proposal. It stays far below `message.max.bytes`, even after JSON escaping. */
 const PART_LENGTH = 200_000;
 
 export const latestExecution = (store: StateStore): ExecutionRecord | undefined => store.get(EXECUTION);
 
-/** Returns the status of the latest execution, with the progress that its rebalancer has published. */
+/** Returns the status of the latest execution, including the progress that its rebalancer has published with the lease. */
 export function latestStatus(store: StateStore): ExecutionStatus | undefined {
   const status = latestExecution(store)?.status;
   if (status?.state !== 'running') return status;
@@ -42,7 +42,7 @@ export const requestStop = (store: StateStore, id: string): Promise<void> => sto
 
 export const saveEnd = (lease: Lease, record: ExecutionRecord): Promise<void> => lease.put(EXECUTION, record);
 
-/** Writes the proposal, and then the record that makes it the latest execution. Errors: KafkaError. */
+/** Stores a new execution. The proposal is written first, so that a crash never leaves an execution without one. Errors: KafkaError. */
 export async function saveStart(
   lease: Lease,
   proposal: Proposal,
@@ -78,7 +78,7 @@ export async function saveStart(
   return record;
 }
 
-/** Yields pieces of text that together are one line of JSON for the proposal without its moves, and one line for each move. */
+/** Serializes a proposal as JSON lines, in chunks of `PART_LENGTH`. The first line is the proposal without its moves, and each further line is one move. */
 function* partsOf({ moves, ...head }: Proposal): Generator<string> {
   let text = `${JSON.stringify(head)}\n`;
   for (let next = 0; text !== ''; text = text.slice(PART_LENGTH)) {
@@ -87,7 +87,7 @@ function* partsOf({ moves, ...head }: Proposal): Generator<string> {
   }
 }
 
-/** Without `hasMoves`, it reads only the beginning, and the proposal has no moves. Errors: StateError if a part is missing. */
+/** Reads a stored proposal. If `hasMoves` is false, it reads only the first line, and returns no moves. Errors: StateError if a part is missing. */
 export async function loadProposal(
   store: StateStore,
   record: ExecutionRecord,

@@ -1,8 +1,9 @@
 /**
- * The right to execute, which one rebalancer of a cluster holds at a time.
+ * The lease that lets only one rebalancer of a cluster execute at a time.
  *
- * The holder renews it four times in each period, and acts only in the first half of a period. Others take it when they have seen no renewal for a whole
- * period. Each measures on its own clock, so the clocks need not agree.
+ * Two executors would overwrite each other's throttles and reassignments. So the holder stops sending requests before anyone else may take over. Each process measures time on its own monotonic clock, so the clocks need not agree.
+ *
+ * For example, with the default period of 20 seconds, the holder renews the lease every 5 seconds. If its last renewal was at second 0, it must renew again before sending a request after second 10, and every request times out by second 18. Another rebalancer takes the lease only after it has seen no renewal for 20 seconds.
  */
 import { KafkaError, sleep } from '@skarab/base';
 import type { ExecutionStatus } from '../core/execution/status.ts';
@@ -11,12 +12,12 @@ import type { HostContext } from './context.ts';
 import type { StateStore } from './state-store.ts';
 
 interface LeaseRecord {
-  /** Null after a release. */
+  /** The `writer` ID of the holder's state store, or null after a release. */
   readonly holder: string | null;
   readonly periodMs: number;
-  /** When it was written, in milliseconds since the epoch. It is only shown to people, because clocks differ. */
+  /** When the record was written, in milliseconds since the epoch. It is only used for a hint in the status, because clocks can differ. */
   readonly writtenMs: number;
-  /** The holder's latest progress, for all others. */
+  /** The holder's latest progress, so that other rebalancers can report it. */
   readonly status?: ExecutionStatus | undefined;
 }
 
@@ -37,7 +38,7 @@ export function seemsAbandoned(store: StateStore, nowMs: number): boolean {
 }
 
 export class Lease {
-  /** What the next renewal publishes. */
+  /** The execution status to publish with the next renewal. */
   status: ExecutionStatus | undefined;
   readonly store: StateStore;
   readonly #context: HostContext;
@@ -46,7 +47,7 @@ export class Lease {
   #renewedMs = Number.NEGATIVE_INFINITY;
   #renewals: Promise<void> = Promise.resolve();
 
-  /** Takes the lease. If it has a holder, this waits until that shows a sign of life, or its period is over. Errors: RebalanceError BUSY; KafkaError. */
+  /** Acquires the lease. If it has a holder, this waits until the holder renews it, releases it, or lets it expire. Errors: RebalanceError BUSY if it was renewed; KafkaError. */
   static async acquire(context: HostContext, store: StateStore, periodMs: number, signal: AbortSignal): Promise<Lease> {
     const { clock } = context;
     await store.refresh();
@@ -72,12 +73,12 @@ export class Lease {
     this.#periodMs = periodMs;
   }
 
-  /** Whether another rebalancer has taken the lease, or the store has failed for good. */
+  /** Whether another rebalancer has taken the lease, or the state store has failed permanently. */
   get isLost(): boolean {
     return !this.store.isUsable || this.store.get<LeaseRecord>(NAME)?.holder !== this.store.writer;
   }
 
-  /** Returns for how long a request that is sent now may take. Errors: KafkaError if the lease is lost, or cannot be renewed. */
+  /** Confirms that the lease is still held, renewing it if necessary. Resolves with the timeout, in milliseconds, within which a request must end. Errors: KafkaError if the lease is lost or cannot be renewed. */
   async confirm(): Promise<number> {
     if (this.#context.clock.monotonicMs() - this.#renewedMs >= this.#periodMs / 2) await this.#renew();
     this.#check();
@@ -86,12 +87,12 @@ export class Lease {
     return leftMs;
   }
 
-  /** Writes a value, unless the lease is lost. Errors: KafkaError. */
+  /** Writes a value to the state store, unless the lease has been lost. Errors: KafkaError. */
   put(name: string, value: unknown): Promise<void> {
     return this.store.put(name, value, () => this.#check());
   }
 
-  /** Lets others take the lease at once. Never rejects, because the lease also ends by itself. */
+  /** Releases the lease, so that others can take it at once. It never rejects, because the lease expires anyway. */
   async release(): Promise<void> {
     this.#released.abort();
     await this.#renewals;

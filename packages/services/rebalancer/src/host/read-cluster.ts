@@ -1,4 +1,4 @@
-/** Reads a snapshot from the brokers. It needs nothing but their standard APIs, and no topic of its own. */
+/** Reads a cluster snapshot through the standard Kafka APIs. It needs no metrics reporter and no metrics topic. */
 import { ConcurrencyLimit, getOrInsert, KafkaError } from '@skarab/base';
 import { checkResponse } from '@skarab/client/admin';
 import {
@@ -13,11 +13,11 @@ import type { BrokerState, ClusterSnapshot, DiskState, PartitionState, TopicStat
 import { finishInSlices, type HostContext } from './context.ts';
 import { readTopics } from './read-topics.ts';
 
-/** The part of a cluster that an execution watches. */
+/** Limits a snapshot to the partitions and brokers that an execution currently needs. */
 export interface Selection {
-  /** The numbers of partitions by topic. Only these have logs in the snapshot. */
+  /** The partition numbers, by topic. Only these partitions get `logs` in the snapshot. */
   readonly partitions: ReadonlyMap<string, readonly number[]>;
-  /** Only these brokers and those with replicas of the partitions have disks in the snapshot. */
+  /** Only these brokers, and those with replicas of the selected partitions, get `disks` in the snapshot. */
   readonly brokers: ReadonlySet<number>;
 }
 
@@ -27,12 +27,12 @@ interface Led {
 }
 
 const BROKERS_AT_ONCE = 8;
-/** A broker that has died is still listed for some seconds. */
+/** A short timeout for requests to a single broker, because a dead broker stays registered for several seconds. */
 const BROKER_TIMEOUT_MS = 5000;
-/** Source: org.apache.kafka.common.requests.ListOffsetsRequest. */
+/** The special timestamps of ListOffsets. Source: org.apache.kafka.common.requests.ListOffsetsRequest. */
 const [LATEST, EARLIEST] = [-1n, -2n];
 
-/** Errors: KafkaError if the cluster cannot be reached, or if the login lacks a permission. A single broker that does not respond causes none. */
+/** Reads a snapshot. A broker that does not respond is included without disks. Errors: KafkaError if the cluster is unreachable, or the rebalancer lacks a permission. */
 export async function readCluster(context: HostContext, selection?: Selection): Promise<ClusterSnapshot> {
   const { brokers: nodes } = await context.call().describeCluster({ includeFencedBrokers: true });
   const topics = await readTopics(context, selection && [...selection.partitions.keys()]);
@@ -61,7 +61,7 @@ export async function readCluster(context: HostContext, selection?: Selection): 
   return { brokers: brokers.sort((a, b) => a.id - b.id), topics, observedMs: 0, readMs };
 }
 
-/** Returns the brokers that have replicas, and the partitions that each broker leads with the names of their topics. */
+/** Returns the IDs of the brokers that have replicas, and the partitions that each broker leads. */
 function* indexByBroker(topics: readonly TopicState[], selection: Selection | undefined) {
   const holders = new Set<number>();
   const led = new Map<number, Led[]>();
@@ -75,7 +75,7 @@ function* indexByBroker(topics: readonly TopicState[], selection: Selection | un
   return { holders, led };
 }
 
-/** Adds the broker's logs to the partitions of `topics`, and returns what else it reports. */
+/** Sends DescribeLogDirs to one broker. It adds the broker's logs to the partitions in `topics`, and returns its disks and counters. */
 async function readLogs(
   { call }: HostContext,
   broker: number,
@@ -96,7 +96,7 @@ async function readLogs(
         const state = topic?.partitions[entry.partitionIndex];
         const counters = readCounters(PARTITION_COUNTERS, entry);
         const log = { broker, disk, size: Number(entry.partitionSize), isFuture: entry.isFutureKey, counters };
-        // Unlike `push`, `concat` leaves no spare room in hundreds of thousands of arrays.
+        // Use `concat`, because `push` would allocate spare capacity in each of hundreds of thousands of small arrays.
         if (state?.replicas.includes(broker)) state.logs = state.logs.concat(log);
       }
     }
@@ -116,7 +116,7 @@ function diskOf({ logDir: path, errorCode, isCordoned, totalBytes, usableBytes }
   };
 }
 
-/** Returns the time of a small request, which waits in the same queues as those of clients. The faster of two counts, because this process may be busy. */
+/** Measures a broker's latency with a small request, which waits in the same queues as client requests. It takes the faster of two tries, because this process may itself be busy. */
 async function probe({ call, clock }: HostContext, broker: number): Promise<number> {
   const time = async (): Promise<number> => {
     const startMs = clock.monotonicMs();
@@ -126,7 +126,7 @@ async function probe({ call, clock }: HostContext, broker: number): Promise<numb
   return Math.min(await time(), await time());
 }
 
-/** Sets the offsets of the partitions that a broker leads. */
+/** Reads the log start and end offsets of the partitions that a broker leads, and stores them in their states. */
 async function readOffsets({ call }: HostContext, broker: number, led: readonly Led[] = []): Promise<void> {
   const offsetsAt = async (timestamp: bigint): Promise<Map<string, number>> => {
     const topics = [...Map.groupBy(led, ({ name }) => name)].map(([name, those]) => ({

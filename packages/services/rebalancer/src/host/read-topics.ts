@@ -14,9 +14,9 @@ const TOPICS_PER_REQUEST = 500;
 const NOTHING: readonly never[] = [];
 const MIN_IN_SYNC = 'min.insync.replicas';
 
-/** Reads these topics, or all. Those that don't exist are left out. Errors: KafkaError. */
+/** Reads the named topics, or all topics. Topics that don't exist are left out. Errors: KafkaError. */
 export async function readTopics(context: HostContext, names?: readonly string[]): Promise<TopicState[]> {
-  // The controller knows of a reassignment before any broker does, so its list overrides what a broker says.
+  // The controller knows about a reassignment before the brokers do, so its replica lists override those in the metadata.
   const ongoing = await listReassignments(context.call());
   const byName = new Map(ongoing.map((one) => [`${one.topic}-${one.partition}`, one]));
   const topics = new Map<string, TopicState & { partitions: PartitionState[] }>();
@@ -41,13 +41,13 @@ export async function readTopics(context: HostContext, names?: readonly string[]
       }
     }
   }
-  // A topic that was recreated between two pages lacks its first partitions.
+  // Drop a topic that was recreated between two pages, which shows as a topic ID without partition 0.
   const whole = [...topics.values()].filter(({ partitions }) => partitions[0] !== undefined);
   for (const chunk of chunksOf(whole, TOPICS_PER_REQUEST)) await readMinInSync(context, chunk);
   return whole;
 }
 
-/** Without names, it describes all topics. */
+/** Yields the topic entries of all DescribeTopicPartitions pages. If `names` is empty, it describes all topics. */
 export async function* describePages({ call }: HostContext, names: readonly string[]) {
   let cursor: DescribeTopicPartitionsResponseCursor | null = null;
   do {

@@ -1,4 +1,4 @@
-/** The rebalancer as a library, on which the command, the service and other programs stand. */
+/** The rebalancer as a library. The `skarab rebalance` command, the REST service and the operator are built on it. */
 
 import {
   type Clock,
@@ -32,7 +32,7 @@ import { loadSettings } from './load-settings.ts';
 import { readCluster } from './read-cluster.ts';
 import { explained } from './rights.ts';
 
-/** All settings of a rebalancer without its service. */
+/** All settings of the rebalancer library, which leaves out those of the REST service and of anomaly detection. */
 export const engineSettings = { ...goalSettings, ...executionSettings, ...loadSettings };
 
 export interface RebalancerOptions {
@@ -45,17 +45,17 @@ export interface RebalancerOptions {
 
 export interface ExecuteOptions {
   readonly origin: Origin;
-  /** Default: a random UUID. */
+  /** The execution ID. Default: a random UUID. */
   readonly id?: string | undefined;
   /** Settings that apply only to this execution. */
   readonly settings?: OptionsOf<typeof executionSettings> | undefined;
 }
 
 const CALL_TIMEOUT_MS = 15_000;
-/** A call must have time left for another broker if one does not respond. */
+/** Shorter than `CALL_TIMEOUT_MS`, so that a call has time to try another broker if one does not respond. */
 const REQUEST_TIMEOUT_MS = 5000;
 const MAX_WAITING = 32;
-/** A regular expression of a client could otherwise run for ever. */
+/** The CPU time limit for matching one regular expression against all topics. A client's pattern could otherwise run forever. */
 const MATCH_MS = 250;
 
 /**
@@ -69,7 +69,7 @@ const MATCH_MS = 250;
  */
 export class Rebalancer implements AsyncDisposable {
   readonly settings: SettingsOf<typeof engineSettings>;
-  /** Continues, stops and describes executions. */
+  /** Resumes, stops and describes executions. */
   readonly executions: Executions;
   readonly #context: HostContext;
   readonly #disconnect: () => Promise<void>;
@@ -104,8 +104,8 @@ export class Rebalancer implements AsyncDisposable {
   }
 
   /**
-   * Reads the cluster. The first call reads it twice, to have rates at once.
-   * Walk: rebalance 1 — reads the topics, and each broker's disks, sizes and counters. The rates follow from two such snapshots.
+   * Reads a snapshot of the cluster. The first call reads two, so that it can already report rates.
+   * Walk: rebalance 1 — reads the topics, and each broker's disks, log sizes and counters. Rates are derived from two such snapshots.
    * Errors: KafkaError.
    */
   sample(): Promise<ClusterSnapshot> {
@@ -135,7 +135,7 @@ export class Rebalancer implements AsyncDisposable {
     return this.#searching.run(async () => use(await this.sample()), this.#closed.signal);
   }
 
-  /** Reads the cluster, and computes a proposal. It changes nothing. `settings` are those that its execution will have. Errors: RebalanceError; KafkaError. */
+  /** Reads the cluster and computes a proposal, without changing anything. `settings` should be those of the later execution, because the time estimate depends on them. Errors: RebalanceError; KafkaError. */
   propose(request: RebalanceRequest, settings: OptionsOf<typeof executionSettings> = {}): Promise<Proposal> {
     return this.withSample((snapshot) => {
       const inputs = { ...this.inputsOf(snapshot, request), settings: { ...this.settings, ...this.#limits(settings) } };
@@ -143,12 +143,12 @@ export class Rebalancer implements AsyncDisposable {
     });
   }
 
-  /** Returns what the functions of the core need. */
+  /** Combines a snapshot and a request with the settings, as the input for `propose` or for anomaly detection. */
   inputsOf(snapshot: ClusterSnapshot, request: RebalanceRequest): Inputs {
     return { snapshot, request, settings: this.settings, matching: topicMatcher(snapshot) };
   }
 
-  /** Computes the proposal that takes the latest execution back. Errors: RebalanceError; KafkaError. */
+  /** Computes the proposal that reverses the latest execution. Errors: RebalanceError; KafkaError. */
   async proposeUndo(): Promise<Proposal> {
     const record = await this.executions.latest();
     if (record === undefined) throw invalidRequest('There has been no execution to undo');
@@ -167,7 +167,7 @@ export class Rebalancer implements AsyncDisposable {
     return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-');
   }
 
-  /** Leaves a running execution open, so that another rebalancer can continue it at once. */
+  /** Closes the rebalancer. A running execution stays open and its lease is released, so that another rebalancer can resume it at once. */
   async close(): Promise<void> {
     this.#closed.abort();
     await this.#disconnect();
@@ -196,7 +196,7 @@ export function topicMatcher({ topics }: ClusterSnapshot): TopicMatcher {
   };
 }
 
-/** Returns undefined if one name takes too many steps, or all together too much CPU time. */
+/** Returns the names of the matching topics, or undefined if matching exceeds the step limit for one name or the CPU time limit for all. */
 function matchingNames(pattern: JavaPattern, topics: ClusterSnapshot['topics']): string[] | undefined {
   try {
     return withinCpuTime(() => topics.map(({ name }) => name).filter((name) => pattern.test(name)), MATCH_MS);

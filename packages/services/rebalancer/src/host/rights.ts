@@ -1,23 +1,23 @@
-/** The rights that the rebalancer's login needs. Kafka's own errors don't say which one is missing. */
+/** Checks and explains the ACLs that the rebalancer's principal needs, because Kafka's own errors don't say which one is missing. */
 import { KafkaError } from '@skarab/base';
 import { addedBy, type Move } from '../core/proposal/proposal.ts';
 import type { HostContext } from './context.ts';
 import { describePages } from './read-topics.ts';
 
-/** The bits of operations. Source: org.apache.kafka.common.acl.AclOperation. */
+/** The bit positions in an `authorizedOperations` field. Source: org.apache.kafka.common.acl.AclOperation. */
 const BITS = { Alter: 7, DescribeConfigs: 10, AlterConfigs: 11 } as const;
 const OPERATIONS = Object.keys(BITS) as (keyof typeof BITS)[];
 const DENIED = /^(CLUSTER|TOPIC)_AUTHORIZATION_FAILED$/;
 
 const allows = (operations: number, name: keyof typeof BITS): boolean => (operations & (1 << BITS[name])) !== 0;
 
-/** Makes sure that an execution does not begin what it cannot finish. Errors: KafkaError. */
+/** Checks the ACLs up front, so that an execution does not start work that it cannot finish. Errors: KafkaError. */
 export async function checkRights(context: HostContext, moves: readonly Move[]): Promise<void> {
   const refuse = (what: string): never => {
     throw new KafkaError('AUTHORIZATION_FAILED', `The login lacks ${what}. Nothing was moved.`);
   };
   const cluster = await context.call().describeCluster({ includeAuthorizedOperations: true });
-  // Only copies are throttled.
+  // The config permissions are only needed to set throttles, and only moves that copy data are throttled.
   const needed = moves.some(({ copies }) => copies.length > 0) ? OPERATIONS : (['Alter'] as const);
   const missing = needed.filter((name) => !allows(cluster.clusterAuthorizedOperations, name));
   if (missing.length > 0) refuse(`${missing.join(', ')} on the cluster`);
@@ -28,7 +28,7 @@ export async function checkRights(context: HostContext, moves: readonly Move[]):
       refuse(`AlterConfigs on the topic ${name}, which its throttle needs`);
 }
 
-/** Returns a handler that throws its error again, and adds to a denial what is needed: for reading the cluster, or else for `stateTopic`. */
+/** Returns a `catch` handler that rethrows its error. To an authorization error, it adds the ACLs that are needed: those for `stateTopic` if it is given, otherwise those for reading the cluster. */
 export function explained(stateTopic?: string): (error: unknown) => never {
   const needs =
     stateTopic === undefined

@@ -1,4 +1,4 @@
-/** Sends the requests of one step of an execution, and reports their outcomes to it. What has failed for the moment comes up again in the next step. */
+/** Sends the requests of one execution step, and reports their results to the `Execution`. A request that fails with a retriable error is decided again in the next step. */
 import { KafkaError } from '@skarab/base';
 import { alterReassignments, electLeaders, errorIn } from '@skarab/client/admin';
 import { alterReplicaLogDirsApi } from '@skarab/protocol';
@@ -7,11 +7,11 @@ import { type Move, nameOf } from '../core/proposal/proposal.ts';
 import type { HostContext } from './context.ts';
 import type { Lease } from './lease.ts';
 
-/** The errors that only say that the cluster has changed since the snapshot. */
+/** These errors only mean that the cluster has changed since the snapshot, so they do not fail the move. */
 const OUTDATED = ['NO_REASSIGNMENT_IN_PROGRESS', 'UNKNOWN_TOPIC_OR_PARTITION', 'PREFERRED_LEADER_NOT_AVAILABLE'];
 
 /**
- * Walk: rebalance 6 — confirms the lease before each request, and sends the placements on disks, the reassignments and the elections.
+ * Walk: rebalance 6 — confirms the lease before each request, and sends the log directory changes, the reassignments and the leader elections.
  * Errors: KafkaError.
  */
 export async function sendStep(context: HostContext, lease: Lease, execution: Execution, step: Step): Promise<void> {
@@ -38,7 +38,7 @@ export async function sendStep(context: HostContext, lease: Lease, execution: Ex
   for (const move of step.reverted) if (!refused.has(move)) execution.onCancelled(move);
   const cancelled = await reassign(step.cancellations, () => null);
   for (const move of cancelled) execution.onCancelled(move);
-  // A cancellation leaves the old replicas in another order, and so with another preferred leader.
+  // Restore the original replica order. A cancellation reorders the old replicas, which would change the preferred leader.
   await reassign(cancelled, ({ from }) => from);
   const starting = step.reassignments.filter((move) => !refused.has(move));
   for (const move of await reassign(starting, ({ to }) => to)) execution.onReassigned(move);
@@ -46,7 +46,7 @@ export async function sendStep(context: HostContext, lease: Lease, execution: Ex
     accepted(step.elections, await electLeaders(await call(), 'PREFERRED', step.elections));
 }
 
-/** Returns the errors by partition. A broker that does not have a replica yet remembers the disk for it. */
+/** Sends AlterReplicaLogDirs to one broker, and returns the errors by partition. REPLICA_NOT_AVAILABLE is no failure: the broker remembers the directory until it gets the replica. */
 async function place(
   access: ReturnType<HostContext['call']>,
   brokerId: number,

@@ -1,8 +1,11 @@
 /**
- * Named values in a compacted topic with one partition, which several rebalancers change without overwriting each other.
+ * A key-value store with compare-and-set writes, in a compacted topic with one partition. It lets several rebalancers share state without overwriting each other.
  *
- * A record names the offset at which its writer expects it, and counts only if it has that offset. So a write succeeds only if nothing was written since its
- * writer read the topic. Each writer has its own keys, because compaction must not replace a record that counts by one that does not.
+ * Kafka has no conditional append. So each record contains the offset at which its writer expects it to land, and readers ignore a record that has any other offset.
+ *
+ * For example, rebalancers A and B both read the topic to its end at offset 7, see a free lease, and append a claim with `at: 7`. A's record lands at offset 7, and is valid. B's lands at 8, and is ignored. B then reads again, and sees that A holds the lease.
+ *
+ * The record keys are `NAME@WRITER`. With a shared key, compaction would keep B's ignored record and delete A's valid one.
  */
 import { ConcurrencyLimit, KafkaError, withDeadline } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
@@ -17,7 +20,7 @@ interface Entry {
 
 export const STATE_TOPIC_CONFIGS = {
   'cleanup.policy': 'compact',
-  // The rebalancer is needed most when brokers are dead.
+  // The topic must stay writable with one replica, because the rebalancer is needed most when brokers are dead.
   'min.insync.replicas': '1',
   'min.compaction.lag.ms': '3600000',
   'segment.bytes': '16777216',
@@ -27,18 +30,18 @@ const MAX_ATTEMPTS = 20;
 const READ_TIMEOUT_MS = 10_000;
 
 export class StateStore {
-  /** Identifies this store among all that write. */
+  /** A random ID that distinguishes this store's records from those of other writers. */
   readonly writer: string;
   readonly #context: HostContext;
   readonly #log: TopicLog;
   readonly #entries = new Map<string, Entry>();
-  /** The keys that have a record, whether it counts or not. */
+  /** All record keys in the topic, including those of ignored records. */
   readonly #keys = new Set<string>();
-  /** The offset of the latest record that counts, for each key of this writer. */
+  /** The offset of the latest valid record for each of this writer's keys. */
   readonly #counted = new Map<string, number>();
   readonly #writes = new ConcurrencyLimit(1);
 
-  /** Reads a topic that exists to its end. Errors: KafkaError. */
+  /** Opens the store, and reads its topic to the end. Errors: KafkaError. */
   static async open(context: HostContext, name: string): Promise<StateStore> {
     await using admin = context.kafka.admin({ defaultApiTimeoutMs: READ_TIMEOUT_MS });
     const own = { name, partitions: 1, configs: STATE_TOPIC_CONFIGS, isOrdered: true, from: 'earliest' } as const;
@@ -65,12 +68,12 @@ export class StateStore {
     return entry && JSON.parse(entry.json).value;
   }
 
-  /** Returns a number that rises with every write of the name. */
+  /** Returns the offset of the name's latest valid record, which rises with every write, or -1 if there is none. */
   versionOf(name: string): number {
     return this.#entries.get(name)?.offset ?? -1;
   }
 
-  /** Reads all that was written before the call, and returns the end offset. Errors: KafkaError. */
+  /** Catches up with everything that was written before the call, and resolves with the topic's end offset. Errors: KafkaError. */
   async refresh(): Promise<number> {
     const end = await withDeadline(this.#context.clock, READ_TIMEOUT_MS, this.#log.endOf(0), (): never => {
       throw this.#unavailable('has no leader that responds');
@@ -79,7 +82,7 @@ export class StateStore {
     return end;
   }
 
-  /** Writes a value. `check` sees the latest state, and throws to prevent the write. Errors: KafkaError; those of `check`. */
+  /** Writes a value, and retries if another writer got in between. `check` runs before each attempt with the store up to date, and can throw to prevent the write. Errors: KafkaError; those of `check`. */
   put(name: string, value: unknown, check: () => void = () => {}): Promise<void> {
     return this.#writes.run(async () => {
       const key = `${name}@${this.writer}`;
@@ -94,7 +97,7 @@ export class StateStore {
     });
   }
 
-  /** Deletes the records that no longer count, and the names that `isObsolete` selects. Only the holder of the lease may call it. Errors: KafkaError. */
+  /** Writes tombstones for superseded and ignored records, and for the names that `isObsolete` selects. Only the lease holder may call it. Errors: KafkaError. */
   sweep(isObsolete: (name: string) => boolean): Promise<void> {
     return this.#writes.run(async () => {
       const garbage = [...this.#keys].filter(
@@ -114,7 +117,7 @@ export class StateStore {
     if (value === null) {
       this.#keys.delete(key);
       this.#counted.delete(key);
-      // Only the parts of a proposal are ever deleted. Any other key may have been written again since a sweep selected it.
+      // A tombstone removes the value only for a proposal part, whose name has a slash. Any other key may have been written again after the sweep selected it.
       if (name.includes('/') && this.#entries.get(name)?.key === key) this.#entries.delete(name);
       return;
     }

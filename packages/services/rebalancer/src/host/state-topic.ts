@@ -1,4 +1,4 @@
-/** Creates the state topic where the execution that needs it does not have to move it again. */
+/** Creates the state topic on brokers and disks that the first execution is not about to empty. */
 import { KafkaError } from '@skarab/base';
 import { createTopics } from '@skarab/client/admin';
 import { alterReplicaLogDirsApi } from '@skarab/protocol';
@@ -9,7 +9,7 @@ import { STATE_TOPIC_CONFIGS } from './state-store.ts';
 
 const STATE_REPLICAS = 3;
 
-/** Chooses brokers and disks that the proposal does not empty, in different racks where there are any. Errors: KafkaError. */
+/** Creates the topic with replicas in different racks if possible, and on none of the brokers and disks that the proposal empties. Errors: KafkaError. */
 export async function createStateTopic(context: HostContext, name: string, proposal: Proposal): Promise<void> {
   const isEmptied = (id: number, path?: string): boolean =>
     proposal.emptied.some((place) => place.brokerId === id && place.path === path);
@@ -30,7 +30,7 @@ export async function createStateTopic(context: HostContext, name: string, propo
     .slice(0, STATE_REPLICAS);
   for (const { id, path } of chosen) {
     if (!proposal.emptied.some(({ brokerId }) => brokerId === id)) continue;
-    // A broker that does not have a replica yet remembers the disk for it.
+    // Choose the log directory in advance. The broker remembers it until it gets the replica.
     const dirs = [{ path, topics: [{ name, partitions: [0] }] }];
     await context.call().sendTo(id, alterReplicaLogDirsApi, { dirs });
   }

@@ -1,9 +1,11 @@
 /**
- * Sets the throttles of an execution, and puts them back. What a configuration was is in the state topic before it changes, so any later rebalancer can
- * restore it.
+ * Sets the replication throttles of an execution, and restores the original values afterwards.
  *
- * The rates are set as defaults of the cluster. That takes one request however many brokers there are, and needs no broker that may have died. A broker's own
- * value would override the default, so such values are changed too.
+ * A forgotten throttle slows down every later recovery, and deleting all throttles would also delete those that an administrator has set. So each original value is written to the state topic before it is changed, and any later rebalancer can restore it.
+ *
+ * For example, a topic has `follower.replication.throttled.replicas=0:2`, and its partition 3 moves to broker 4. The rebalancer stores `0:2`, and sets `0:2,3:4`. When the topic's moves are done, it sets `0:2` again. A configuration that had no value is deleted.
+ *
+ * The rates are set as cluster-wide defaults. That takes one request for any number of brokers, and does not depend on a broker that may have died. A per-broker value would override the default, so existing per-broker values are changed too.
  */
 import { KafkaError } from '@skarab/base';
 import { alterConfigs, describeConfigs, resourceName } from '@skarab/client/admin';
@@ -28,7 +30,7 @@ interface Resource {
   readonly topicId?: string;
 }
 
-/** Values by the name of their configuration. Null means that the resource has no value of its own. */
+/** Configuration values by name. Null means that the configuration is not set on this resource. */
 type Values = Readonly<Record<string, string | null>>;
 
 interface Setting extends Resource {
@@ -39,13 +41,13 @@ const NAME = 'throttles';
 const RATES = [...REPLICATION_RATES, DISK_RATE];
 const CLUSTER: Resource = { type: 'BROKER', name: '' };
 
-/** Returns whether throttles are not as they were on a resource that can be reached now. Errors: KafkaError. */
+/** Whether an earlier execution has left throttles on a resource that can be reached now. Errors: KafkaError. */
 export async function hasThrottlesToRestore(context: HostContext, store: StateStore): Promise<boolean> {
   const originals = store.get<Setting[]>(NAME) ?? [];
   return (await onDeadBrokers(context, originals)).length < originals.length;
 }
 
-/** A broker's own configuration changes only through that broker. */
+/** Returns the entries for brokers that are dead. A per-broker configuration can only be changed through that broker. */
 async function onDeadBrokers({ call }: HostContext, settings: readonly Setting[]): Promise<Setting[]> {
   const ofBrokers = settings.filter(({ type, name }) => type === 'BROKER' && name !== '');
   if (ofBrokers.length === 0) return [];
@@ -58,9 +60,9 @@ const keyOf = (resource: Resource): string => `${resourceName(resource)} ${resou
 export class Throttles {
   readonly #context: HostContext;
   readonly #lease: Lease;
-  /** What the resources had. Each is read once, because a broker that lags could return a value of this execution. */
+  /** The original throttle values of each resource. They are read only once, because a later read could return a value that this execution has set. */
   readonly #originals = new Map<string, Setting>();
-  /** The resources that may differ from their originals, with the JSON of the values that they are known to have. */
+  /** The resources whose throttles may differ from the originals. The value is the JSON of the values last set, or undefined if they are unknown. */
   readonly #changed = new Map<string, string | undefined>();
   #saved: string;
 
@@ -76,7 +78,7 @@ export class Throttles {
 
   /**
    * Throttles the moves of a step, and restores the topics whose moves have ended.
-   * Walk: rebalance 5 — stores what the throttles were, and then sets them to a rate that follows the brokers' latency.
+   * Walk: rebalance 5 — stores the original throttles, and then sets a rate that adapts to the brokers' latency.
    * Errors: KafkaError.
    */
   async apply(step: Step, rate: number, brokers: readonly BrokerState[]): Promise<void> {
@@ -109,7 +111,7 @@ export class Throttles {
     await this.#restore(({ type }, key) => type === 'TOPIC' && !keys.has(key));
   }
 
-  /** Puts everything back, and returns a sentence for each resource that it could not reach. These stay in the state topic. Errors: KafkaError. */
+  /** Restores all original throttles. Resolves with a sentence for each resource that it could not restore; those stay recorded in the state topic. Errors: KafkaError. */
   async restore(): Promise<string[]> {
     const failures = await this.#restore(() => true);
     return failures.map(
@@ -155,14 +157,14 @@ export class Throttles {
       const own = outcome.configs.filter((entry) => entry.source === `DYNAMIC_${source}_CONFIG`);
       const entries = namesOf(resource).flatMap((name): [string, string | null][] => {
         const value = own.find((entry) => entry.name === name)?.value;
-        // A value that the broker hides could not be restored, so it is left alone.
+        // Leave a configuration alone if the broker hides its value, which could then not be restored, or if it is a per-broker value that is not set.
         return value === null || (value === undefined && source === 'BROKER') ? [] : [[name, value ?? null]];
       });
       this.#originals.set(keyOf(resource), { ...resource, values: Object.fromEntries(entries) });
     }
   }
 
-  /** Returns the settings that have failed. */
+  /** Sends the configuration changes, and resolves with those that have failed, each with its error. */
   async #alter(settings: readonly Setting[], onAltered: (setting: Setting) => void): Promise<[Setting, KafkaError][]> {
     if (settings.length === 0) return [];
     const changes = settings.map(({ type, name, values }) => ({

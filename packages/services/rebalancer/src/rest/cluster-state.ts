@@ -1,4 +1,4 @@
-/** The response of `kafka_cluster_state`. */
+/** Builds the response of the `kafka_cluster_state` endpoint. */
 import type { Steps } from '@skarab/base';
 import { type HttpResponse, text } from '@skarab/http';
 import { type ClusterSnapshot, NO_BROKER, type PartitionState, type TopicState } from '../core/cluster/snapshot.ts';
@@ -7,7 +7,7 @@ import { withHeaders } from './responses.ts';
 type Counts = Record<number, number>;
 type Lists = Record<string, (readonly [TopicState, PartitionState])[]>;
 
-/** Counts over all topics, and lists the partitions of `listed`. */
+/** The per-broker counts cover all topics, but only the partitions of the `listed` topics are listed. */
 export function* clusterStateOf(
   snapshot: ClusterSnapshot,
   listed: ReadonlySet<string>,
@@ -47,7 +47,7 @@ export function* clusterStateOf(
     OutOfSyncCountByBrokerId: outOfSync,
     ReplicaCountByBrokerId: replicas,
     OfflineReplicaCountByBrokerId: offline,
-    // Brokers do not reveal which node is the controller.
+    // Always false: KRaft brokers do not reveal which node is the active controller.
     IsController: byBroker(() => false),
     OnlineLogDirsByBrokerId: paths(true),
     OfflineLogDirsByBrokerId: paths(false),

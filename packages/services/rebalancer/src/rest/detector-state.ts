@@ -1,11 +1,11 @@
-/** The part `AnomalyDetectorState` of the state. */
+/** Builds the `AnomalyDetectorState` section of the `state` endpoint's response. */
 import { keyOf } from '../core/anomalies/anomalies.ts';
 import type { AnomalyKind } from '../core/anomalies/find-anomalies.ts';
 import { goalNamed } from '../core/goals/catalogue.ts';
 import { balancednessOf } from './proposal-json.ts';
 import type { RestContext } from './rest-context.ts';
 
-/** Cruise Control's type of each anomaly, and the field that lists it. */
+/** Maps each kind of anomaly to Cruise Control's anomaly type, and to the response field that lists it. */
 const TYPES: Readonly<Record<AnomalyKind, readonly [string, string]>> = {
   'dead-broker': ['BROKER_FAILURE', 'recentBrokerFailures'],
   'failed-disk': ['DISK_FAILURE', 'recentDiskFailures'],
@@ -44,7 +44,7 @@ export function detectorState(rest: RestContext): object {
   };
 }
 
-/** Returns a number for each of Cruise Control's types, from the kinds that it has. */
+/** Returns one number for each Cruise Control anomaly type, which `read` computes from our anomaly kinds of that type. */
 function byType(read: (kinds: readonly AnomalyKind[]) => number): Record<string, number> {
   const groups = Map.groupBy(KINDS, (kind) => TYPES[kind][0]);
   return Object.fromEntries([['MAINTENANCE_EVENT', 0], ...[...groups].map(([type, kinds]) => [type, read(kinds)])]);

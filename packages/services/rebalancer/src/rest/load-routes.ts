@@ -1,4 +1,4 @@
-/** The endpoints that describe the cluster. */
+/** The endpoints that describe the cluster: `load`, `partition_load` and `kafka_cluster_state`. */
 import type { Steps } from '@skarab/base';
 import { HttpError } from '@skarab/http';
 import { ANY_OBJECT, asIs, type DeclaredRoute, type QueryOf } from '@skarab/http/api';
@@ -107,7 +107,7 @@ function diskStates(model: Model, broker: number): object {
   return Object.fromEntries(entries);
 }
 
-/** Errors: HttpError; RebalanceError. */
+/** Returns the rows of `partition_load`, highest load first. Errors: HttpError; RebalanceError. */
 function* partitionLoads(
   model: Model,
   snapshot: ClusterSnapshot,
@@ -151,7 +151,7 @@ function* partitionLoads(
     });
 }
 
-/** A merge sort. The engine's own sort merges two sorted halves in one pass. */
+/** A merge sort that can yield to the event loop. The final `sort` is cheap, because V8 merges two sorted runs in linear time. */
 function* sortInSteps(items: readonly number[], compare: (a: number, b: number) => number): Steps<number[]> {
   yield;
   if (items.length <= 2048) return items.toSorted(compare);

@@ -108,7 +108,7 @@ function diskName(given: string): DiskName {
   return { brokerId: Number(id), path };
 }
 
-/** The topics and their factors are in the query or in the body. */
+/** Reads the topics and replication factors of a `topic_configuration` request, from either the query or the body. */
 async function factorChange(query: QueryOf<typeof FACTOR>, request: HttpRequest): Promise<Operation> {
   const kind = 'change-replication-factor';
   const { topic: topics, replication_factor: factor } = query;

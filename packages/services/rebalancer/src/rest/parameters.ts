@@ -1,4 +1,4 @@
-/** The query parameters of Cruise Control's API. A parameter that is missing here is refused. */
+/** The query parameters of Cruise Control's API. A request with any other parameter is rejected. */
 import { describedAs, noted, type QueryOf, type Schema } from '@skarab/http/api';
 import * as v from 'valibot';
 
@@ -33,7 +33,7 @@ export const ids = (note: string) => optional(`${note} Commas separate their IDs
 export const text = (note: string) => optional(note, v.pipe(v.string(), v.maxLength(10_000)));
 export const BROKERS = noted('The brokers. Commas separate their IDs.', IDS);
 
-/** A switch of Cruise Control whose other position is not supported. */
+/** Defines a boolean Cruise Control parameter of which only one value is supported. */
 export const onlyIf = (value: boolean, why: string) =>
   optional(
     `Only ${value} is supported.`,
@@ -52,7 +52,7 @@ export const COMMON = {
   get_response_schema: onlyIf(false, '/openapi.json describes the API'),
 };
 
-/** These choose between ways to make do with old or missing samples. The rebalancer always reads the cluster as it is now, so each value is satisfied. */
+/** In Cruise Control, these parameters control how stale or missing samples are handled. This rebalancer always reads the current state, so it accepts any value. */
 export const SAMPLING = {
   allow_capacity_estimation: flag('Capacities come from the brokers and the settings with either value.'),
   data_from: text('All partitions are used with any value.'),

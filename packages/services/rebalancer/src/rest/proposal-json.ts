@@ -1,4 +1,4 @@
-/** Proposals and loads in the JSON of Cruise Control, whose units are MiB and KiB per second. Fields that it does not have are in lower camel case. */
+/** Converts proposals and loads to Cruise Control's JSON, whose units are MiB and KiB per second. Fields that Cruise Control lacks are named in lowerCamelCase. */
 import type { GoalSettings } from '../core/goal-settings.ts';
 import type { BrokerLoad, BrokerReport, GoalReport, Move, Proposal } from '../core/proposal/proposal.ts';
 
@@ -42,7 +42,7 @@ export function optimizationJson(proposal: Proposal, settings: GoalSettings) {
 const scoreOf = (goals: readonly GoalReport[], when: 'before' | 'after'): number =>
   balancednessOf(goals.map((goal) => ({ isHard: goal.isHard, isMet: goal[when].problems === 0 })));
 
-/** The share of the goals that are met, from 0 to 100. As in Cruise Control, a goal weighs 1.1 times as much as the next, and a hard one 1.5 times more. */
+/** Returns Cruise Control's balancedness score: the weighted percentage of goals that are met. Each goal weighs 1.1 times as much as the next, and a hard goal gets a further factor of 1.5. */
 export function balancednessOf(goals: readonly { readonly isHard: boolean; readonly isMet: boolean }[]): number {
   const weights = goals.map(({ isHard }, rank) => 1.1 ** -rank * (isHard ? 1.5 : 1));
   const total = weights.reduce((sum, weight) => sum + weight, 0);

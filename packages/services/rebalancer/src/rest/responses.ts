@@ -1,7 +1,7 @@
-/** The forms that all responses of the API have. */
+/** The response formats that all endpoints share. */
 import { type HttpError, type HttpResponse, json, text } from '@skarab/http';
 
-/** Clients read from this header that a final response has another status than 202. */
+/** Cruise Control clients conclude from this version header that the status 202 means "still in progress", and any other status is final. */
 const VERSION = { 'cruise-control-version': '2.5.0' };
 export const TASK_HEADER = 'user-task-id';
 
@@ -15,7 +15,7 @@ export const errorBody = (errorMessage: string) => ({ errorMessage, stackTrace: 
 export const renderError = ({ status, message }: HttpError): HttpResponse =>
   withHeaders(json(status, errorBody(message)));
 
-/** Without `json=true`, a person reads the response, so it is indented. */
+/** Builds a response. Without `json=true`, the JSON is indented for people to read. */
 export function respond(query: { readonly json?: boolean | undefined }, body: object, status = 200): HttpResponse {
   const whole = { ...body, version: 1 };
   return withHeaders(query.json ? json(status, whole) : text(status, `${JSON.stringify(whole, null, 2)}\n`));
@@ -30,7 +30,7 @@ export function linesResponse(lines: readonly string[]): HttpResponse {
   );
 }
 
-/** Returns JSON that has a long list, which is written piece by piece while the client reads. */
+/** Builds a JSON response with one long list, which is serialized item by item as the client reads it. */
 export function listResponse(body: object, name: string, items: Iterable<unknown>): HttpResponse {
   function* pieces(): Generator<string> {
     yield `${JSON.stringify({ ...body, version: 1 }).slice(0, -1)},"${name}":[`;

@@ -1,4 +1,4 @@
-/** What the routes share. */
+/** The dependencies of the REST routes. */
 import { HttpError, type HttpRequest } from '@skarab/http';
 import type { DeclareRoute } from '@skarab/http/api';
 import type { ServiceContext } from '@skarab/service';

@@ -15,7 +15,7 @@ const INFO = {
   error: v.object({ errorMessage: v.string(), stackTrace: v.string(), version: v.number() }),
 };
 
-/** Cruise Control takes the names of parameters in any case, such as `dryRun`. */
+/** Lowercases the parameter names, because Cruise Control accepts them in any case, such as `dryRun`. */
 function lowerNames(query: URLSearchParams): void {
   for (const [name, value] of [...query]) {
     if (name === name.toLowerCase()) continue;

@@ -16,7 +16,7 @@ const LISTED_MOVES = 20;
 const STOP_TIMEOUT_MS = 120_000;
 const STOP_CHECK_MS = 250;
 
-/** `operationOf` is called once the caller's rights have been checked. */
+/** Starts the request's user task, or finds the existing one, and waits a limited time for its result. `operationOf` is called only after the caller has been authorized. */
 export async function runTask(
   rest: RestContext,
   request: HttpRequest,
@@ -41,7 +41,7 @@ export async function runTask(
     return query.verbose ? proposal : { ...proposal, moves: proposal.moves.slice(0, LISTED_MOVES) };
   };
   const known = tasks.find(asked);
-  // The task may have run before a restart or on another instance. An undo that runs twice would redo the moves.
+  // Don't restart an unknown task that executes: it may have run before a restart or on another instance, and a second undo would redo the moves.
   if (known === undefined && asked.id !== undefined && asked.executes)
     throw new HttpError(
       400,
@@ -92,7 +92,7 @@ const least = (a: number | undefined, b: number | undefined): number | undefined
 
 const isStopping = (status: ExecutionStatus | undefined): boolean => status?.state === 'stopping';
 
-/** Errors: RebalanceError BUSY if an execution is open and may not be stopped, or does not end. */
+/** Waits until no execution is in progress, stopping the current one if `mayStop` is set. Errors: RebalanceError BUSY if it is still running or stopping. */
 async function untilIdle(rest: RestContext, mayStop: boolean): Promise<void> {
   if (mayStop) await rest.monitor.stopExecution();
   const status = await whileStopping(rest);
@@ -103,7 +103,7 @@ async function untilIdle(rest: RestContext, mayStop: boolean): Promise<void> {
     );
 }
 
-/** Strimzi sends its next request right after a stop. Resolves with the latest status. */
+/** Waits for a stopping execution to end, because Strimzi sends its next request right after a stop. Resolves with the latest status. */
 async function whileStopping({ rebalancer, context: { clock } }: RestContext): Promise<ExecutionStatus | undefined> {
   for (const endMs = clock.monotonicMs() + STOP_TIMEOUT_MS; ; await sleep(clock, STOP_CHECK_MS)) {
     const status = (await rebalancer.executions.latest())?.status;

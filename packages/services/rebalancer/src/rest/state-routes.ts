@@ -90,7 +90,7 @@ async function executorState({ rebalancer }: RestContext): Promise<object> {
     : operation === 'demote-brokers'
       ? 'LEADER'
       : 'INTER_BROKER_REPLICA';
-  // Strimzi reads the time of the start from the first date in the reason, which must have no milliseconds.
+  // Strimzi parses the start time from the first date in `triggeredTaskReason`, and fails if it has milliseconds.
   const date = new Date(startedMs).toISOString().replace(/\.\d+/, '');
   return {
     state: state === 'stopping' ? 'STOPPING_EXECUTION' : `${kind}_MOVEMENT_TASK_IN_PROGRESS`,
@@ -132,11 +132,11 @@ interface ListedTask {
   readonly response: () => object | undefined | Promise<object>;
 }
 
-/** Executions come from the state topic, so that they are known after a restart and on every instance. */
+/** Lists this instance's user tasks and the stored executions. Executions come from the state topic, so every instance knows them, even after a restart. */
 async function listTasks(rest: RestContext, ids: readonly string[] | undefined): Promise<ListedTask[]> {
-  // A task that starts its execution during the next call must not look completed.
+  // Capture the local tasks before reading the state topic. Otherwise a task that starts its execution in between would be listed as completed.
   const own = rest.tasks.all.map((task) => listedTask(rest, task));
-  // A client that waits for a proposal must get it while the state topic is offline.
+  // Skip the state topic if only dry runs are asked for, so that a client gets its proposal even while that topic is offline.
   if (ids?.every((id) => rest.tasks.all.some((task) => task.id === id && !task.executes))) return own;
   const record = await rest.rebalancer.executions.latest();
   const executions = record === undefined ? [] : [record.status, ...record.earlier];
@@ -158,7 +158,7 @@ function listedTask({ rebalancer }: RestContext, { id, url, client, startMs, out
   };
 }
 
-/** An execution that was stopped has not made its moves, so it is no success either. */
+/** Describes an execution as a user task. A stopped execution is `CompletedWithError`, because it has not completed its moves. */
 function listedExecution(
   { rebalancer, tasks }: RestContext,
   status: ExecutionStatus,

@@ -1,17 +1,17 @@
-/** The requests for proposals that this instance is working on or has recently served. A client that repeats its request gets the same task. */
+/** Cruise Control's user tasks: the proposal requests that this instance is working on or has recently completed. A client that repeats its request gets the same task. */
 import { type Clock, KafkaError } from '@skarab/base';
 import { HttpError } from '@skarab/http';
 import type { Proposal } from '../core/proposal/proposal.ts';
 
 export interface UserTask {
   readonly id: string;
-  /** The method and the URL. */
+  /** The request's method and URL. */
   readonly url: string;
   readonly client: string;
-  /** Whether it executes its proposal. */
+  /** Whether the task executes its proposal (`dryrun=false`). */
   readonly executes: boolean;
   readonly startMs: number;
-  /** Settles with the outcome. Never rejects. */
+  /** Resolves when `outcome` has been set. It never rejects. */
   readonly settled: Promise<void>;
   outcome?: Proposal | Error;
   /** Whether a client has received the outcome. */
@@ -19,16 +19,16 @@ export interface UserTask {
 }
 
 interface TaskRequest extends Pick<UserTask, 'url' | 'client' | 'executes'> {
-  /** The ID that the client has sent. */
+  /** The `User-Task-ID` header of the request, if it has one. */
   readonly id: string | undefined;
-  /** What else tells the request from others. */
+  /** The requested operation as JSON. It distinguishes requests that have the same URL but different bodies. */
   readonly body: string;
 }
 
 const MAX_ENDED = 25;
-/** The moves that all ended tasks together may keep. The latest task always keeps its own. */
+/** The total number of moves that completed tasks may keep in memory. The latest task is always kept. */
 const MAX_MOVES = 100_000;
-/** How long an outcome waits for a client that repeats its request without the ID. */
+/** How long an undelivered result is kept for a client that repeats its request without a `User-Task-ID`. */
 const UNCLAIMED_MS = 60_000;
 
 export class UserTasks {
@@ -45,7 +45,7 @@ export class UserTasks {
     return [...this.#tasks.values()];
   }
 
-  /** Returns the task of an earlier request that is the same. */
+  /** Returns the task of an identical earlier request, if there is one. */
   find({ id, url, client, body }: TaskRequest): UserTask | undefined {
     const nowMs = this.#clock.monotonicMs();
     return this.#tasks.values().find((task) => {
@@ -54,10 +54,10 @@ export class UserTasks {
     });
   }
 
-  /** Tasks that execute are counted apart, so that users who may only ask for proposals cannot keep them out. Errors: HttpError if too many tasks are active. */
+  /** Starts a task. Executing tasks have their own limit, so that users who may only request proposals cannot block them. Errors: HttpError if too many tasks are active. */
   start({ url, client, body, executes }: TaskRequest, id: string, work: () => Promise<Proposal>): UserTask {
     const active = this.all.filter((one) => one.outcome === undefined && one.executes === executes).length;
-    // Strimzi recognizes this sentence.
+    // Strimzi matches this exact sentence.
     if (active >= this.#maxActive)
       throw new HttpError(
         500,
@@ -84,7 +84,7 @@ export class UserTasks {
   }
 }
 
-/** Returns the message for a client. Strimzi recognizes an unknown broker by the name of Java's exception. */
+/** Returns the error message for a client. For an unknown broker, it names Java's exception, because Strimzi looks for that. */
 export function messageOf(error: Error): string {
   if (!(error instanceof KafkaError)) return 'The rebalancer has failed; see its log';
   return error.code === 'BROKER_NOT_AVAILABLE' ? `IllegalArgumentException: ${error.message}` : error.message;

@@ -1,4 +1,4 @@
-/** What the service does on its own: it samples the cluster, reports and heals anomalies, and continues executions that were left open. */
+/** The service's background loops: they sample the cluster, report and fix anomalies, and resume abandoned executions. */
 import { KafkaError, sleep } from '@skarab/base';
 import type { SettingsOf } from '@skarab/config/settings';
 import type { ServiceContext } from '@skarab/service';
@@ -24,9 +24,9 @@ const RETRY_MS = 2000;
 export class Monitor {
   readonly anomalies: Anomalies;
   readonly webhook: Webhook | undefined;
-  /** The latest execution of any rebalancer, as it was a few seconds ago. */
+  /** The cluster's latest execution, whichever rebalancer runs it. It is refreshed every few seconds. */
   execution: ExecutionRecord | undefined;
-  /** How many executions of this instance have ended, by their state. */
+  /** The number of this instance's executions that have ended, by final state. */
   readonly endings = { succeeded: 0, stopped: 0, failed: 0 };
   /** Why the cluster could not be read, or undefined if it could. */
   reasonNotReady: string | undefined = 'the cluster has not been read yet';
@@ -52,7 +52,7 @@ export class Monitor {
     ]);
   }
 
-  /** Logs and counts the end of an execution of this instance. */
+  /** Logs the start of an execution of this instance, and logs and counts its end. */
   follow({ status, ended }: RunningExecution): void {
     const { logger } = this.#context;
     const { id, operation, origin } = status();
@@ -66,7 +66,7 @@ export class Monitor {
     });
   }
 
-  /** Resolves with whether an execution is open. Errors: KafkaError. */
+  /** Requests that the open execution stop. Resolves with false if there is none. Errors: KafkaError. */
   async stopExecution(): Promise<boolean> {
     const { executions } = this.#rebalancer;
     const isOpen = await executions.stop();
@@ -74,7 +74,7 @@ export class Monitor {
     return isOpen;
   }
 
-  /** Also closes the rebalancer. */
+  /** Stops the loops, and closes the rebalancer. */
   async close(): Promise<void> {
     this.#closed.abort();
     await this.#rebalancer.close();
@@ -112,7 +112,7 @@ export class Monitor {
     const findings = await this.#rebalancer
       .withSample((snapshot) => this.#examine(snapshot))
       .catch((error: KafkaError) => {
-        // Anybody can read the reason, so it has only the code.
+        // The readiness endpoint needs no authentication, so the reason includes only the error code.
         if (error.code !== 'BUSY') this.reasonNotReady = `Kafka cannot be read: ${error.code}`;
         throw error;
       });
@@ -146,7 +146,7 @@ export class Monitor {
     else this.#report('not-healed', anomaly, `${text} It cannot be healed now: ${failure}`);
   }
 
-  /** Resolves with the reason if there is nothing to execute. */
+  /** Computes and starts a self-healing proposal. Resolves with an explanation if there is nothing to execute. */
   async #execute(request: RebalanceRequest, reason: string): Promise<string | undefined> {
     const proposal = await this.#rebalancer.propose(request);
     if (proposal.moves.length === 0) return 'no move would help.';

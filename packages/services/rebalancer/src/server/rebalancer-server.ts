@@ -60,7 +60,7 @@ const catalogue = new PropertyCatalogue({
   isPassedOn: (name) => name.startsWith(CLIENT_PREFIX),
 });
 
-/** How programs start this service from properties. */
+/** Tells `skarab` how to start this service from its properties. */
 export const serviceCode: ServiceCode<RebalancerServerOptions> = {
   catalogue,
   optionsOf: (properties, environment) => ({

@@ -1,8 +1,8 @@
-/** Sends events to a URL in their order. An event that fails is sent again at the next flush. */
+/** Posts events to a URL, in order. An event that cannot be delivered is retried at the next flush. */
 import type { Logger } from '@skarab/base';
 import { HttpClient } from '@skarab/http-client';
 
-/** Beyond it, the oldest events are dropped. */
+/** The maximum number of undelivered events. Beyond it, the oldest are dropped. */
 const MAX_PENDING = 1000;
 
 export class Webhook {
@@ -26,12 +26,12 @@ export class Webhook {
     );
   }
 
-  /** Never rejects. */
+  /** Posts the pending events until one fails. It never rejects. */
   async flush(signal: AbortSignal): Promise<void> {
     while (this.#pending.length > 0 && !signal.aborted) {
       const body = JSON.stringify(this.#pending[0]);
       const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body, signal };
-      // The message of an error may quote the URL, which is a secret.
+      // Log only the error code, because the message may quote the URL, which is a secret.
       const failure = await this.#client.request(this.#url, request).then(
         ({ ok, status }) => (ok ? undefined : status),
         ({ code = 'UNKNOWN' }: { code?: string }) => code,

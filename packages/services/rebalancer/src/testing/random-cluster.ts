@@ -1,4 +1,4 @@
-/** Invents clusters for tests and benchmarks, and applies proposals to them. */
+/** Generates random clusters for tests and benchmarks, and applies proposals to them. */
 import { finishNow, type Random } from '@skarab/base';
 import { type OptionsOf, resolveSettings } from '@skarab/config/settings';
 import {
@@ -17,27 +17,27 @@ import { engineSettings, topicMatcher } from '../host/rebalancer.ts';
 export interface Shape {
   readonly brokers: number;
   readonly partitions: number;
-  /** The replication factors from which each topic takes one. Default: 3. */
+  /** Each topic gets one of these replication factors at random. Default: 3. */
   readonly factors?: readonly number[];
-  /** The most partitions of a topic. Default: 100. */
+  /** The maximum number of partitions of a topic. Default: 100. */
   readonly topicSize?: number;
-  /** Default: no racks. */
+  /** The number of racks. Default: none. */
   readonly racks?: number;
-  /** The disks of each broker. Default: 1. */
+  /** The number of disks of each broker. Default: 1. */
   readonly disks?: number;
-  /** How many of the last brokers have no replicas. Default: 0. */
+  /** How many brokers, those with the highest IDs, have no replicas. Default: 0. */
   readonly emptyBrokers?: number;
-  /** How much more the first brokers get than the last: 0 for the same. Default: 0. */
+  /** How strongly replicas favor the brokers with low IDs. With 1, the first gets about twice as many as the last. Default: 0, for no skew. */
   readonly skew?: number;
   /** Whether replicas are placed without regard to racks. Default: false. */
   readonly ignoresRacks?: boolean;
-  /** The share of all disks together that is used. Default: 0.3. */
+  /** The fraction of the total disk capacity that is used. Default: 0.3. */
   readonly fullness?: number;
 }
 
 const GIB = 2 ** 30;
 
-/** Sizes and rates are log-normal, and differ more between topics than within one. The largest partitions are some hundred times the median. */
+/** Generates a cluster. Sizes and rates are log-normal, and differ more between topics than within one. The largest partitions are several hundred times the median. */
 export function randomCluster(random: Random, shape: Shape): ClusterSnapshot {
   const { partitions: total, factors = [3], topicSize = 100, racks = 0, disks = 1, fullness = 0.3 } = shape;
   const spread = (sigma: number): number =>
@@ -91,7 +91,7 @@ function randomReplicas(random: Random, shape: Shape, factor: number): number[] 
   return replicas.slice();
 }
 
-/** Sets what is used of each disk to the size of its logs. */
+/** Returns the snapshot with each disk's `usedBytes` set to the total size of its logs. */
 export function withUsage(snapshot: ClusterSnapshot): ClusterSnapshot {
   const used = new Map(snapshot.brokers.map(({ id, disks }) => [id, disks.map(() => 0)]));
   for (const { partitions } of snapshot.topics)

@@ -11,15 +11,15 @@ export interface BrokerSketch {
 
 export interface PartitionSketch extends Partial<PartitionState> {
   readonly replicas: readonly number[];
-  /** Default: `t`. */
+  /** The topic name. Default: `t`. */
   readonly topic?: string;
-  /** Default: 1. */
+  /** The size of each replica, in bytes. Default: 1. */
   readonly size?: number;
-  /** Default: 0. */
+  /** The index of the disk that holds the replica on each broker. Default: 0. */
   readonly disk?: number;
 }
 
-/** The brokers have the IDs 0, 1, 2 and so on. */
+/** Builds a snapshot whose brokers have the IDs 0, 1, 2 and so on. */
 export function smallCluster(
   brokers: readonly BrokerSketch[],
   partitions: readonly PartitionSketch[],

@@ -1,4 +1,4 @@
-/** Follows findings over time, and decides when each is reported and when it is healed. Times are milliseconds since the epoch. */
+/** Tracks anomalies across snapshots, and decides when each is reported and when self-healing starts. Times are milliseconds since the epoch. */
 import type { AnomalySettings } from '../anomaly-settings.ts';
 import { ANOMALY_KINDS, type AnomalyKind, type Finding } from './find-anomalies.ts';
 
@@ -6,7 +6,7 @@ export interface Anomaly {
   finding: Finding;
   readonly sinceMs: number;
   isReported: boolean;
-  /** The latest attempt to heal it. */
+  /** The latest self-healing attempt: its time, and whether it started an execution. */
   healing?: { readonly atMs: number; readonly hasStarted: boolean };
 }
 
@@ -22,9 +22,9 @@ const SWITCHES = {
 export const keyOf = ({ kind, subject }: Finding): string => `${kind}/${subject}`;
 
 export class Anomalies {
-  /** The attempts to heal, and the sum of the times for which those that started had to wait. */
+  /** Counts the self-healing attempts. `waitedMs` sums, over those that started, the time from detection to the start. */
   readonly healings = { started: 0, failed: 0, waitedMs: 0 };
-  /** For each kind, how many were reported, and when the first and the latest began. */
+  /** For each kind of anomaly: how many have been reported, and when the first and the latest were detected. */
   readonly history = new Map<AnomalyKind, { count: number; firstMs: number; lastMs: number }>();
   readonly #settings: AnomalySettings;
   #current = new Map<string, Anomaly>();
@@ -42,7 +42,7 @@ export class Anomalies {
     return this.#settings.heals && this.#settings[SWITCHES[kind]];
   }
 
-  /** Takes the findings of a snapshot, and returns what is news. */
+  /** Records the findings of a new snapshot. Returns the anomalies that are due to be reported now, and the reported ones that have ended. */
   update(findings: readonly Finding[], nowMs: number): { found: Anomaly[]; ended: Anomaly[] } {
     const before = this.#current;
     this.#current = new Map();

@@ -1,4 +1,4 @@
-/** Finds what is wrong in one snapshot, and what would heal it. */
+/** Detects the anomalies in one cluster snapshot, each with the rebalance request that would fix it. */
 import { listed, type Steps } from '@skarab/base';
 import { countText, percentText } from '../amounts.ts';
 import type { AnomalySettings } from '../anomaly-settings.ts';
@@ -19,14 +19,14 @@ export type AnomalyKind = (typeof ANOMALY_KINDS)[number];
 
 export interface Finding {
   readonly kind: AnomalyKind;
-  /** Tells it from other findings of its kind, such as `3` for a broker. */
+  /** What is affected, such as the broker ID `3`. Together with `kind`, it identifies the anomaly. */
   readonly subject: string;
   readonly text: string;
-  /** Undefined if no move can heal it. */
+  /** The request that self-healing would execute; undefined if self-healing cannot fix the anomaly now. */
   readonly remedy?: RebalanceRequest | undefined;
 }
 
-/** `inputs` have the request for a plain rebalance. While partitions move, no goal counts as violated. */
+/** `given.request` must be a plain rebalance request; the fixes are derived from it. Goal violations are not reported while any partition is being reassigned. */
 export function* findAnomalies(given: Inputs, settings: AnomalySettings): Steps<Finding[]> {
   const inputs = withGoals(given, settings.healingGoals);
   const { snapshot, request } = inputs;
@@ -48,7 +48,7 @@ export function* findAnomalies(given: Inputs, settings: AnomalySettings): Steps<
     ...slowBrokers(snapshot, request, settings),
     ...(census.isMoving ? [] : yield* violatedGoals(given, settings, request)),
   ];
-  // A dead broker may only be restarting. Other healing would treat the cluster as smaller than it is.
+  // Fix nothing else while a broker is dead. It may only be restarting, and other fixes would treat the cluster as smaller than it is.
   return [...findings, ...others.map((finding) => (dead.length === 0 ? finding : { ...finding, remedy: undefined }))];
 }
 
@@ -124,7 +124,7 @@ function replicationFindings(
 function slowBrokers({ brokers }: ClusterSnapshot, request: RebalanceRequest, settings: AnomalySettings): Finding[] {
   const latencies = brokers.flatMap(({ latencyMs }) => latencyMs ?? []).sort((a, b) => a - b);
   if (latencies.length === 0) return [];
-  // A slow broker is in the upper half, so this is the median of the others.
+  // Round the median's index down: a slow broker is in the upper half, so this gives the median of the other brokers.
   const median = latencies[Math.max(0, Math.floor(latencies.length / 2) - 1)]!;
   return brokers.flatMap(({ id, isAlive, disks, latencyMs = 0 }): Finding[] => {
     const isSilent = isAlive && disks.length === 0;
@@ -137,7 +137,7 @@ function slowBrokers({ brokers }: ClusterSnapshot, request: RebalanceRequest, se
   });
 }
 
-/** The bands are wider than those of a proposal, because a proposal leaves brokers at their edges, and the load drifts. */
+/** Detects violated goals with wider bounds than a proposal uses. A proposal leaves brokers right at their bounds, so any drift of the load would otherwise be an anomaly. */
 function* violatedGoals(
   given: Inputs,
   { violationMultiplier: multiplier, detectionGoals }: AnomalySettings,

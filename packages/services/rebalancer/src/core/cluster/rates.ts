@@ -1,13 +1,13 @@
-/** Derives rates from two snapshots: from the counters of Skarab's brokers, and from sizes and offsets for other brokers. */
+/** Derives traffic rates from two snapshots. Skarab brokers report counters; for other brokers, the rates are estimated from log sizes and offsets. */
 import type { Steps } from '@skarab/base';
 import { type ClusterSnapshot, logOn, NO_TRAFFIC, type PartitionState, sizeOf, type Traffic } from './snapshot.ts';
 
-/** The seconds between the two readings of each broker whose counters are in both. */
+/** The seconds between the two snapshots, by broker ID, for each broker that has counters in both. */
 type Intervals = ReadonlyMap<number, number>;
 
 const PARTITIONS_PER_STEP = 1000;
 
-/** Sets the latency and the busy share of the brokers in `current`. A broker that has restarted in between keeps what it has. */
+/** Sets each broker's produce latency and utilization in `current`. A broker that has restarted between the snapshots is skipped, because its counters were reset. */
 export function deriveBrokerRates(previous: ClusterSnapshot, current: ClusterSnapshot, weight = 1): Intervals {
   const earlier = new Map(previous.brokers.map((broker) => [broker.id, broker]));
   const intervals = new Map<number, number>();
@@ -26,7 +26,7 @@ export function deriveBrokerRates(previous: ClusterSnapshot, current: ClusterSna
   return intervals;
 }
 
-/** Sets all rates in `current`. They are the mean since the first snapshot, and a moving mean once `windowMs` has passed. */
+/** Sets all broker and partition rates in `current`. A rate is the mean since the first snapshot until `windowMs` has passed, and an exponential moving average after that. */
 export function* deriveRates(previous: ClusterSnapshot, current: ClusterSnapshot, windowMs: number): Steps<void> {
   const elapsedMs = Math.max(1, current.readMs - previous.readMs);
   current.observedMs = Math.min(previous.observedMs + elapsedMs, Math.max(windowMs, elapsedMs));
@@ -46,7 +46,7 @@ export function* deriveRates(previous: ClusterSnapshot, current: ClusterSnapshot
   }
 }
 
-/** Sums over all replicas, because the leader may have changed, and consumers may read from followers. */
+/** Computes a partition's rates from the brokers' counters. It sums over all replicas, because the leader may have changed, and consumers may fetch from followers. */
 function measured(before: PartitionState, now: PartitionState, intervals: Intervals): Traffic | undefined {
   if (!intervals.has(now.leader)) return undefined;
   const sum = { ...NO_TRAFFIC };
@@ -60,7 +60,7 @@ function measured(before: PartitionState, now: PartitionState, intervals: Interv
   return sum;
 }
 
-/** The growth of a log is exact unless segments were deleted. Then the new offsets count with the mean size of a record. One reader is assumed. */
+/** Estimates a partition's rates from the growth of its log, assuming one consumer. If retention has deleted segments, it multiplies the number of new offsets by the mean record size instead. */
 function estimated(before: PartitionState, now: PartitionState, seconds: number): Traffic | undefined {
   if (before.offsets === undefined || now.offsets === undefined) return undefined;
   const records = Math.max(0, now.offsets.end - before.offsets.end);

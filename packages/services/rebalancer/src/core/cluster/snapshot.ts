@@ -1,10 +1,10 @@
 /** What the rebalancer knows about a cluster at one moment. Sizes are in bytes, and rates in bytes per second. */
 
 export interface ClusterSnapshot {
-  /** Sorted by ID. It includes brokers that are no longer registered, if partitions still name them. */
+  /** Sorted by ID. It includes unregistered brokers that are still in some partition's replica list. */
   readonly brokers: readonly BrokerState[];
   readonly topics: readonly TopicState[];
-  /** For how long the rates were observed. With 0, there are no rates. */
+  /** The length of the period over which the rates were measured. If it is 0, the snapshot has no rates. */
   observedMs: number;
   /** When the snapshot was read, on the reader's monotonic clock. */
   readonly readMs: number;
@@ -15,19 +15,19 @@ export interface BrokerState {
   readonly host: string;
   readonly rack: string | null;
   readonly isAlive: boolean;
-  /** Empty if the broker is dead or has not responded. */
+  /** The broker's log directories; empty if it is dead or has not responded. */
   readonly disks: readonly DiskState[];
-  /** The counters of a Skarab broker. The load of other brokers is estimated. */
+  /** The load counters, which only Skarab brokers report. The load of other brokers is estimated. */
   readonly counters?: BrokerCounters | undefined;
-  /** How many replicas the broker stores of topics that the snapshot does not have. */
+  /** The number of replicas on the broker whose topics are not in the snapshot, because they are new, deleted, or hidden by ACLs. */
   readonly unknownReplicas?: number;
-  /** The mean time of produce requests, or else the time of a small request. Undefined if the broker has not responded. */
+  /** The mean latency of produce requests, or else that of a small probe request. Undefined if the broker has not responded. */
   latencyMs?: number | undefined;
-  /** The share of the time for which the event loop of a Skarab broker was busy, from 0 to 1. */
+  /** The fraction of the time, from 0 to 1, for which a Skarab broker's event loop was busy. */
   busyShare?: number | undefined;
 }
 
-/** Totals since the broker's start. */
+/** A broker's cumulative counters since its start. */
 export interface BrokerCounters {
   readonly uptimeMs: number;
   readonly busyMs: number;
@@ -42,7 +42,7 @@ export interface DiskState {
   readonly isCordoned: boolean;
   /** The size of the volume, or 0 if it is unknown. */
   readonly totalBytes: number;
-  /** What is used of the volume, also by other programs. */
+  /** The used bytes of the volume, including files that are not Kafka's. */
   readonly usedBytes: number;
 }
 
@@ -50,13 +50,13 @@ export interface TopicState {
   readonly name: string;
   readonly id: string;
   minInSyncReplicas: number;
-  /** Indexed by the number of the partition. */
+  /** Indexed by partition number. */
   readonly partitions: readonly PartitionState[];
 }
 
 export interface PartitionState {
   readonly partition: number;
-  /** `NO_BROKER` if the partition is offline. */
+  /** The leader's broker ID, or `NO_BROKER` if the partition is offline. */
   readonly leader: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
@@ -64,25 +64,25 @@ export interface PartitionState {
   readonly offline: readonly number[];
   readonly reassignment?: { readonly adding: readonly number[]; readonly removing: readonly number[] } | undefined;
   logs: readonly LogState[];
-  /** The offsets of a partition whose leader has no counters. */
+  /** The log start and end offsets. They are read only if the leader has no counters, to estimate the rates. */
   offsets?: { readonly start: number; readonly end: number } | undefined;
-  /** Undefined if there is no traffic. */
+  /** The partition's traffic per second; undefined if there is none. */
   rates?: Traffic | undefined;
 }
 
-/** The files of a replica. */
+/** The log of one replica on one disk. */
 export interface LogState {
   readonly broker: number;
-  /** An index into the broker's disks. */
+  /** An index into the broker's `disks`. */
   readonly disk: number;
   readonly size: number;
-  /** Whether this is the copy of a replica that is moving between two disks. */
+  /** Whether this is a future replica: the copy that a broker builds while a replica moves between its log directories. */
   readonly isFuture: boolean;
-  /** Totals since the replica was opened. Undefined if they are all 0 or unknown. */
+  /** The replica's cumulative traffic since it was opened. Undefined if it has had none, or the broker does not report it. */
   readonly counters?: Traffic | undefined;
 }
 
-/** What clients do with a partition, as totals or per second. Replication is not included. */
+/** The producer and consumer traffic of a partition, either cumulative or per second. Replication traffic is not included. */
 export interface Traffic {
   readonly bytesIn: number;
   readonly bytesOut: number;

@@ -1,4 +1,8 @@
-/** Counts what the moves in flight take in one step of an execution: places among the concurrent moves, and room on disks. */
+/**
+ * Decides whether another move may start in one step of an execution, given the concurrency limits and the free disk space.
+ *
+ * A disk's reported usage does not include the bytes that moves in flight have yet to copy. For example, a disk has 50 GiB free below its threshold, and a 40 GiB partition has copied 10 GiB to it so far. 30 GiB are then reserved, so another move of 25 GiB must wait, although 50 GiB look free.
+ */
 import { bytesText } from '../amounts.ts';
 import { roomOn } from '../cluster/snapshot.ts';
 import type { ExecutionSettings } from '../execution-settings.ts';
@@ -15,7 +19,7 @@ export class Capacity {
   readonly #limits: ExecutionLimits;
   readonly #taken = new Map<string, number>();
   readonly #reserved = new Map<string, number>();
-  /** The room that earlier moves will need. Later moves leave it to them, because the proposal's order is known to fit. */
+  /** The bytes, by disk, that postponed moves will need. Later moves must not use that space, because only the proposal's order is known to fit. */
   readonly #promised = new Map<string, number>();
 
   constructor(view: ClusterView, limits: ExecutionLimits) {
@@ -23,18 +27,18 @@ export class Capacity {
     this.#limits = limits;
   }
 
-  /** Counts a move that is in flight, between brokers or between disks. */
+  /** Counts a move in flight against the concurrency limits, and reserves the disk space that it still needs. */
   take(move: Move, isBetweenDisks: boolean): void {
     for (const [place] of this.#placesOf(move, isBetweenDisks)) add(this.#taken, place, 1);
     for (const copy of move.copies) add(this.#reserved, diskKey(copy), this.#view.missingOn(move, copy));
   }
 
-  /** Counts a move that must wait. */
+  /** Sets aside the disk space for a move that cannot start yet. */
   postpone(move: Move): void {
     for (const copy of move.copies) add(this.#promised, diskKey(copy), this.#view.missingOn(move, copy));
   }
 
-  /** Returns which disk is too full for the move even if nothing else moves, or undefined. */
+  /** Describes a disk that is too full for the move even if no other move reserves space on it. Returns undefined if the move fits. */
   lackOfRoom(move: Move): string | undefined {
     const copy = this.#tooFull(move, () => 0);
     const missing = copy && bytesText(this.#view.missingOn(move, copy));

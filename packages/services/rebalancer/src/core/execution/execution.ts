@@ -1,19 +1,30 @@
-/** Decides what to do next to carry out a proposal: from its moves, the cluster as it is, and the time. */
+/**
+ * The state machine that executes a proposal. From the moves, a fresh snapshot and the time, it decides which requests to send next.
+ *
+ * The cluster keeps changing while a proposal runs, so a move that was safe when it was planned may not be safe now. Every step checks again.
+ *
+ * For example, a partition with min.insync.replicas=2 is to move from the replicas [1, 2, 3] to [1, 2, 4]:
+ *
+ * - If the ISR has shrunk to [3], the partition would have one in-sync replica afterwards, just as now, so the move may start. The rule is that a move never takes the ISR below the smaller of its current size and the minimum.
+ * - If broker 4 dies during the copy, the move waits for 60 seconds (`execution.dead.broker.timeout.ms`), and is then cancelled.
+ * - If the ISR is [1, 4] when a user stops the execution, the move is not cancelled, because that would remove replica 4 and leave only [1].
+ * - If another tool reassigns the partition, the move fails, and the partition is left alone.
+ */
 import type { Steps } from '@skarab/base';
 import type { ClusterSnapshot } from '../cluster/snapshot.ts';
 import { addedBy, type Move, nameOf, type ReplicaDisk } from '../proposal/proposal.ts';
 import { Capacity, type ExecutionLimits } from './capacity.ts';
 import { ClusterView, type Phase } from './phase.ts';
 
-/** The requests to send, after the throttles have been set. */
+/** The requests that the executor is to send next, once it has set the throttles. */
 export interface Step {
-  /** The moves that copy between brokers, including those that start now. */
+  /** The moves that are copying data between brokers, including those that start in this step. They must be throttled. */
   readonly copying: Move[];
-  /** Whether replicas move between disks. */
+  /** Whether any replica is moving between the disks of a broker. */
   hasDiskMoves: boolean;
-  /** Disks on which brokers are to place replicas: ones that they have, or ones that they are about to get. */
+  /** The log directories to request with AlterReplicaLogDirs, for replicas that a broker has or is about to get. */
   readonly placements: (readonly [Move, ReplicaDisk])[];
-  /** The moves between disks that these placements take back. */
+  /** The intra-broker moves that are cancelled by one of the `placements`, which names the replica's current directory. */
   readonly reverted: Move[];
   readonly reassignments: Move[];
   readonly cancellations: Move[];
@@ -24,10 +35,10 @@ export interface Progress {
   readonly moves: number;
   readonly done: number;
   readonly inFlight: number;
-  /** Moves whose topic was deleted. */
+  /** The number of moves that were skipped because their topic was deleted. */
   readonly obsolete: number;
   readonly failed: number;
-  /** Moves that a stop has prevented or taken back. */
+  /** The number of moves that were skipped or rolled back because the execution was stopped. */
   readonly cancelled: number;
   readonly bytes: number;
   readonly copiedBytes: number;
@@ -35,21 +46,21 @@ export interface Progress {
 
 type Outcome = 'done' | 'obsolete' | 'failed' | 'cancelled';
 
-/** What is remembered about a move that is not settled. A restart may lose it. */
+/** What the execution tracks about an unfinished move. It is only kept in memory, and can be rebuilt from the cluster after a restart. */
 interface Memory {
   isRequested?: boolean;
-  /** Whether the controller has accepted its reassignment. */
+  /** Whether the controller has accepted the move's reassignment. */
   isStarted?: boolean;
-  /** Since when the cluster shows something that may be only the stale metadata of a broker. */
+  /** When the partition was first seen with unexpected replicas. That may only be stale metadata, so the move fails only if it lasts. */
   unclearMs?: number | undefined;
   outageMs?: number | undefined;
   leastMissing?: number;
   phase?: Phase;
-  /** Why it is being cancelled as a failure. */
+  /** Why the move is being cancelled, if the reason is a failure and not a stop. */
   failure?: string;
 }
 
-/** What one step works with. */
+/** The inputs and the result of the step that is being decided. */
 interface Round {
   readonly view: ClusterView;
   readonly capacity: Capacity;
@@ -58,7 +69,7 @@ interface Round {
   readonly isStalled: boolean;
 }
 
-/** How many moves are watched at a time, besides those that may be in flight. */
+/** How many upcoming moves each snapshot covers, in addition to the maximum number in flight. */
 const LOOKAHEAD = 1000;
 /** How long the metadata of a broker may lag behind the controller. */
 const STALE_METADATA_MS = 5000;
@@ -66,7 +77,7 @@ const MAX_NOTES = 100;
 const MOVES_PER_STEP = 128;
 
 export class Execution {
-  /** Sentences about the first moves that have failed or become obsolete. */
+  /** One sentence for each move that has failed or become obsolete, up to `MAX_NOTES`. */
   readonly notes: string[] = [];
   readonly #limits: ExecutionLimits;
   readonly #open: Map<Move, Memory>;
@@ -78,7 +89,7 @@ export class Execution {
   #inFlight = 0;
   #progressMs: number;
   #isStopping = false;
-  /** Set until the first step, because a predecessor may have started any of the moves. */
+  /** The first step checks all moves, because a previous rebalancer may have started any of them. */
   #watchesAll = true;
 
   constructor(moves: readonly Move[], limits: ExecutionLimits, nowMs: number) {
@@ -98,20 +109,20 @@ export class Execution {
     return { moves: this.#moves, ...this.#counts, inFlight: this.#inFlight, bytes: this.#bytes, copiedBytes };
   }
 
-  /** Returns the moves whose partitions the next snapshot must have. */
+  /** Returns the moves whose partitions the next snapshot must include. */
   watched(): Move[] {
     const count = this.#watchesAll || this.#isStopping ? this.#open.size : this.#limits.movesInCluster + LOOKAHEAD;
     return this.#open.keys().take(count).toArray();
   }
 
-  /** Starts no further moves, and takes back those in flight. */
+  /** Starts no further moves, and cancels those in flight. */
   stop(): void {
     this.#isStopping = true;
   }
 
   /**
-   * Decides on the moves that `watched` has returned, with a snapshot that was read afterwards.
-   * Walk: rebalance 4 — reads from a new snapshot how far each move has come, and starts those that have room and enough replicas in sync.
+   * Decides the next requests. `moves` must come from `watched`, and `snapshot` must have been read after that call.
+   * Walk: rebalance 4 — reads each move's progress from a new snapshot, and starts the moves that have disk space and enough in-sync replicas.
    */
   *step(moves: readonly Move[], snapshot: ClusterSnapshot, nowMs: number): Steps<Step> {
     const view = new ClusterView(snapshot);
@@ -134,7 +145,7 @@ export class Execution {
     this.#watchesAll = false;
     this.#inFlight = 0;
     this.#flyingBytes = 0;
-    // The moves in flight take their places before any other one starts.
+    // Count the moves in flight first, so that they hold their share of the limits before any other move starts.
     for (const [index, [move, phase]] of phases.entries()) {
       if (!isWaiting(phase)) this.#follow(move, phase, round);
       if (index % MOVES_PER_STEP === 0) yield;
@@ -157,12 +168,12 @@ export class Execution {
     this.#settle(move, failure === undefined ? 'cancelled' : 'failed', failure);
   }
 
-  /** The cluster has refused a request about the move for good. */
+  /** Fails a move because the cluster has rejected one of its requests with a non-retriable error. */
   onRefused(move: Move, message: string): void {
     this.#settle(move, 'failed', message);
   }
 
-  /** Returns the phase, of which stale metadata is filtered out, and notes any progress. */
+  /** Returns the move's phase, and records when it last made progress. A started move that looks pending again counts as `changed`, which is tolerated for a while as stale metadata. */
   #observe(move: Move, view: ClusterView, nowMs: number): Phase {
     const memory = this.#open.get(move)!;
     let phase = view.phaseOf(move);
@@ -206,7 +217,7 @@ export class Execution {
     if (failure === undefined && !this.#isStopping) return;
     if (failure !== undefined) this.#open.get(move)!.failure = failure;
     if (isBetweenDisks) {
-      // A broker drops its future replica when it is told to place the replica where it is.
+      // A broker deletes its future replica when it is told to keep the replica in its current log directory.
       for (const { brokerId } of view.misplaced(move)) {
         const path = view.pathOf(view.partitionOf(move)!, brokerId);
         if (path !== undefined) step.placements.push([move, { brokerId, path }]);
@@ -263,7 +274,7 @@ export class Execution {
         step.placements.push([move, copy]);
   }
 
-  /** Returns what has been missing for too long. */
+  /** Describes a failed broker, disk or leader that has blocked the move for longer than `deadBrokerMs`, if there is one. */
   #lastingOutage(move: Move, { view, nowMs }: Round): string | undefined {
     const memory = this.#open.get(move)!;
     const outage = view.outage(move);
@@ -280,7 +291,7 @@ export class Execution {
   }
 }
 
-/** Returns why a move could not start even if no other one were in flight. */
+/** Returns why a move could not start even if no other move were in flight, or undefined if it could. */
 function obstacleOf(move: Move, isBetweenDisks: boolean, { view, capacity }: Round): string | undefined {
   const state = view.partitionOf(move)!;
   if (!isBetweenDisks && !view.mayStart(move)) return 'it would have too few replicas in sync';

@@ -1,4 +1,4 @@
-/** Reads from the cluster how far a move has come. That is why an execution needs to remember nothing about its moves to survive a restart. */
+/** Determines a move's phase from the cluster's state alone. That is why an execution can resume after a restart without storing the progress of each move. */
 import {
   type BrokerState,
   type ClusterSnapshot,
@@ -12,7 +12,7 @@ import {
 } from '../cluster/snapshot.ts';
 import { addedBy, type Move, type ReplicaDisk } from '../proposal/proposal.ts';
 
-/** The phases of a move in their order, followed by those in which something else has happened to its partition. */
+/** The phases of a move in their normal order, from `pending` to `done`. The last three mean that something else has happened to the partition. */
 export type Phase =
   | 'pending'
   | 'reassigning'
@@ -21,12 +21,12 @@ export type Phase =
   | 'electing'
   | 'done'
   | 'deleted'
-  /** Another reassignment is in progress. */
+  /** The partition is being reassigned to other replicas than the move's target. */
   | 'taken-over'
-  /** The partition has other replicas than before or after the move. */
+  /** The partition's replicas are neither the move's source nor its target. */
   | 'changed';
 
-/** A snapshot with indexes. */
+/** A cluster snapshot with lookups by broker ID and topic ID. */
 export class ClusterView {
   readonly #brokers: ReadonlyMap<number, BrokerState>;
   readonly #topics: ReadonlyMap<string, ClusterSnapshot['topics'][number]>;
@@ -36,7 +36,7 @@ export class ClusterView {
     this.#topics = new Map(topics.map((topic) => [topic.id, topic]));
   }
 
-  /** Undefined if the topic was deleted, even if another one has its name. */
+  /** Returns the move's partition, or undefined if its topic has been deleted, even if a new topic has the same name. */
   partitionOf({ topicId, partition }: Move): PartitionState | undefined {
     return this.#topics.get(topicId)?.partitions[partition];
   }
@@ -49,7 +49,7 @@ export class ClusterView {
     return (this.#brokers.get(brokerId)?.disks.length ?? 0) > 1;
   }
 
-  /** Returns the path of the partition's log on a broker, or of its future log. */
+  /** Returns the log directory that holds the partition's replica on a broker, or its future replica if `isFuture` is set. */
   pathOf(state: PartitionState, brokerId: number, isFuture = false): string | undefined {
     const log = logOn(state, brokerId, isFuture);
     return log && this.#brokers.get(brokerId)!.disks[log.disk]!.path;
@@ -61,7 +61,7 @@ export class ClusterView {
     const { replicas, reassignment, leader } = state;
     if (reassignment !== undefined) return isSameList(targetReplicasOf(state), move.to) ? 'reassigning' : 'taken-over';
     if (!isSameList(replicas, move.to)) {
-      // A cancelled reassignment leaves the old replicas in another order.
+      // Ignore the order, because a cancelled reassignment leaves the old replicas in a different one.
       const isAsBefore = replicas.length === move.from.length && replicas.every((id) => move.from.includes(id));
       return isAsBefore ? 'pending' : 'changed';
     }
@@ -71,7 +71,7 @@ export class ClusterView {
     return move.leader === move.oldLeader || leader === move.leader ? 'done' : 'electing';
   }
 
-  /** Returns the copies that are not yet on their disks. */
+  /** Returns the move's copies that are not yet in their target log directories. */
   misplaced(move: Move): ReplicaDisk[] {
     const state = this.partitionOf(move)!;
     return move.copies.filter(({ brokerId, path }) => this.pathOf(state, brokerId) !== path);
@@ -85,7 +85,7 @@ export class ClusterView {
     return sizeOf(state) - (isThere ? logOn(state, copy.brokerId, isFuture)!.size : 0);
   }
 
-  /** Returns what has failed that the move needs, or undefined. */
+  /** Describes a leader, broker or disk that the move needs but that is unavailable. Returns undefined if there is none. */
   outage(move: Move): string | undefined {
     if (move.copies.length > 0 && this.partitionOf(move)!.leader === NO_BROKER) return 'it has no leader';
     const needed = [
@@ -98,7 +98,7 @@ export class ClusterView {
     return failed && `the disk ${failed.path} of broker ${failed.brokerId} is not available`;
   }
 
-  /** Returns whether the partition has enough replicas in sync if it keeps only `kept`, of which `joining` will have caught up by then. */
+  /** Whether the partition keeps enough in-sync replicas if only the replicas `kept` remain, and `joining` new ones have caught up. Enough means min.insync.replicas, or the current ISR size if that is smaller. */
   staysInSync(move: Move, kept: readonly number[], joining: number): boolean {
     const { isr } = this.partitionOf(move)!;
     const left = isr.filter((id) => kept.includes(id)).length + joining;

@@ -1,34 +1,34 @@
-/** What is known about an execution. It is plain data, which the state topic holds. */
+/** The status of an execution. It is plain data, and is stored in the state topic. */
 import { bytesText, countText, durationText } from '../amounts.ts';
 import type { Progress } from './execution.ts';
 
 export interface ExecutionStatus {
   readonly id: string;
   readonly operation: string;
-  /** Who or what has started it, and why. */
+  /** Who started the execution, and why. */
   readonly origin: Origin;
-  /** `succeeded` only if every move was made, except those of deleted topics, and all throttles are as they were. */
+  /** It is `succeeded` only if every move was completed, except those of deleted topics, and all throttles have been restored. */
   readonly state: 'running' | 'stopping' | 'succeeded' | 'stopped' | 'failed';
-  /** In milliseconds since the epoch. */
+  /** The start time, in milliseconds since the epoch. */
   readonly startedMs: number;
   readonly progress: Progress;
-  /** The current throttle in bytes per second, and the estimated time until the end. Both are 0 after the end. */
+  /** The current throttle in bytes per second. It and the estimated remaining time `leftMs` are 0 once the execution has ended. */
   readonly throttle: number;
   readonly leftMs: number;
-  /** Sentences about what has gone wrong or was left out. */
+  /** Sentences that describe failed and skipped moves, and other problems. */
   readonly notes: readonly string[];
 }
 
 export interface Origin {
   readonly client: string;
   readonly reason: string;
-  /** The request of the REST API. */
+  /** The method and URL of the REST request, if one started the execution. */
   readonly url?: string | undefined;
 }
 
 export const hasEnded = ({ state }: ExecutionStatus): boolean => state !== 'running' && state !== 'stopping';
 
-/** Estimates the time left from the speed since `start`. The proposal's estimate is the least, because brokers copy their first bytes faster than the throttle. */
+/** Estimates the remaining time from the progress since `start`. It never assumes more speed than the proposal's estimate, because brokers copy their first bytes faster than the throttle allows. */
 export function timeLeftMs(now: Progress, start: Progress, elapsedMs: number, estimatedMs: number): number {
   const share = ({ moves, done, obsolete, failed, cancelled, bytes, copiedBytes }: Progress): number => {
     const ofMoves = (done + obsolete + failed + cancelled) / Math.max(1, moves);
@@ -38,13 +38,13 @@ export function timeLeftMs(now: Progress, start: Progress, elapsedMs: number, es
   return Math.ceil((1 - share(now)) * Math.max(gained > 0 ? elapsedMs / gained : 0, estimatedMs));
 }
 
-/** Returns one line about the execution, without its notes. */
+/** Formats a one-line summary of the execution, without its notes. */
 export function statusText(status: ExecutionStatus): string {
   const { state, progress, throttle, leftMs } = status;
   const { moves, done, failed, bytes, copiedBytes } = progress;
   const counts = `${done} of ${countText(moves, 'move')}${failed === 0 ? '' : `, ${failed} failed`}`;
   if (hasEnded(status)) return `The execution has ${state}: ${counts}, ${bytesText(copiedBytes)} copied.`;
   const copied = `${bytesText(copiedBytes)} of ${bytesText(bytes)}, throttle ${bytesText(throttle)}/s`;
-  // A terminal cuts off the end of the line.
+  // The least important part comes last, because a narrow terminal cuts off the end of the line.
   return `${state === 'running' ? 'Running' : 'Stopping'}: ${counts}, about ${durationText(leftMs)} left, ${copied}`;
 }

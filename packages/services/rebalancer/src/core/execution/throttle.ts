@@ -1,4 +1,10 @@
-/** Decides on the throttles of an execution: their rate, which follows the clients' latency, and the configurations that set it. */
+/**
+ * Computes the replication throttles of an execution: a rate that adapts to the clients' latency, and the lists of throttled replicas.
+ *
+ * Too high a throttle slows down clients, but with too low a throttle a new replica never catches up with the producers.
+ *
+ * For example, with a maximum of 100 MiB/s, an execution starts at 50 MiB/s, and raises that by 25% at each check. A broker whose latency was 5 ms before the execution counts as slow above 25 ms, and the rate is then halved at each check. But if producers write 20 MiB/s to the partitions that one broker is receiving, the rate stays at 30 MiB/s or more.
+ */
 import { getOrInsert } from '@skarab/base';
 import type { BrokerState } from '../cluster/snapshot.ts';
 import type { ExecutionSettings } from '../execution-settings.ts';
@@ -11,17 +17,17 @@ export const LEADER_REPLICAS = 'leader.replication.throttled.replicas';
 export const FOLLOWER_REPLICAS = 'follower.replication.throttled.replicas';
 
 const GROWTH = 1.25;
-/** A copy only ends if it is faster than the producers. */
+/** The throttle stays at least this many times above the producers' rate, or a new replica would never catch up. */
 const HEADROOM = 1.5;
 
 export class ThrottleRate {
-  /** Bytes per second. */
+  /** The current throttle, in bytes per second. */
   value: number;
   readonly #settings: ExecutionSettings;
   readonly #limitsMs: ReadonlyMap<number, number>;
   #changedMs: number;
 
-  /** `brokers` have the latencies from before the execution. */
+  /** `brokers` provides each broker's latency from before the execution, as the baseline. */
   constructor(settings: ExecutionSettings, brokers: readonly BrokerReport[], nowMs: number) {
     this.#settings = settings;
     this.value = Math.ceil(settings.maxThrottle / 2);
@@ -31,7 +37,7 @@ export class ThrottleRate {
     this.#changedMs = nowMs;
   }
 
-  /** Halves the rate while a broker that takes part is slow, and otherwise raises it. It changes once in each check interval. */
+  /** Halves the rate if any of the `brokers` is slow, and otherwise raises it by 25%. The rate changes at most once per check interval. */
   follow(brokers: readonly BrokerState[], copying: readonly Move[], nowMs: number): void {
     const { minThrottle, maxThrottle, checkIntervalMs } = this.#settings;
     if (nowMs - this.#changedMs < checkIntervalMs) return;
@@ -42,7 +48,7 @@ export class ThrottleRate {
   }
 }
 
-/** Returns the most throttled bytes per second that producers cause on one broker. A leader counts what it sends to all followers. */
+/** Returns the highest rate of throttled replication traffic that producers cause on any one broker. A leader's rate includes what it sends to all its followers. */
 function busiest(copying: readonly Move[]): number {
   const rates = new Map<number, number>();
   const add = (id: number, rate: number) => rates.set(id, (rates.get(id) ?? 0) + rate);
@@ -54,14 +60,14 @@ function busiest(copying: readonly Move[]): number {
   return Math.max(0, ...rates.values());
 }
 
-/** The replicas of a topic to throttle, as entries such as `3:1` for partition 3 on broker 1. */
+/** The throttled replicas of one topic, as `PARTITION:BROKER` entries such as `3:1`. */
 export interface ThrottledReplicas {
   readonly topicId: string;
   readonly leaders: string[];
   readonly followers: string[];
 }
 
-/** Returns the replicas to throttle by topic. Any old replica may become the leader while a partition moves. */
+/** Returns the replicas to throttle, by topic. All old replicas get the leader throttle, because any of them may become the leader during the move. */
 export function throttledReplicas({ copying }: Step): Map<string, ThrottledReplicas> {
   const topics = new Map<string, ThrottledReplicas>();
   for (const move of copying) {
@@ -73,7 +79,7 @@ export function throttledReplicas({ copying }: Step): Map<string, ThrottledRepli
   return topics;
 }
 
-/** Adds entries to the value that a topic had. */
+/** Adds entries to a topic's original list of throttled replicas. The wildcard `*` already covers them. */
 export function withEntries(original: string | null, entries: readonly string[]): string {
   if (original?.trim() === '*') return original;
   const own = (original ?? '').split(',').flatMap((entry) => entry.trim() || []);

@@ -1,4 +1,4 @@
-/** The goals that keep each broker below its capacity. */
+/** The capacity goals, which keep each broker's load below a fixed limit. */
 import { bytesText, percentText } from '../amounts.ts';
 import type { Action } from '../model/action.ts';
 import type { Broker } from '../model/brokers.ts';
@@ -14,7 +14,7 @@ function bandUpTo(model: Model, resource: Resource, limitOf: (broker: Broker) =>
   return { resource, lower: new Float64Array(upper.length), upper, isAroundMean: false };
 }
 
-/** `setting` is the name of the setting that raises the limit. */
+/** Returns a goal with the same `limit` for every broker. `setting` names the setting that the error message advises raising. */
 export function capacityGoal(model: Model, resource: Resource, limit: number, setting: string): BandGoal {
   return new BandGoal(
     model,
@@ -23,7 +23,7 @@ export function capacityGoal(model: Model, resource: Resource, limit: number, se
   );
 }
 
-/** Besides the sum over a broker's disks, it checks that a new replica fits on one of them. */
+/** Limits the bytes on each broker to the total capacity of its disks, and also checks that each new replica fits on a single disk. */
 export class DiskCapacityGoal extends BandGoal {
   constructor(model: Model) {
     const limitOf = ({ disks }: Broker): number =>
@@ -37,7 +37,7 @@ export class DiskCapacityGoal extends BandGoal {
     const change = super.change(action);
     if (change > 0 || !action.isLegal) return change;
     if (back === NONE) return this.#fits(out, to, NONE) ? change : Number.POSITIVE_INFINITY;
-    // One half of a swap must fit before the other half has made room.
+    // The two moves of a swap run one after the other, so one replica must fit before the other has freed any space.
     const isPossible =
       (this.#fits(out, to, NONE) && this.#fits(back, from, out)) ||
       (this.#fits(back, from, NONE) && this.#fits(out, to, back));

@@ -13,7 +13,7 @@ import { preferredLeaderGoal } from './preferred-leaders.ts';
 import { RackGoal } from './racks.ts';
 import { TopicReplicaGoal } from './topic-replicas.ts';
 
-/** Returns the names of the topics that a regular expression matches as a whole. Errors: RebalanceError. */
+/** Returns the names of the topics that fully match a regular expression. Errors: RebalanceError. */
 export type TopicMatcher = (pattern: string) => ReadonlySet<string>;
 
 type GoalFactory = (model: Model, settings: GoalSettings, matching: TopicMatcher) => Goal;
@@ -56,7 +56,7 @@ export const GOALS: Readonly<Record<string, GoalFactory>> = {
   IntraBrokerDiskUsageDistributionGoal: diskDistributionGoal,
 };
 
-/** Returns the name of a goal that is given in any case, or as Cruise Control's Java class. Errors: RebalanceError. */
+/** Returns a goal's canonical name. The given name may be in any letter case, or be Cruise Control's full Java class name. Errors: RebalanceError. */
 export function goalNamed(given: string): string {
   const simple = given.slice(given.lastIndexOf('.') + 1);
   const names = Object.keys(GOALS);

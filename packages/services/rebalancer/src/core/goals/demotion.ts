@@ -1,4 +1,4 @@
-/** Takes the leaders from brokers, and leaves their replicas where they are. */
+/** The goal of `demote_broker`: it moves leadership off the given brokers, and leaves their replicas in place. */
 import { countText } from '../amounts.ts';
 import type { Model } from '../model/model.ts';
 import { Resource } from '../model/resources.ts';

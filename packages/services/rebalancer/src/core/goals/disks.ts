@@ -1,4 +1,4 @@
-/** The goals for the disks of one broker. */
+/** The intra-broker goals, which limit and balance the bytes on the disks of each broker. */
 import { bytesText } from '../amounts.ts';
 import type { GoalSettings } from '../goal-settings.ts';
 import type { Disk } from '../model/brokers.ts';

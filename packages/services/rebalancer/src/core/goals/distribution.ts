@@ -1,10 +1,10 @@
-/** The goals that keep each broker near its share of a resource. */
+/** The distribution goals, which keep each broker's load near its fair share of a resource. */
 import type { Broker } from '../model/brokers.ts';
 import type { Model } from '../model/model.ts';
 import { Resource } from '../model/resources.ts';
 import { BandGoal } from './band.ts';
 
-/** Returns the integers between which a load counts as even. They always include the integers next to the share. */
+/** Returns the integer bounds within which a load counts as balanced. They always include `share` rounded down and up, so that the goal can be met. */
 export function boundsAround(share: number, threshold: number, minGap: number): [number, number] {
   const gap = Math.max(share * (threshold - 1), minGap);
   return [
@@ -15,7 +15,7 @@ export function boundsAround(share: number, threshold: number, minGap: number): 
 
 const ONLY_OF_LEADERS: readonly Resource[] = [Resource.LEADERS, Resource.NETWORK_OUT, Resource.LEADER_BYTES_IN];
 
-/** Returns the weight of each broker. Bytes are shared in proportion to the size of the disks, if all sizes are known. */
+/** Returns each broker's weight in the distribution: 0 if it takes no part, otherwise 1. For disk usage, the weight is the broker's disk capacity, if all capacities are known. */
 function weightsFor({ brokers }: Model, resource: Resource): number[] {
   const takesPart = (broker: Broker): boolean =>
     (ONLY_OF_LEADERS.includes(resource) ? broker.canLead : broker.isMember) &&

@@ -1,4 +1,4 @@
-/** Finds a broker for every replica that must have another one: on a broker that leaves, on a failed disk, or added by a higher replication factor. */
+/** The goal that finds a broker for each replica that needs one: because its broker is being removed, its disk has failed, or a higher replication factor has added it. */
 import type { Steps } from '@skarab/base';
 import { countText } from '../amounts.ts';
 import { NO_BROKER } from '../cluster/snapshot.ts';
@@ -6,7 +6,7 @@ import { Flag, type Model } from '../model/model.ts';
 import { type BrokerGoal, NO_PROBLEMS } from './goal.ts';
 
 export function* evacuationGoal(model: Model): Steps<BrokerGoal> {
-  // Large replicas go first, while there is the most room. Their order within a power of two does not matter.
+  // Place large replicas first, while there is the most free space. Bucketing by powers of two is precise enough, and needs no sort.
   const byMagnitude = Array.from({ length: 64 }, (): number[] => []);
   for (const replicas of model.replicasOn) {
     for (const replica of replicas)

@@ -1,47 +1,47 @@
-/** What the search needs to know about a goal. A goal measures how far the model is from meeting it, as an integer: its violation. */
+/** The interface between the goals and the search. A goal measures how far the model is from meeting it as an integer, called its violation. */
 import type { Action, Shift } from '../model/action.ts';
 import type { Disk } from '../model/brokers.ts';
 import type { Resource } from '../model/resources.ts';
 
-/** One place at which a goal is not met. */
+/** One violation of a goal, such as one overloaded broker. */
 export interface Problem {
   readonly broker: number;
-  /** Returns how much is wrong now, in the goal's unit. With 0, the problem is solved. */
+  /** Returns the current size of the problem, in the goal's unit. 0 means that it is solved. */
   amount(): number;
-  /** Returns a sentence without a full stop, such as `broker 3 has 40 replicas, more than 33`. */
+  /** Describes the problem without a full stop, such as `broker 3 has 40 replicas, above the limit of 33`. */
   text(): string;
 }
 
 export interface BrokerProblem extends Problem {
-  /** Whether the broker must get something. Otherwise it must give something away. */
+  /** True if the broker has too little load and must receive some; false if it has too much. */
   readonly isShortage: boolean;
-  /** Returns the replicas on this or another broker that matter for the problem, in ascending order. */
+  /** Returns the replicas on the given broker whose movement could help, as ascending replica indexes. */
   candidates(broker: number): readonly number[];
 }
 
 interface Checked<Found extends Problem> {
-  /** How many places there are to check, such as brokers or partitions. */
+  /** The number of indexes that `problemsAt` accepts. Depending on the goal, they stand for brokers, topics, partitions or replicas. */
   readonly places: number;
   problemsAt(place: number): readonly Found[];
-  /** What a user can do if the goal cannot be met, as a sentence. */
+  /** A sentence that tells the user what to do if the goal cannot be met. */
   readonly advice: string;
 }
 
-/** A goal that is met by actions between brokers. */
+/** An inter-broker goal: it is met by moving replicas or leadership between brokers. */
 export interface BrokerGoal extends Checked<BrokerProblem> {
   readonly level: 'brokers';
-  /** The shifts that can help, cheapest first. */
+  /** The types of movement that can help this goal, cheapest first. */
   readonly shifts: readonly Shift[];
-  /** The bounds on each broker, if the goal is about one resource. */
+  /** Each broker's bounds, if the goal limits the load of one resource. */
   readonly band?: Band;
-  /** Returns by how much the action changes the violation. */
+  /** Returns how much the action would change the goal's violation. A negative result is an improvement. */
   change(action: Action): number;
 }
 
-/** A goal that is met by moves between the disks of a broker. Its places are the brokers. */
+/** An intra-broker goal: it is met by moving replicas between the disks of a broker. `problemsAt` takes a broker index. */
 export interface DiskGoal extends Checked<Problem> {
   readonly level: 'disks';
-  /** Returns the fewest and the most bytes for a disk. */
+  /** Returns the lower and upper bound of a disk's load, in bytes. */
   boundsOf(disk: Disk): readonly [number, number];
   /** Describes a disk that is out of its bounds. */
   describe(disk: Disk): string;
@@ -49,16 +49,16 @@ export interface DiskGoal extends Checked<Problem> {
 
 export type Goal = BrokerGoal | DiskGoal;
 
-/** The least and the most of a resource for each broker. */
+/** The lower and upper bound of one resource's load, indexed by broker. */
 export interface Band {
   readonly resource: Resource;
   readonly lower: Float64Array;
   readonly upper: Float64Array;
-  /** Whether the band lies around the mean. Otherwise it ends at the capacity. */
+  /** True for a distribution goal, whose bounds lie around the mean; false for a capacity goal. */
   readonly isAroundMean: boolean;
 }
 
-/** A goal in the order of a request. */
+/** A goal with its name and hardness, as an entry in a request's priority list. */
 export interface RankedGoal<Kind extends Goal = Goal> {
   readonly name: string;
   readonly isHard: boolean;
@@ -67,7 +67,7 @@ export interface RankedGoal<Kind extends Goal = Goal> {
 
 export const NO_PROBLEMS: readonly never[] = [];
 
-/** Returns how far `value` is outside of the bounds. */
+/** Returns the distance of `value` from the bounds, or 0 if it is within them. */
 export function outside(value: number, lower: number, upper: number): number {
   return value > upper ? value - upper : value < lower ? lower - value : 0;
 }

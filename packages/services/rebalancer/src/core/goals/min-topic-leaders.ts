@@ -1,4 +1,4 @@
-/** Has every broker lead some partitions of certain topics, such as one with which clients monitor each broker. */
+/** Makes every broker lead some partitions of certain topics, such as a canary topic with which clients monitor each broker. */
 import { countText } from '../amounts.ts';
 import type { Action } from '../model/action.ts';
 import { type Model, NONE } from '../model/model.ts';
@@ -8,15 +8,15 @@ export class MinTopicLeadersGoal implements BrokerGoal {
   readonly level = 'brokers';
   readonly shifts = ['leader', 'replica'] as const;
   readonly advice = 'Add partitions to the topic, or lower min.topic.leaders.per.broker.';
-  /** Each pair of such a topic and a broker. */
+  /** One check for each combination of a selected topic and a broker. */
   readonly places: number;
   readonly #model: Model;
-  /** By topic. */
+  /** The minimum number of leaders on each broker, indexed by topic. */
   readonly #minimums: readonly number[];
   readonly #topics: readonly number[];
   readonly #isWatched: Uint8Array;
 
-  /** A `minimum` of 0 stands for an equal share of each topic. */
+  /** `names` selects the topics. A `minimum` of 0 means each topic's partition count divided by the number of brokers that can lead. */
   constructor(model: Model, names: ReadonlySet<string>, minimum: number) {
     this.#model = model;
     const leading = Math.max(1, model.brokers.filter(({ canLead }) => canLead).length);
@@ -45,7 +45,7 @@ export class MinTopicLeadersGoal implements BrokerGoal {
     return topic === other ? 0 : this.#changeOf(topic, from, to) + this.#changeOf(other, to, from);
   }
 
-  /** Returns the replica's topic if it is watched and the replica leads, or else `NONE`. */
+  /** Returns the replica's topic index if the replica is a leader and its topic is selected, or else `NONE`. */
   #ledTopic(replica: number): number {
     const model = this.#model;
     if (replica === NONE || !model.isLeader(replica)) return NONE;

@@ -1,4 +1,4 @@
-/** Has each partition led by its first replica. Every change of a leader also makes it the first, so no action works against this goal. */
+/** The goal that each partition is led by its preferred (first) replica. No action can harm it, because every leader change also makes the new leader the preferred one. */
 import { Flag, type Model } from '../model/model.ts';
 import { type BrokerGoal, NO_PROBLEMS } from './goal.ts';
 

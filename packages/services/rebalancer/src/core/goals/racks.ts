@@ -1,7 +1,4 @@
-/**
- * Spreads the replicas of each partition over the racks. The measure is the partition's crowding: the number of pairs of its replicas that share a rack.
- * A replica that must leave its broker is in no rack yet.
- */
+/** Spreads the replicas of each partition over the racks. It measures a partition's rack collisions: the number of pairs of its replicas that share a rack. A replica that must leave its broker counts as being in no rack. */
 import type { Action } from '../model/action.ts';
 import { Flag, type Model, NONE } from '../model/model.ts';
 import { type BrokerGoal, type BrokerProblem, NO_PROBLEMS } from './goal.ts';
@@ -13,7 +10,7 @@ export class RackGoal implements BrokerGoal {
   readonly advice: string;
   readonly #model: Model;
   readonly #rackOf: Int32Array;
-  /** The least crowding that the racks allow, by the number of replicas. It is undefined if no crowding is allowed. */
+  /** The number of rack collisions that cannot be avoided, indexed by replication factor. It is undefined in strict mode, which allows none. */
   readonly #least: readonly number[] | undefined;
 
   /** With `isStrict`, no two replicas may share a rack. Otherwise they are spread as evenly as the racks allow. */
@@ -60,7 +57,7 @@ export class RackGoal implements BrokerGoal {
     return this.#excess(partition, added) - this.#excess(partition, 0);
   }
 
-  /** Returns how many other replicas of the partition are in the broker's rack. */
+  /** Returns how many other replicas of this replica's partition are in the given broker's rack. */
   #neighbours(replica: number, broker: number): number {
     const { firstReplica, partitionOf, brokerOf, flags } = this.#model;
     const partition = partitionOf[replica]!;
@@ -72,7 +69,7 @@ export class RackGoal implements BrokerGoal {
     return count;
   }
 
-  /** Returns by how much the partition's crowding, with `added` more, exceeds what cannot be avoided. Pairs of pinned replicas do not count. */
+  /** Returns how many avoidable rack collisions the partition would have with `added` more. Collisions between two pinned replicas do not count. */
   #excess(partition: number, added: number): number {
     const { firstReplica, brokerOf, flags } = this.#model;
     const start = firstReplica[partition]!;
@@ -85,13 +82,13 @@ export class RackGoal implements BrokerGoal {
         if ((flags[one]! & flags[other]! & Flag.PINNED) === 0) pairs++;
       }
     }
-    // With fewer brokers that can receive than replicas, no move could lower the crowding for certain.
+    // If the partition has more replicas than there are brokers that can receive one, the minimum is unknown, and no collision counts as avoidable.
     const least = this.#least === undefined ? 0 : (this.#least[end - start] ?? Number.POSITIVE_INFINITY);
     return Math.max(0, pairs - least);
   }
 }
 
-/** Fills the racks in rounds. A replica of the nth round shares its rack with n - 1 others. */
+/** Computes the fewest possible rack collisions for each replication factor. It fills the racks round-robin: a replica placed in round n shares its rack with n - 1 others. */
 function leastCrowding({ brokers }: Model): number[] {
   const racks = Map.groupBy(
     brokers.filter(({ isMember, disks }) => isMember && disks.some(({ canReceive }) => canReceive)),

@@ -1,17 +1,17 @@
-/** A change between two brokers that the search considers. One object serves for millions of candidates. */
+/** A candidate movement between two brokers. The search reuses one mutable object for millions of candidates, to avoid allocations. */
 import { Flag, type Model, NONE, type Reason } from './model.ts';
 import { RESOURCES, type Resource, ROWS, Row } from './resources.ts';
 
-/** What passes from one broker to the other: a whole replica, or only the leadership of its partition. */
+/** What moves from one broker to the other: a whole replica, or only the leadership of its partition. */
 export type Shift = 'replica' | 'leader';
 
 export class Action {
   shift: Shift = 'replica';
   from = NONE;
   to = NONE;
-  /** The replica on `from` that moves, or that gives up its leadership. */
+  /** The replica on broker `from` that moves, or that gives up its leadership. */
   out = NONE;
-  /** In a swap, the replica on `to` that does the same in the other direction. Otherwise `NONE`. */
+  /** In a swap, the replica on broker `to` that moves in the opposite direction. Otherwise `NONE`. */
   back = NONE;
   readonly #model: Model;
   #outRow = 0;
@@ -31,13 +31,13 @@ export class Action {
     this.#backRow = back === NONE ? this.#model.weights.length - RESOURCES : this.#rowOf(back);
   }
 
-  /** Returns how much of a resource passes from `from` to `to`. In a swap, it may be negative. */
+  /** Returns the net load of a resource that moves from broker `from` to broker `to`. In a swap, it can be negative. */
   flow(resource: Resource): number {
     const { weights } = this.#model;
     return weights[this.#outRow + resource]! - weights[this.#backRow + resource]!;
   }
 
-  /** Whether Kafka and the request allow the action, whatever the goals say. */
+  /** Whether Kafka's rules and the request's restrictions allow the action, regardless of the goals. */
   get isLegal(): boolean {
     return this.#mayShift(this.out, this.to) && (this.back === NONE || this.#mayShift(this.back, this.from));
   }

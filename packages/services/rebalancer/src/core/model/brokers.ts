@@ -1,13 +1,13 @@
-/** The brokers and disks of a model, and what a request allows to happen to each. Both are known by their indexes. */
+/** The brokers and disks of a cluster model, with what the request allows for each. Both are identified by their indexes in the model. */
 import type { BrokerState, DiskState } from '../cluster/snapshot.ts';
 
-/** What a request says about brokers, by their IDs. */
+/** The restrictions that a request places on brokers, as sets of broker IDs. */
 export interface BrokerRoles {
   readonly leaving: ReadonlySet<number>;
   readonly excluded: ReadonlySet<number>;
-  /** These get no further leaders. */
+  /** The brokers that must not gain leaders. */
   readonly demoted: ReadonlySet<number>;
-  /** If it is given, only these get replicas. */
+  /** If set, only these brokers may gain replicas. */
   readonly destinations: ReadonlySet<number> | undefined;
   readonly isDiskLeaving: (brokerId: number, path: string) => boolean;
 }
@@ -18,32 +18,32 @@ export interface Disk {
   readonly state: DiskState;
   readonly isLeaving: boolean;
   readonly canReceive: boolean;
-  /** The bytes of its replicas. */
+  /** The total size of the replicas on the disk, in bytes. */
   load: number;
-  /** The most bytes of replicas that it may hold, after what other files take. */
+  /** The maximum `load`: the disk's usable capacity, minus the space that other files take. */
   limit: number;
 }
 
 export interface Broker {
   readonly index: number;
   readonly state: BrokerState;
-  /** Brokers without a rack are each in a rack of their own. */
+  /** A number that identifies the rack. Each broker without a rack counts as its own rack. */
   readonly rack: number;
   readonly disks: readonly Disk[];
-  /** It must lose all its replicas. */
+  /** Whether the broker is being removed, and so must lose all its replicas. */
   readonly isLeaving: boolean;
-  /** It is dead or excluded, so that its replicas stay. */
+  /** Whether the broker is dead, unresponsive or excluded, so that its replicas must stay in place. */
   readonly isFrozen: boolean;
-  /** It is neither leaving nor frozen, and so has a share of the load. */
+  /** Whether the broker takes part in balancing, because it is neither leaving nor frozen. */
   readonly isMember: boolean;
   readonly canReceive: boolean;
   readonly canLead: boolean;
 }
 
-/** Holds the replicas that a higher replication factor adds, until the search has found brokers for them. */
+/** A placeholder broker. It holds the replicas that a higher replication factor adds, until the search has found real brokers for them. */
 const NOWHERE: BrokerState = { id: -1, host: '', rack: null, isAlive: false, disks: [] };
 
-/** Returns the brokers in their order, followed by the one that stands for nowhere. */
+/** Returns the model's brokers in the order of `states`, followed by the placeholder broker for unassigned replicas. */
 export function brokersOf(states: readonly BrokerState[], roles: BrokerRoles): Broker[] {
   const racks = new Map<string, number>();
   let diskCount = 0;
@@ -72,13 +72,13 @@ export function brokersOf(states: readonly BrokerState[], roles: BrokerRoles): B
   });
 }
 
-/** Returns the disk of the broker that has the most room for a new replica. */
+/** Returns the broker's disk with the most free space, among those that can receive replicas. */
 export function roomiestDisk({ disks }: Broker): Disk | undefined {
   let best: Disk | undefined;
   for (const disk of disks) {
     if (!disk.canReceive) continue;
     const gain = best === undefined ? 1 : disk.limit - disk.load - (best.limit - best.load);
-    // Disks of unknown size have no limit, and the difference between two of them is not a number.
+    // Disks of unknown size have an infinite limit, so the difference between two is NaN. Prefer the emptier one then.
     if (gain > 0 || (Number.isNaN(gain) && disk.load < best!.load)) best = disk;
   }
   return best;

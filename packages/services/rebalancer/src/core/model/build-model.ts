@@ -1,4 +1,4 @@
-/** Builds the model of a snapshot. */
+/** Builds the cluster model that the search works on from a snapshot. */
 import type { Steps } from '@skarab/base';
 import {
   type ClusterSnapshot,
@@ -15,28 +15,28 @@ import { type Broker, type BrokerRoles, brokersOf, roomiestDisk } from './broker
 import { Flag, Model, NONE } from './model.ts';
 import { cpuCapacityOf, RESOURCES, ROWS, writeWeights } from './resources.ts';
 
-/** Where the replicas of a partition are when the search begins, if that differs from the real cluster. */
+/** The replicas and leader with which a partition enters the search, if the operation changes them in advance. */
 export interface Placement {
-  /** `NO_BROKER` stands for a new replica, for which the search must find a broker. */
+  /** The broker IDs. `NO_BROKER` stands for a new replica for which the search must find a broker. */
   readonly replicas: readonly number[];
   readonly leader: number;
-  /** The paths of the disks by broker ID, where they differ too. */
+  /** The log directory to use on each broker, by broker ID, if it is not the current one. */
   readonly disks?: ReadonlyMap<number, string>;
 }
 
-/** What a request changes about the model. */
+/** The restrictions and initial changes that a request applies to the cluster model. */
 export interface Layout extends BrokerRoles {
   readonly excludedTopics: ReadonlySet<string>;
-  /** Further partitions that stay as they are. */
+  /** Partitions that must not change, in addition to those of the excluded topics. */
   readonly pinned: ReadonlySet<PartitionState>;
-  /** The brokers that are being demoted. They give up their leaders even if they don't respond. */
+  /** The brokers that this request demotes. They lose their leaders even if they don't respond. */
   readonly resigning: ReadonlySet<number>;
   readonly placements: ReadonlyMap<PartitionState, Placement>;
   /** Whether the replicas on failed disks must leave their brokers. */
   readonly movesOffline: boolean;
 }
 
-/** The layout of the cluster as it is. */
+/** The options that model the cluster as it is, without restrictions or changes. */
 export const AS_IT_IS: Layout = {
   leaving: new Set(),
   excluded: new Set(),
@@ -70,7 +70,7 @@ export function* buildModel(snapshot: ClusterSnapshot, layout: Layout, settings:
       model.topicOf[partition] = index;
       writeWeights(model.weights, partition * ROWS * RESOURCES, state, replicasOf(state, layout).length, cpuCapacity);
       addReplicas(model, partition, topic, layout, byId);
-      // The room on a disk and the replicas that it holds are together its limit.
+      // A disk's limit is its free space plus the size of the replicas that it already holds.
       for (const { broker, disk, isFuture } of state.logs)
         if (!isFuture) byId.get(broker)!.disks[disk]!.limit += sizeOf(state);
       if (partition % PARTITIONS_PER_STEP === 0) yield;

@@ -1,12 +1,12 @@
 /**
- * A cluster in typed arrays, in which the search moves replicas and leaders. Brokers, disks, topics, partitions and replicas are known by their indexes.
- * The partitions of a topic have consecutive indexes, and so have the replicas of a partition.
+ * The cluster model in which the search moves replicas and leaders. It uses typed arrays for speed.
+ * Brokers, disks, topics, partitions and replicas are identified by their indexes, not by their Kafka IDs. The partitions of a topic have consecutive indexes, and so do the replicas of a partition.
  */
 import { logOn, type PartitionState, type TopicState } from '../cluster/snapshot.ts';
 import { type Broker, type Disk, roomiestDisk } from './brokers.ts';
 import { RESOURCES, Resource, ROWS, Row } from './resources.ts';
 
-/** Why the search has changed something. */
+/** Why the search has made a change: the goal, and a description of the problem. */
 export interface Reason {
   readonly goal: string;
   readonly text: string;
@@ -14,12 +14,12 @@ export interface Reason {
 
 export const NONE = -1;
 
-/** The flags of a replica. */
+/** The bit flags in `ClusterModel.flags`. */
 export const Flag = {
-  /** It stays on its broker, and neither gains nor loses the leadership. */
+  /** The replica must stay on its broker, and must neither gain nor lose leadership. */
   PINNED: 1,
   MUST_LEAVE: 2,
-  /** It is on a broker that has no replica of the partition yet. */
+  /** The model has put the replica on a broker that has no replica of its partition in the real cluster. */
   MOVED: 4,
   OUT_OF_SYNC: 8,
 } as const;
@@ -29,30 +29,30 @@ export class Model {
   readonly disks: readonly Disk[];
   readonly topics: readonly TopicState[];
   readonly partitions: PartitionState[] = [];
-  /** By topic, with one more entry for the end. */
+  /** The index of each topic's first partition, plus a final entry with the partition count. */
   readonly firstPartition: Int32Array;
-  /** By partition, with one more entry for the end. */
+  /** The index of each partition's first replica, plus a final entry with the replica count. */
   readonly firstReplica: Int32Array;
   readonly topicOf: Int32Array;
-  /** The replica that leads each partition. */
+  /** The index of each partition's leader replica. */
   readonly leaderOf: Int32Array;
-  /** The replica that is first in each partition's list. */
+  /** The index of each partition's preferred leader, which is the first in Kafka's replica list. */
   readonly preferredOf: Int32Array;
   readonly partitionOf: Int32Array;
   readonly brokerOf: Int32Array;
-  /** `NONE` if the disk is unknown. */
+  /** The index of each replica's disk, or `NONE` if it is unknown. */
   readonly diskOf: Int32Array;
   readonly flags: Uint8Array;
-  /** The rows of each partition, followed by a row of zeros. */
+  /** The resource usage of each partition, as `ROWS` rows of `RESOURCES` numbers (see `Row`). A final row of zeros stands for "no replica". */
   readonly weights: Float64Array;
-  /** A row of resources for each broker. */
+  /** The current load of each broker, as one row of `RESOURCES` numbers. */
   readonly loads: Float64Array;
-  /** The replicas of each broker in ascending order, so that the search depends on the state and not on the way to it. */
+  /** The replica indexes on each broker. They are kept sorted, so that the search depends only on the current state and not on the order of earlier moves. */
   readonly replicasOn: readonly number[][];
-  /** The first reason for which each replica has moved, and for which each partition has changed its leader. */
+  /** The reason for each replica's first move, by replica index, and for each partition's first leader change, by partition index. */
   readonly replicaReasons = new Map<number, Reason>();
   readonly leaderReasons = new Map<number, Reason>();
-  /** The replicas of large topics on each broker. Those of small topics are counted when they are needed. */
+  /** The replica count on each broker, cached for large topics only. The replicas of a small topic are counted on demand. */
   readonly #topicCounts: (Int32Array | undefined)[];
 
   constructor(brokers: readonly Broker[], topics: readonly TopicState[], partitions: number, replicas: number) {
@@ -86,7 +86,7 @@ export class Model {
     return this.leaderOf[this.partitionOf[replica]!] === replica;
   }
 
-  /** Returns where the weights of a replica begin. */
+  /** Returns the index in `weights` at which the replica's row starts: the leader row or the follower row of its partition. */
   rowOf(replica: number): number {
     const partition = this.partitionOf[replica]!;
     return (partition * ROWS + (this.leaderOf[partition] === replica ? Row.LEADER : Row.FOLLOWER)) * RESOURCES;
@@ -108,12 +108,12 @@ export class Model {
     return this.partitions[partition]!.replicas.includes(this.brokers[broker]!.state.id);
   }
 
-  /** Returns a name such as `orders-0`. */
+  /** Returns a partition's name, such as `orders-0`. */
   nameOf(partition: number): string {
     return `${this.topics[this.topicOf[partition]!]!.name}-${this.partitions[partition]!.partition}`;
   }
 
-  /** Returns the first replica of a topic. That of the next topic is where its replicas end. */
+  /** Returns the index of a topic's first replica. The topic's replicas end where those of `topic + 1` begin. */
   firstReplicaOfTopic(topic: number): number {
     return this.firstReplica[this.firstPartition[topic]!]!;
   }
@@ -142,7 +142,7 @@ export class Model {
     return all.slice(start, positionIn(all, this.firstReplicaOfTopic(topic + 1)));
   }
 
-  /** Adds a replica to the loads of its broker and disk, or with the sign -1 takes it from them. */
+  /** Adds a replica to the loads of its broker and disk if `sign` is 1, and subtracts it if `sign` is -1. */
   count(replica: number, sign: 1 | -1): void {
     const broker = this.brokerOf[replica]!;
     const list = this.replicasOn[broker]!;
@@ -155,7 +155,7 @@ export class Model {
     if (this.diskOf[replica] !== NONE) this.disks[this.diskOf[replica]!]!.load += sign * this.sizeOf(replica);
   }
 
-  /** Returns the disk on which a replica would be on the broker: the one that already has its files, or else the one with the most room. */
+  /** Returns the disk that the replica would use on the broker: the one that already has its log, or else the one with the most free space. */
   diskFor(replica: number, broker: number): Disk {
     const target = this.brokers[broker]!;
     if (target.disks.length === 1) return target.disks[0]!;
@@ -163,7 +163,7 @@ export class Model {
     return log === undefined ? roomiestDisk(target)! : target.disks[log.disk]!;
   }
 
-  /** Moves a replica to another broker. If it is the leader, it remains so. */
+  /** Moves a replica to another broker. A leader replica stays the leader, and becomes the preferred one. */
   moveReplica(replica: number, broker: number, reason: Reason): void {
     const partition = this.partitionOf[replica]!;
     const { replicas, isr } = this.partitions[partition]!;
@@ -184,7 +184,7 @@ export class Model {
     if (!this.replicaReasons.has(replica)) this.replicaReasons.set(replica, reason);
   }
 
-  /** Makes the partition's replica on the broker its leader and its preferred leader, since Kafka elects no other replica on request. */
+  /** Makes the partition's replica on the broker both its leader and its preferred leader, because Kafka can only be asked to elect the preferred replica. */
   moveLeader(partition: number, broker: number, reason: Reason): void {
     const row = (partition * ROWS + Row.LEADERSHIP) * RESOURCES;
     this.#addRow(this.brokerOf[this.leaderOf[partition]!]!, row, -1);

@@ -1,4 +1,4 @@
-/** What a replica takes from its broker. All amounts are integers, so that sums are exact whatever the order of the moves. */
+/** The resources that a replica uses on its broker. All loads are integers, so that sums are exact regardless of the order of the moves. */
 import type { Steps } from '@skarab/base';
 import { type ClusterSnapshot, NO_TRAFFIC, type PartitionState, sizeOf, type Traffic } from '../cluster/snapshot.ts';
 
@@ -8,10 +8,10 @@ export const Resource = {
   DISK: 2,
   NETWORK_IN: 3,
   NETWORK_OUT: 4,
-  /** In parts of `WHOLE_CPU`. */
+  /** CPU utilization, where `WHOLE_CPU` stands for 100%. */
   CPU: 5,
   LEADER_BYTES_IN: 6,
-  /** What the broker would send if it led all its partitions. */
+  /** The outbound byte rate that the broker would have if it led all its partitions. */
   POTENTIAL_OUT: 7,
 } as const;
 export type Resource = (typeof Resource)[keyof typeof Resource];
@@ -19,24 +19,24 @@ export type Resource = (typeof Resource)[keyof typeof Resource];
 export const RESOURCES = 8;
 export const WHOLE_CPU = 1e9;
 
-/** The rows of a partition in the table of weights: a follower, the leader, and the difference between them. */
+/** A partition's rows in `weights`: the load of a follower, the load of the leader, and their difference, which is what a leader change moves. */
 export const Row = { FOLLOWER: 0, LEADER: 1, LEADERSHIP: 2 } as const;
 export const ROWS = 3;
 
-/** Sending or replicating a byte costs this share of what it costs to accept it from a producer. The share is Cruise Control's. */
+/** The CPU cost of sending or replicating a byte, relative to that of receiving it from a producer. The ratio is Cruise Control's. */
 const COPY_COST = 0.15 / 0.7;
-/** An append costs about as much as this many bytes. */
+/** The fixed CPU cost of one append, expressed as an equivalent number of produced bytes. */
 const APPEND_BYTES = 4096;
-/** No broker is slower than this. If brokers are busier than their traffic explains, moving partitions would not help. */
+/** The lower limit of the estimated CPU capacity. If brokers are busier than their traffic explains, moving partitions would not help. */
 const SLOWEST_BYTES_PER_SECOND = 20e6;
 
-/** Returns the work that a replica causes, as produced bytes per second. */
+/** Estimates the CPU cost of a replica's traffic, as an equivalent rate of produced bytes per second. */
 function workOf({ bytesIn, bytesOut, appends }: Traffic, isLeader: boolean, followers: number): number {
   const produced = bytesIn + appends * APPEND_BYTES;
   return isLeader ? produced + (bytesOut + bytesIn * followers) * COPY_COST : produced * COPY_COST;
 }
 
-/** Returns how much work keeps a processor busy, as the brokers that report their busy share show it, or else `assumed`. */
+/** Estimates the rate of produced bytes that would saturate a broker's CPU, from the brokers' traffic and utilization. Returns `assumed` if no broker reports any utilization. */
 export function* cpuCapacityOf({ brokers, topics }: ClusterSnapshot, assumed: number): Steps<number> {
   const reporting = new Set(brokers.filter(({ busyShare }) => busyShare !== undefined).map(({ id }) => id));
   const busy = brokers.reduce((sum, { busyShare = 0 }) => sum + busyShare, 0);

@@ -1,4 +1,4 @@
-/** Decides which goals an operation pursues, in which order, and what they may move. */
+/** Decides which goals an operation optimizes, in which order, and which movements they may use. */
 import type { Steps } from '@skarab/base';
 import type { GoalSettings } from '../goal-settings.ts';
 import { GOALS, goalNamed, type TopicMatcher } from '../goals/catalogue.ts';
@@ -15,10 +15,10 @@ import type { RebalanceRequest } from './request.ts';
 export const DEMOTION = 'DemotionGoal';
 const DISK_CAPACITY = 'IntraBrokerDiskCapacityGoal';
 const DISK_DISTRIBUTION = 'IntraBrokerDiskUsageDistributionGoal';
-/** A user who names this goal wants a failure rather than two replicas in a rack. */
+/** This goal is always hard: a user who names it prefers a failure to two replicas in one rack. */
 const ALWAYS_HARD = 'RackAwareGoal';
 
-/** Returns the names of the goals with their hardness, hard goals first. Errors: RebalanceError. */
+/** Returns the operation's goals as `[name, isHard]` pairs, hard goals first. Errors: RebalanceError. */
 function namesOf({ operation, goals, skipsHardGoals }: RebalanceRequest, settings: GoalSettings): [string, boolean][] {
   if (operation.kind === 'remove-disks') return diskNames(goals ?? []);
   if (operation.kind === 'rebalance-disks') return diskNames(goals ?? [DISK_DISTRIBUTION]);
@@ -31,7 +31,7 @@ function namesOf({ operation, goals, skipsHardGoals }: RebalanceRequest, setting
     .sort((a, b) => Number(b[1]) - Number(a[1]));
 }
 
-/** Errors: RebalanceError. */
+/** Returns the `[name, isHard]` pairs for an intra-broker operation. Errors: RebalanceError if a goal is not an intra-broker goal. */
 function diskNames(goals: readonly string[]): [string, boolean][] {
   const names = [...new Set([DISK_CAPACITY, ...goals.map(goalNamed)])];
   const other = names.find((name) => name !== DISK_CAPACITY && name !== DISK_DISTRIBUTION);
@@ -42,7 +42,7 @@ function diskNames(goals: readonly string[]): [string, boolean][] {
   return names.map((name) => [name, name === DISK_CAPACITY]);
 }
 
-/** Errors: RebalanceError. */
+/** Errors: RebalanceError if a goal is unknown, or does not suit the operation. */
 export function* agendaOf(
   model: Model,
   request: RebalanceRequest,

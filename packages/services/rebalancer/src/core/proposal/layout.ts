@@ -1,4 +1,4 @@
-/** Checks a request against the cluster, and translates it into the layout of a model. */
+/** Validates a request against the cluster, and translates it into the options for building the cluster model. */
 import type { Steps } from '@skarab/base';
 import { type ClusterSnapshot, NO_BROKER, type PartitionState } from '../cluster/snapshot.ts';
 import type { TopicMatcher } from '../goals/catalogue.ts';
@@ -12,7 +12,7 @@ interface LayoutSettings {
   readonly stateTopic: string;
 }
 
-/** Errors: RebalanceError. */
+/** Errors: RebalanceError if the request names an unknown broker, disk or topic, or contradicts itself. */
 export function* layoutOf(
   snapshot: ClusterSnapshot,
   request: RebalanceRequest,
@@ -34,7 +34,7 @@ export function* layoutOf(
   if (operation.kind === 'add-brokers') checkAlive(snapshot, named);
   checkDisks(snapshot, disks);
   const leaving = new Set(leavingBrokers(snapshot, operation));
-  // A full disk of another broker must not keep a failing one from being emptied.
+  // When disks are removed, exclude all other brokers, so that a full disk elsewhere cannot block emptying a failing one.
   const others = snapshot.brokers.flatMap(({ id }) =>
     disks.length > 0 && !disks.some(({ brokerId }) => brokerId === id) ? [id] : [],
   );
@@ -61,7 +61,7 @@ function* skippedByDemotion({ topics }: ClusterSnapshot, operation: Operation): 
   for (const { partitions } of topics) {
     for (const state of partitions) {
       const { replicas, isr, leader } = state;
-      // Kafka would give the leadership back to a preferred leader.
+      // A preferred leader does not count as a mere follower, because Kafka would soon make it the leader again.
       const isFollowed = !brokers.includes(leader) && !brokers.includes(replicas[0]!);
       if ((skipsUnderReplicated && isr.length < replicas.length) || (skipsFollowers && isFollowed)) skipped.add(state);
     }
@@ -95,7 +95,7 @@ function* placementsOf(
       }
     }
   }
-  // The rebalancer's own topic must not keep a cluster from shrinking.
+  // Lower the state topic's replication factor if necessary, so that it does not keep the cluster from shrinking.
   const remaining = snapshot.brokers.filter(({ id, isAlive }) => isAlive && !leaving.has(id)).length;
   const own = snapshot.topics.find(({ name }) => name === stateTopic)?.partitions[0];
   if (leaving.size > 0 && remaining > 0 && own !== undefined && own.replicas.length > remaining)

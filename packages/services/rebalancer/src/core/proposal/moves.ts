@@ -1,4 +1,4 @@
-/** Compares a model with the real cluster, and returns the differences as moves. */
+/** Compares the optimized model with the real cluster, and returns the differences as moves. */
 import type { Steps } from '@skarab/base';
 import { isSameList, logOn, NO_BROKER, sizeOf } from '../cluster/snapshot.ts';
 import type { Broker } from '../model/brokers.ts';
@@ -8,7 +8,7 @@ import type { Move, ReplicaDisk } from './proposal.ts';
 
 const PARTITIONS_PER_STEP = 256;
 
-/** The resigning brokers of `layout` become the last replicas of their partitions. `fallback` is the reason of a change that the search has not made. */
+/** Returns one move for each changed partition. Brokers that are being demoted go to the end of the replica lists. `fallback` is the reason given for changes that the search has not made. */
 export function* movesOf(model: Model, layout: Layout, fallback: Reason): Steps<Move[]> {
   const byId = new Map(model.brokers.map((broker) => [broker.state.id, broker]));
   const moves: Move[] = [];
@@ -39,7 +39,7 @@ function moveOf(
     if (replica !== replicas[0]) replicas.push(replica);
   const to = replicas.map(idOf);
   const wanted = idOf(model.leaderOf[partition]!);
-  // A demoted broker that must go on leading keeps its place.
+  // Move demoted brokers to the end of the replica list, unless one of them has to remain the leader.
   if (last.length > 0 && !last.includes(wanted)) to.sort((a, b) => Number(last.includes(a)) - Number(last.includes(b)));
   const leader = state.leader === NO_BROKER ? NO_BROKER : wanted;
   const copied = replicas.filter((replica) => isCopied(model, replica));
@@ -71,7 +71,7 @@ function moveOf(
   };
 }
 
-/** Returns whether the replica is on a disk that does not have its files yet. */
+/** Whether the model has put the replica on a disk that does not have its log yet, so that it must be copied. */
 function isCopied(model: Model, replica: number): boolean {
   if (model.diskOf[replica] === NONE) return false;
   const state = model.partitions[model.partitionOf[replica]!]!;

@@ -1,4 +1,10 @@
-/** Puts moves into an order in which every copy fits on its disk when its turn comes. */
+/**
+ * Orders the moves of a proposal so that no disk exceeds its capacity threshold at any time.
+ *
+ * The search only guarantees that the final state fits. A move frees its old disk only after the copy is complete, so the order matters too.
+ *
+ * For example, disk A has 10 GiB free and disk B has 50 GiB. Partition p (30 GiB) moves from B to A, and q (40 GiB) from A to B. p does not fit yet, so q goes first. That leaves 50 GiB free on A, and p follows. If B had only 20 GiB free, neither could start. Both would be returned as `stuck`, and `propose` would search again without moving them.
+ */
 import { getOrInsert, type Steps } from '@skarab/base';
 import { type ClusterSnapshot, roomOn } from '../cluster/snapshot.ts';
 import type { Move, ReplicaDisk } from './proposal.ts';
@@ -6,7 +12,7 @@ import type { Priority } from './request.ts';
 
 export interface Ordering {
   readonly ordered: Move[];
-  /** The moves that wait for each other's room, each with a disk that is too full for it. */
+  /** The moves that cannot start because they wait for each other's disk space, each with a disk that is too full for it. */
   readonly stuck: readonly (readonly [Move, ReplicaDisk])[];
 }
 
@@ -47,19 +53,19 @@ export function* orderMoves(
   return { ordered, stuck: waiting.map((move) => [move, tooFull(move)!]) };
 }
 
-/** Takes one move for each receiving broker in turn, so that all brokers copy at the same time. */
+/** Orders the moves round-robin by receiving broker, so that all brokers copy at the same time. */
 function* interleaved(moves: readonly Move[]): Steps<Move[]> {
   const counts = new Map<number | undefined, number>();
   return yield* sortedBy(moves, ({ copies }) => {
     const receiver = copies[0]?.brokerId;
     const round = counts.get(receiver) ?? 0;
     counts.set(receiver, round + 1);
-    // Changes of leaders copy nothing, and relieve brokers at once.
+    // Leader changes go first: they copy nothing, and relieve brokers at once.
     return receiver === undefined ? -1 : round;
   });
 }
 
-/** A stable sort for few distinct ranks, which can be interrupted. */
+/** A stable bucket sort, which suits few distinct ranks and can yield to the event loop. */
 function* sortedBy(moves: readonly Move[], rankOf: (move: Move) => number): Steps<Move[]> {
   const groups = new Map<number, Move[]>();
   for (const [index, move] of moves.entries()) {

@@ -1,4 +1,4 @@
-/** The operations that change partitions before the search: a new replication factor, and undoing a proposal. */
+/** The operations that change replica lists before the search starts: changing the replication factor, and undoing an execution. */
 import type { Steps } from '@skarab/base';
 import { countText } from '../amounts.ts';
 import {
@@ -16,7 +16,7 @@ import { type Move, nameOf } from './proposal.ts';
 
 type Placements = Map<PartitionState, Placement>;
 
-/** Adds replicas that have no broker yet, or drops those that are missed least. Errors: RebalanceError. */
+/** Applies new replication factors: adds replicas that have no broker yet, or drops the least valuable ones. Errors: RebalanceError. */
 export function* factorPlacements(
   { brokers, topics }: ClusterSnapshot,
   factors: ReadonlyMap<string, number>,
@@ -64,7 +64,7 @@ function checkFactor(topic: TopicState, state: PartitionState, factor: number, b
     );
 }
 
-/** The leader is needed most, then replicas that are in sync, then those that are alone in their rack, then those on brokers with few replicas. */
+/** Scores how valuable a replica is; the lowest is dropped first. The leader scores highest, then in-sync replicas, then those that are alone in their rack, and then those on brokers with few replicas. */
 function needOf(
   id: number,
   replicas: readonly number[],
@@ -77,7 +77,7 @@ function needOf(
   return Number(id === leader) * 1e15 + Number(isr.includes(id)) * 1e12 - inRack * 1e8 - counts.get(id)!;
 }
 
-/** Returns the partitions that are as a move has left them, with the places that they had before. Errors: RebalanceError. */
+/** Returns the original placement of each partition that is still as its move left it. Errors: RebalanceError. */
 export function* undoPlacements({ brokers, topics }: ClusterSnapshot, moves: readonly Move[]): Steps<Placements> {
   const byId = new Map(topics.map((topic) => [topic.id, topic]));
   const open = new Set(
@@ -95,7 +95,7 @@ export function* undoPlacements({ brokers, topics }: ClusterSnapshot, moves: rea
       throw impossible({ goal: EVACUATION, brokerId: closed }, problem, 'Start the broker, or rebalance instead.');
     }
     checkFactor(topic!, state, move.from.length, brokers);
-    // Only the preferred leader can be elected.
+    // If the old leader was not the preferred one, it cannot be restored, because only the preferred leader can be elected. Keep the current leader then.
     const keepsLeader = move.oldLeader !== move.from[0] && move.from.includes(state.leader);
     placements.set(state, {
       replicas: move.from,

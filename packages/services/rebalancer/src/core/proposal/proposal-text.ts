@@ -1,4 +1,4 @@
-/** Shows a proposal to people: a table with bars for the brokers, the goals before and after, and the moves with their reasons. */
+/** Formats a proposal for the terminal: a table of brokers with load bars, the goals before and after, and the moves with their reasons. */
 import { bytesText, countText, durationText, percentText, rateText } from '../amounts.ts';
 import { type BrokerLoad, type BrokerReport, type GoalState, type Move, nameOf, type Proposal } from './proposal.ts';
 
@@ -26,7 +26,7 @@ const LOAD_NOTES: Readonly<Record<Proposal['load'], readonly string[]>> = {
   none: ['No rates were measured, so only counts and sizes were used.'],
 };
 
-/** Returns lines without line ends. It lists at most `maxMoves` moves. */
+/** Returns the lines of the report, without line breaks. At most `maxMoves` moves are listed. */
 export function proposalLines(proposal: Proposal, maxMoves: number): string[] {
   const { brokers, goals, moves, load, warnings } = proposal;
   const goalRows = goals.map(({ name, isHard, before, after }) => [
@@ -49,7 +49,7 @@ export function proposalLines(proposal: Proposal, maxMoves: number): string[] {
   return sections.filter((lines) => lines.length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
 }
 
-/** In a bar, `█` stays, `▒` comes, and `░` goes. */
+/** Returns the table of brokers. In a bar, `█` is load that stays, `▒` is load that is added, and `░` is load that is removed. */
 export function brokerLines(brokers: readonly BrokerReport[]): string[] {
   const largest = COLUMNS.map(({ field }) =>
     brokers.reduce((most, { before, after }) => Math.max(most, before[field], after[field]), 0),

@@ -1,14 +1,14 @@
-/** What the rebalancer proposes. It is plain data, which survives JSON. Sizes are in bytes, and rates in bytes per second. */
+/** A rebalance proposal. It is plain data that can be stored as JSON. Sizes are in bytes, and rates in bytes per second. */
 import type { Reason } from '../model/model.ts';
 
 export interface Proposal {
-  /** The kind of the request's operation. */
+  /** The `kind` of the requested operation, such as `remove-brokers`. */
   readonly operation: string;
-  /** The brokers that the operation names. */
+  /** The IDs of the brokers that the operation adds, removes or demotes. */
   readonly namedBrokers: readonly number[];
   /** The brokers that must have no replicas afterwards. With a path, only that disk must be empty. */
   readonly emptied: readonly { readonly brokerId: number; readonly path?: string }[];
-  /** In an order in which no disk passes its limit. */
+  /** The moves, in an order in which no disk exceeds its limit. */
   readonly moves: readonly Move[];
   readonly totals: Totals;
   readonly goals: readonly GoalReport[];
@@ -18,7 +18,7 @@ export interface Proposal {
   readonly excludedTopics: readonly string[];
   readonly excludedBrokers: readonly number[];
   readonly demotedBrokers: readonly number[];
-  /** Sentences about what the proposal leaves out or cannot promise. */
+  /** Sentences about what the proposal leaves out or cannot guarantee. */
   readonly warnings: readonly string[];
 }
 
@@ -27,19 +27,19 @@ export interface Move {
   readonly topic: string;
   readonly topicId: string;
   readonly partition: number;
-  /** The replicas before and after, with the preferred leader first. */
+  /** The replica list before the move; `to` is the list after it. The preferred leader comes first. */
   readonly from: readonly number[];
   readonly to: readonly number[];
-  /** The leader before and after, or -1 for none. */
+  /** The leader before the move; `leader` is the one after it. Both are -1 for an offline partition. */
   readonly oldLeader: number;
   readonly leader: number;
-  /** The disks that get a copy of the partition: on a new broker, or on a broker that has it on another disk. */
+  /** The disks to which the partition is copied, either on a new broker or on a broker that has it on another disk. */
   readonly copies: readonly ReplicaDisk[];
-  /** The disks that lose their copy, as far as they are known. */
+  /** The disks from which a replica is deleted, as far as they are known. */
   readonly drops: readonly ReplicaDisk[];
-  /** The size of one copy. */
+  /** The size of one replica, in bytes. */
   readonly size: number;
-  /** What producers append to the partition. */
+  /** The rate at which producers write to the partition. */
   readonly bytesIn: number;
   readonly reasons: readonly Reason[];
 }
@@ -50,13 +50,13 @@ export interface ReplicaDisk {
 }
 
 export interface Totals {
-  /** The new replicas on other brokers, and their bytes. */
+  /** The number of inter-broker replica movements; `replicaBytes` is their total size. */
   readonly replicaMoves: number;
   readonly replicaBytes: number;
-  /** The moves between the disks of a broker, and their bytes. */
+  /** The number of intra-broker replica movements; `diskBytes` is their total size. */
   readonly diskMoves: number;
   readonly diskBytes: number;
-  /** The partitions that only change their leader or the order of their replicas. */
+  /** The number of partitions that only change their leader or the order of their replicas. */
   readonly leaderMoves: number;
   /** How long the execution takes if the throttle can stay at its maximum. */
   readonly estimatedMs: number;
@@ -70,9 +70,9 @@ export interface GoalReport {
 }
 
 export interface GoalState {
-  /** At how many places the goal is not met, such as brokers or replicas. */
+  /** The number of brokers, disks or replicas that violate the goal. */
   readonly problems: number;
-  /** The sum of what is too much or too little, in the goal's unit. */
+  /** The total distance from meeting the goal, in the goal's unit. */
   readonly violation: number;
   /** The largest problem. */
   readonly worst?: { readonly brokerId: number; readonly text: string };
@@ -83,10 +83,10 @@ export interface BrokerReport {
   readonly host: string;
   readonly rack: string | null;
   readonly isAlive: boolean;
-  /** Whether the broker reports no rates, so that they are estimated. */
+  /** Whether the broker's rates are estimated, because it reports no counters. */
   readonly isEstimated: boolean;
   readonly latencyMs: number | undefined;
-  /** The size of its volumes, or 0 if that is unknown. */
+  /** The total size of the broker's volumes, or 0 if it is unknown. */
   readonly diskCapacity: number;
   readonly hasFailedDisk: boolean;
   readonly before: BrokerLoad;
@@ -97,15 +97,15 @@ export interface BrokerLoad {
   readonly replicas: number;
   readonly leaders: number;
   readonly diskBytes: number;
-  /** From producers and from leaders. */
+  /** The inbound byte rate, from producers and from replication. */
   readonly bytesIn: number;
-  /** From producers only. */
+  /** The inbound byte rate from producers only. */
   readonly leaderBytesIn: number;
-  /** To consumers and to followers. */
+  /** The outbound byte rate, to consumers and to followers. */
   readonly bytesOut: number;
-  /** What it would send as the leader of all its partitions. */
+  /** The outbound byte rate that the broker would have if it led all its partitions. */
   readonly potentialBytesOut: number;
-  /** The share of its processor that its partitions take, from 0 to 1. */
+  /** The CPU utilization that the broker's partitions cause, from 0 to 1. */
   readonly cpu: number;
 }
 

@@ -26,19 +26,19 @@ export interface Inputs {
   readonly matching: TopicMatcher;
 }
 
-/** The state of the goals and the brokers in one model. */
+/** The goal violations and broker loads of a model at one point of the search. */
 interface Assessment {
   readonly goals: ReadonlyMap<string, GoalState>;
   readonly loads: readonly BrokerLoad[];
 }
 
-/** How often the search begins again without the moves that wait for each other's room. */
+/** The maximum number of searches. The search is repeated if its moves wait for each other's disk space, with those partitions pinned. */
 const MAX_ATTEMPTS = 6;
 const EVEN_OUT: readonly Operation['kind'][] = ['rebalance', 'rebalance-disks', 'add-brokers'];
 
 /**
- * Computes a proposal. The same inputs give the same proposal.
- * Walk: rebalance 2 — builds a model, improves the goals in their order, and puts the moves into an order in which each fits on its disk.
+ * Computes a proposal. The same inputs always give the same proposal.
+ * Walk: rebalance 2 — builds the cluster model, optimizes the goals in priority order, and orders the moves so that each fits on its disk.
  * Errors: RebalanceError.
  */
 export function* propose(given: Inputs): Steps<Proposal> {
@@ -80,7 +80,7 @@ export function* propose(given: Inputs): Steps<Proposal> {
   }
 }
 
-/** A proposal without moves counts as a success, which it must not while a leaving broker has replicas. Errors: RebalanceError. */
+/** Checks that the brokers being removed are really empty, since users take a proposal without moves as proof of that. Errors: RebalanceError. */
 function* checkEmpty({ brokers, topics }: ClusterSnapshot, leaving: ReadonlySet<number>): Steps<void> {
   for (const { id: brokerId, unknownReplicas = 0 } of brokers.filter(({ id }) => leaving.has(id))) {
     const refuse = (count: number, what: string, advice: string): void => {
@@ -99,14 +99,14 @@ function* checkEmpty({ brokers, topics }: ClusterSnapshot, leaving: ReadonlySet<
   }
 }
 
-/** Returns the state of the goals without searching. Errors: RebalanceError. */
+/** Returns how far the cluster currently is from meeting each goal, without running the search. Errors: RebalanceError. */
 export function* assessGoals(given: Inputs): Steps<ReadonlyMap<string, GoalState>> {
   const snapshot = withoutOwnTopic(given);
   const layout = yield* layoutOf(snapshot, given.request, given.settings, given.matching);
   return (yield* assess(yield* buildModel(snapshot, layout, given.settings), given)).goals;
 }
 
-/** The first execution creates the rebalancer's own topic. If that counted, it would unbalance a small cluster that was just evened. */
+/** Hides the state topic from balancing. The first execution creates it, which would otherwise unbalance a small cluster that has just been balanced. */
 function withoutOwnTopic({ snapshot, request, settings }: Inputs): ClusterSnapshot {
   if (!EVEN_OUT.includes(request.operation.kind)) return snapshot;
   return { ...snapshot, topics: snapshot.topics.filter(({ name }) => name !== settings.stateTopic) };
@@ -119,7 +119,7 @@ function* assess(model: Model, { request, settings, matching }: Inputs): Steps<A
   return { goals, loads: model.brokers.map(({ index }) => loadOf(model, index)) };
 }
 
-/** Changes the model, and returns each goal before and after. Errors: RebalanceError if a hard goal is not met. */
+/** Runs the search on the model, and returns each goal's state before and after. Errors: RebalanceError if a hard goal is not met. */
 function* optimize(model: Model, { request, settings, matching }: Inputs, before: Assessment): Steps<GoalReport[]> {
   const agenda = yield* agendaOf(model, request, settings, matching);
   yield* evacuateDisks(model);
@@ -137,7 +137,7 @@ function* optimize(model: Model, { request, settings, matching }: Inputs, before
   return reports;
 }
 
-/** Returns the reason of the changes that the operation itself makes. */
+/** Returns the reason to show for changes that come from the operation itself, and not from the search. */
 function reasonOf({ kind }: Operation): Reason {
   if (kind === 'undo') return { goal: 'Undo', text: 'the last execution has moved it' };
   if (kind === 'demote-brokers') return { goal: DEMOTION, text: 'a demoted broker becomes the last replica' };

@@ -1,4 +1,4 @@
-/** The figures and warnings of a proposal. */
+/** Computes the goal states, broker loads, totals and warnings that a proposal reports. */
 import { listed, type Steps } from '@skarab/base';
 import { countText } from '../amounts.ts';
 import { type ClusterSnapshot, isEstimated, NO_BROKER } from '../cluster/snapshot.ts';
@@ -10,7 +10,7 @@ import { Resource, WHOLE_CPU } from '../model/resources.ts';
 import type { BrokerLoad, BrokerReport, GoalState, Move, Proposal, Totals } from './proposal.ts';
 
 const PLACES_PER_STEP = 64;
-/** What a batch of moves takes even if it copies nothing: the requests, and the time until the new replicas join the ISR. */
+/** The estimated fixed duration of a batch of moves, even if it copies nothing: the requests, and the time until the new replicas join the ISR. */
 const BATCH_MS = 1000;
 
 export function* stateOf(model: Model, goal: Goal): Steps<GoalState> {
@@ -62,7 +62,7 @@ export function loadSourceOf(snapshot: ClusterSnapshot): Proposal['load'] {
   return isEstimated(snapshot) ? 'estimated' : 'measured';
 }
 
-/** The broker that sends, receives or copies the most decides how long an execution takes. */
+/** Counts the moves and estimates the execution time, which is set by the broker that has the most to send, receive or copy. */
 export function* totalsOf(moves: readonly Move[], settings: ExecutionSettings): Steps<Totals> {
   const totals = { replicaMoves: 0, replicaBytes: 0, diskMoves: 0, diskBytes: 0, leaderMoves: 0, estimatedMs: 0 };
   const busyMs = new Map<string, number>();

@@ -1,4 +1,4 @@
-/** What a user asks for. */
+/** The operations and options of a rebalance request. */
 import type { Move } from './proposal.ts';
 
 /** A log directory of a broker. */
@@ -8,39 +8,39 @@ export interface DiskName {
 }
 
 export type Operation =
-  /** Moves whatever the goals need. */
+  /** Makes any movements that the goals need. */
   | { readonly kind: 'rebalance' }
   /** Moves replicas only between the disks of their brokers. */
   | { readonly kind: 'rebalance-disks' }
-  /** Moves replicas only to these brokers, unless a hard goal needs more. */
+  /** Moves replicas only to these brokers, unless a hard goal needs other moves. */
   | { readonly kind: 'add-brokers'; readonly brokers: readonly number[] }
-  /** Moves only the replicas of these brokers, unless a hard goal needs more. */
+  /** Moves only the replicas of these brokers, unless a hard goal needs other moves. */
   | { readonly kind: 'remove-brokers'; readonly brokers: readonly number[] }
-  /** Takes the leaders from these brokers, and makes their replicas the last of each partition. */
+  /** Moves leadership off these brokers, and puts them last in each replica list. */
   | {
       readonly kind: 'demote-brokers';
       readonly brokers: readonly number[];
-      /** Whether partitions stay as they are while some of their replicas are out of sync. Default: false. */
+      /** Whether under-replicated partitions are left unchanged. Default: false. */
       readonly skipsUnderReplicated?: boolean | undefined;
-      /** Whether partitions stay as they are if these brokers only follow them. Default: false. */
+      /** Whether partitions for which these brokers are only followers are left unchanged. Default: false. */
       readonly skipsFollowers?: boolean | undefined;
     }
   /** Moves the replicas of these disks to the other disks of their brokers. */
   | { readonly kind: 'remove-disks'; readonly disks: readonly DiskName[] }
   /** Replaces the replicas on dead brokers and on failed disks. */
   | { readonly kind: 'fix-offline-replicas' }
-  /** Gives the topics that each regular expression matches a replication factor. */
+  /** Sets the replication factor of the topics that match each regular expression. */
   | {
       readonly kind: 'change-replication-factor';
       readonly changes: readonly { readonly topics: string; readonly factor: number }[];
     }
-  /** Takes back those of an earlier proposal's moves that were made. */
+  /** Reverses those moves of an earlier proposal that were completed. */
   | { readonly kind: 'undo'; readonly moves: readonly Move[] };
 
-/** The orders in which partitions can move. Without one, the moves are spread over the brokers. */
+/** A criterion for which partitions move first. Without one, the moves alternate between the receiving brokers. */
 export type Priority = 'large-first' | 'small-first' | 'in-sync-first' | 'at-risk-first';
 
-/** Cruise Control's strategies. Its basic one has no priority. */
+/** Maps Cruise Control's replica movement strategies to priorities. */
 export const STRATEGIES: Readonly<Record<string, readonly Priority[]>> = {
   BaseReplicaMovementStrategy: [],
   PrioritizeLargeReplicaMovementStrategy: ['large-first'],
@@ -52,15 +52,15 @@ export const STRATEGIES: Readonly<Record<string, readonly Priority[]>> = {
 
 export interface RebalanceRequest {
   readonly operation: Operation;
-  /** The goals that follow the hard goals, most important first. Default: the setting `default.goals`. */
+  /** The goals to optimize after the hard goals, most important first. Default: the setting `default.goals`. */
   readonly goals?: readonly string[] | undefined;
   /** Whether the hard goals apply only if `goals` names them. Default: false. */
   readonly skipsHardGoals?: boolean | undefined;
-  /** A regular expression for topics that stay as they are, besides those of the settings. */
+  /** A regular expression for topics that must not move, in addition to `topics.excluded.from.partition.movement`. */
   readonly excludedTopics?: string | undefined;
   /** Brokers that neither gain nor lose replicas and leaders. */
   readonly excludedBrokers?: readonly number[] | undefined;
-  /** Brokers that were emptied earlier. They are treated as excluded, but need not exist. */
+  /** Brokers that an earlier execution has removed. They are treated as excluded, but need not exist any more. */
   readonly removedBrokers?: readonly number[] | undefined;
   /** Brokers that gain no leaders. */
   readonly demotedBrokers?: readonly number[] | undefined;

@@ -9,7 +9,7 @@ export const EVACUATION = 'EvacuationGoal';
 
 /** How many replicas of each disk are tried for swaps. */
 const SWAP_CANDIDATES = 32;
-/** A swap must gain this share of the bytes that it copies, unless it solves the problem of its disk. */
+/** A swap must reduce the violation by at least this fraction of the bytes that it copies, unless it fully solves the disk's problem. */
 const WORTHWHILE = 0.05;
 
 interface DiskMove {
@@ -19,7 +19,7 @@ interface DiskMove {
   readonly back?: number;
 }
 
-/** Empties the disks that are leaving, largest replica first. Errors: RebalanceError if a broker has no other disk. */
+/** Empties the disks that are being removed, largest replica first. Errors: RebalanceError if a broker has no other usable disk. */
 export function* evacuateDisks(model: Model): Steps<void> {
   for (const disk of model.disks.filter(({ isLeaving }) => isLeaving)) {
     const broker = model.brokers[disk.broker]!;
@@ -38,7 +38,7 @@ export function* evacuateDisks(model: Model): Steps<void> {
   }
 }
 
-/** Improves one goal without harming the `guards`. Returns whether a replica has moved. */
+/** Optimizes one intra-broker goal without making any of the `protectedGoals` worse. Returns whether any replica has moved. */
 export function* improveDisks(
   model: Model,
   { name, goal }: RankedGoal<DiskGoal>,
@@ -62,7 +62,7 @@ export function* improveDisks(
   return hasMoved;
 }
 
-/** Returns the move with the most gain, of which the bytes that it copies take a little away. */
+/** Returns the single move with the best score: its reduction of the violation, minus half the bytes that it has to copy. */
 function bestMove(model: Model, broker: Broker, goal: DiskGoal, guards: readonly DiskGoal[]): DiskMove | undefined {
   const [change, ...guardChanges] = [goal, ...guards].map((one) => changeFunction(broker, one));
   let best: DiskMove | undefined;
@@ -84,7 +84,7 @@ function bestMove(model: Model, broker: Broker, goal: DiskGoal, guards: readonly
   return best;
 }
 
-/** Returns the swap with the most gain. One half of it must fit before the other has made room. */
+/** Returns the swap that reduces the violation most. One of its replicas must fit before the other has freed any space. */
 function* bestSwap(
   model: Model,
   broker: Broker,
@@ -115,11 +115,11 @@ function* bestSwap(
   return best;
 }
 
-/** Returns whether `size` fits on `first`, and `backSize` then fits on the disk that it came from. */
+/** Whether a swap fits in this order: first `size` bytes move from `second` to `first`, and then `backSize` bytes move the other way. */
 const fitsInTurn = (first: Disk, size: number, second: Disk, backSize: number): boolean =>
   first.load + size <= first.limit && second.load - size + backSize <= second.limit;
 
-/** Returns replicas of all sizes. */
+/** Returns a sample of the disk's movable replicas, spread evenly from the largest to the smallest. */
 function swapCandidates(model: Model, disk: Disk): number[] {
   const replicas = model.replicasOn[disk.broker]!.filter(
     (replica) => model.diskOf[replica] === disk.index && !model.has(replica, Flag.PINNED),
@@ -127,7 +127,7 @@ function swapCandidates(model: Model, disk: Disk): number[] {
   return replicas.filter((_, rank) => rank % Math.ceil(replicas.length / SWAP_CANDIDATES) === 0);
 }
 
-/** Returns the function that computes how a move of `size` bytes changes the goal's violation. */
+/** Returns a function that computes how moving `size` bytes between two of the broker's disks changes the goal's violation. */
 function changeFunction({ disks }: Broker, goal: DiskGoal): (source: Disk, target: Disk, size: number) => number {
   const bounds = disks.map(goal.boundsOf);
   const changeAt = ({ index, load }: Disk, added: number): number => {

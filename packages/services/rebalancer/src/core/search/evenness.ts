@@ -1,7 +1,4 @@
-/**
- * Chooses among the actions that the goals accept. The best action points where all distributions want to go, so that one move serves several goals, and
- * few bytes are copied.
- */
+/** Scores the actions that the goals accept, so that the search can pick the best. An action scores high if it improves all distribution goals at once, because fewer bytes then have to be copied in total. */
 import type { Band } from '../goals/goal.ts';
 import type { Action } from '../model/action.ts';
 import { Flag, type Model, NONE } from '../model/model.ts';
@@ -10,13 +7,13 @@ import type { Resource } from '../model/resources.ts';
 interface Axis {
   readonly resource: Resource;
   readonly middle: Float64Array;
-  /** Converts a load into half widths of the band. It is 0 for a broker that has no band. */
+  /** For each broker, the factor that normalizes a load so that the bounds are at a distance of 1 from `middle`. It is 0 for a broker without bounds. */
   readonly scale: Float64Array;
 }
 
-/** How much the distance from the middle counts, compared with the distance from the band. */
+/** The weight of a load's distance from the middle of its bounds, relative to its distance beyond them. */
 const PULL_TO_MIDDLE = 0.1;
-/** Added for each copy that an action saves, compared with one that moves a further replica. */
+/** The bonus for each replica copy that an action avoids, as by redirecting a replica that is moving anyway. */
 const SAVED_COPY = 0.5;
 
 export class Evenness {
@@ -32,7 +29,7 @@ export class Evenness {
     }));
   }
 
-  /** Returns how loaded a broker is over all distributions. It is 0 for an average broker. */
+  /** Returns a broker's normalized load, summed over all distribution goals. It is 0 for an average broker, and positive for a busier one. */
   pressureOn(broker: number): number {
     let pressure = 0;
     for (const { resource, middle, scale } of this.#axes)
@@ -40,7 +37,7 @@ export class Evenness {
     return pressure;
   }
 
-  /** Returns how much closer the two brokers come to the middles of their bands. */
+  /** Returns how much closer the action brings the two brokers' loads to the middle of their bounds. */
   gainOf(action: Action): number {
     const { from, to } = action;
     let gain = 0;
@@ -55,7 +52,7 @@ export class Evenness {
     return gain;
   }
 
-  /** Returns the gain for each unit of load that moves. Higher is better. */
+  /** Returns the action's gain per unit of load moved, plus the bonus for avoided copies. Higher is better. */
   scoreOf(action: Action): number {
     const { from, to, out, back } = action;
     let squares = 1e-12;

@@ -1,8 +1,7 @@
 /**
- * Finds an action that reduces one problem. It tries leaders before replicas, and single shifts before swaps.
+ * Finds an action that reduces one problem of a goal. It tries leadership movements before replica movements, and single movements before swaps.
  *
- * Whether it finds an action depends only on the state of the model. That is why a second run proposes nothing. Which action it finds also depends on where
- * its last scan ended.
+ * Whether it finds an action depends only on the state of the model, which is why a second run on the result proposes nothing. Which action it finds also depends on where its previous scan ended.
  */
 import { getOrInsert, type Steps } from '@skarab/base';
 import type { BrokerGoal, BrokerProblem } from '../goals/goal.ts';
@@ -13,32 +12,32 @@ import type { Evenness } from './evenness.ts';
 import { Partners } from './partners.ts';
 import type { Scope } from './scope.ts';
 
-/** What an action must achieve, and what it must respect. */
+/** The problem that an action must reduce, and the constraints that it must respect. */
 export interface Task {
   readonly goal: BrokerGoal;
   readonly problem: BrokerProblem;
   /** The goals that must not get worse. */
   readonly guards: readonly BrokerGoal[];
   readonly scope: Scope;
-  /** The least improvement that is worth an action. */
+  /** The smallest reduction of the violation that justifies an action. */
   readonly minGain: number;
-  /** Whether all brokers are tried before the search gives up. */
+  /** Whether to try all brokers before giving up, as for a hard goal. Otherwise only the most promising ones are tried. */
   readonly isThorough: boolean;
 }
 
-/** A scan ends when it has this many acceptable actions to choose from, or has one and has tried `PATIENCE` candidates. */
+/** A scan ends when it has found this many acceptable actions, or has found at least one and has tried `MAX_TRIES` candidates. */
 const ENOUGH = 48;
 const PATIENCE = 1024;
 const FEW_PARTNERS = 3;
 const MANY_PARTNERS = 16;
 const SWAP_PARTNERS = 6;
-/** The rows of candidates that are tried with few partners. */
+/** How many replicas the first, quick scan tries, against only the few best partner brokers. */
 const FIRST_ROWS = 64;
 const SWAP_SAMPLE = 24;
 const HEAVIEST = 8;
-/** A prime, by which a scan jumps through a list, so that it sees replicas of many topics. */
+/** Scans step through a replica list by this prime, so that consecutive candidates come from different topics. */
 const STRIDE = 7919;
-/** The least gain in evenness that is worth a swap of leaders. */
+/** The smallest gain in overall balance that justifies a leadership swap in `findBalancingSwap`. */
 const SLACK_GAIN = 0.005;
 const CANDIDATES_PER_STEP = 2000;
 
@@ -64,7 +63,7 @@ export class Finder {
     this.#best = new Action(model);
   }
 
-  /** Returns the best action that it has seen, which is valid until the next call. */
+  /** Returns the best action found, or undefined. The returned object is overwritten by the next call. */
   *find(task: Task): Steps<Action | undefined> {
     this.#begin(task, task.goal);
     const { shifts, band } = task.goal;
@@ -86,10 +85,7 @@ export class Finder {
     return this.#found === 0 ? undefined : this.#best;
   }
 
-  /**
-   * Returns a swap of leaders that only brings the problem's broker nearer to the middles of its bands. At the edge of one band, a broker can give away no
-   * leader for the sake of another. The task's guards must be all goals, or the search might not end.
-   */
+  /** Finds a leadership swap that does not reduce the problem, but moves the brokers' other loads toward the middle of their bounds. That makes room: a broker at the edge of one goal's bounds cannot give up a leader for another goal. The task must protect all goals, or the search might not terminate. */
   *findSlack(task: Task): Steps<Action | undefined> {
     const change = (action: Action): number => -this.#evenness.gainOf(action);
     this.#begin({ ...task, minGain: SLACK_GAIN }, { change });
@@ -144,7 +140,7 @@ export class Finder {
     }
   }
 
-  /** Two brokers can swap leaders if each follows a partition that the other one leads. */
+  /** Tries leadership swaps. Two brokers can swap leadership if each is a follower of a partition that the other leads. */
   *#swapLeaders(): Steps<void> {
     const { firstReplica, partitionOf, leaderOf, brokerOf, replicasOn } = this.#model;
     const given = new Map<number, number[]>();
@@ -170,13 +166,13 @@ export class Finder {
     if (this.#isStepOver()) yield;
   }
 
-  /** Returns some replicas of a broker, among them those that take the most of the resource. */
+  /** Returns a sample of the broker's replicas that includes heavy users of the resource. */
   #sampleOn(broker: number, resource: Resource): readonly number[] {
     const model = this.#model;
     const replicas = model.replicasOn[broker]!;
     if (replicas.length <= SWAP_SAMPLE + HEAVIEST) return replicas;
     this.#work += replicas.length / 4;
-    // The list is cut into parts, and the heaviest of each is taken, which needs no sorting.
+    // Split the replicas into `HEAVIEST` interleaved groups and take the heaviest of each, which needs no sorting.
     const heaviest = replicas.slice(0, HEAVIEST);
     const weights = new Float64Array(HEAVIEST);
     for (let position = 0; position < replicas.length; position++) {
@@ -213,7 +209,7 @@ export class Finder {
   }
 }
 
-/** Consecutive positions visit every element once. */
+/** Returns the element for a scan position. Any `list.length` consecutive positions visit every element exactly once. */
 function pick(list: readonly number[], position: number): number {
   const { length } = list;
   return list[((position % length) * (length % STRIDE === 0 ? 1 : STRIDE)) % length]!;

@@ -1,4 +1,4 @@
-/** Selects the brokers with which a broker tries to solve its problem. The selection depends only on the state of the model. */
+/** Selects the partner brokers with which a problem's broker could exchange load. The selection depends only on the state of the model. */
 import type { BrokerGoal, BrokerProblem } from '../goals/goal.ts';
 import type { Model } from '../model/model.ts';
 import type { Evenness } from './evenness.ts';
@@ -7,7 +7,7 @@ import type { Scope } from './scope.ts';
 export class Partners {
   readonly #model: Model;
   readonly #evenness: Evenness;
-  /** The rank of each broker for the current problem. Lower is better. */
+  /** Each broker's sort key for the current problem. Lower is better. */
   readonly #keys: Float64Array;
   #eligible: number[] = [];
   #rack = 0;
@@ -18,12 +18,12 @@ export class Partners {
     this.#keys = new Float64Array(model.brokers.length);
   }
 
-  /** All brokers that could help with the problem that was ranked last. */
+  /** All brokers that could help with the problem most recently passed to `rank`. */
   get all(): readonly number[] {
     return this.#eligible;
   }
 
-  /** Ranks the brokers by how much they have to spare, or by how much room they have. */
+  /** Ranks the possible partners: the most loaded first if the problem is a shortage, and the least loaded first if it is a surplus. */
   rank({ band }: BrokerGoal, { broker, isShortage }: BrokerProblem, scope: Scope): void {
     const model = this.#model;
     this.#rack = model.brokers[broker]!.rack;
@@ -40,7 +40,7 @@ export class Partners {
     }
   }
 
-  /** Returns the best `count` brokers, and as many from the same rack, because the other racks often have a replica of each partition already. */
+  /** Returns the best `count` brokers in the problem broker's rack, and the best `count` in other racks. The own rack matters because the other racks often have a replica of each partition already. */
   best(count: number): readonly number[] {
     if (this.#eligible.length <= count * 2) return this.#eligible;
     const { brokers } = this.#model;

@@ -1,10 +1,10 @@
-/** What an operation lets the soft goals do. Hard goals may do anything that is legal. */
+/** Restricts which actions the soft goals may use in an operation. Hard goals may use any legal action. */
 import type { Action } from '../model/action.ts';
 import { Flag, type Model, NONE } from '../model/model.ts';
 
 export interface Scope {
   permits(action: Action): boolean;
-  /** Returns whether replicas may pass between the two brokers at all. */
+  /** Whether replicas may move between the two brokers at all. */
   connects(one: number, other: number): boolean;
 }
 
@@ -12,7 +12,7 @@ export const EVERYTHING: Scope = { permits: () => true, connects: () => true };
 
 export const ONLY_LEADERS: Scope = { permits: ({ shift }) => shift === 'leader', connects: () => false };
 
-/** Replicas move only to the new brokers, or back to where they are in the real cluster. */
+/** The scope of `add-brokers`: replicas may only move to the new brokers, or back to where they are in the real cluster. */
 export function ontoBrokers(model: Model, brokerIds: readonly number[]): Scope {
   const isNew = model.brokers.map(({ state }) => brokerIds.includes(state.id));
   const connects = (one: number, other: number): boolean => isNew[one]! || isNew[other]!;
@@ -25,7 +25,7 @@ export function ontoBrokers(model: Model, brokerIds: readonly number[]): Scope {
   };
 }
 
-/** Only the replicas that move anyway may go elsewhere, and only their partitions may change their leaders. That copies no further bytes. */
+/** A scope that copies no additional data: only replicas that are moving anyway may be redirected, and only their partitions may change leaders. */
 export function whatMovesAnyway(model: Model): Scope {
   const isMoving = (partition: number): boolean => {
     for (let replica = model.firstReplica[partition]!; replica < model.firstReplica[partition + 1]!; replica++)

@@ -1,8 +1,7 @@
 /**
- * Improves the goals in their order, and repeats that until nothing changes.
+ * The optimizer: improves the goals in priority order, and repeats until nothing changes.
  *
- * Every action lowers the violation of one goal, and raises that of no earlier goal. Or it raises none, and makes the cluster more even by a fixed amount. Violations are
- * integers, so the search ends.
+ * Every action either lowers one goal's violation without raising that of an earlier goal, or raises no violation and improves the overall balance by a minimum amount. Violations are non-negative integers, so the search terminates.
  */
 import type { Steps } from '@skarab/base';
 import type { BrokerGoal, BrokerProblem, DiskGoal, RankedGoal } from '../goals/goal.ts';
@@ -13,17 +12,17 @@ import { Evenness } from './evenness.ts';
 import { Finder } from './finder.ts';
 import { EVERYTHING, type Scope } from './scope.ts';
 
-/** What a search works on. */
+/** The goals of one search, and the movements that it may use. */
 export interface Agenda {
-  /** The goals in their order, hard goals first. */
+  /** The goals in priority order, hard goals first. */
   readonly goals: readonly RankedGoal[];
-  /** Returns whether the search improves a goal. The other goals only keep later ones from harming them. */
+  /** Whether the search tries to improve a goal. A goal that is not optimized is still protected from being made worse by later goals. */
   readonly isPursued: (goal: RankedGoal) => boolean;
   readonly scope: Scope;
 }
 
 const PLACES_PER_STEP = 64;
-/** A soft goal is not worth an action that gains less than this share of an average replica, unless the action solves the problem. */
+/** For a soft goal, an action must gain at least this fraction of an average replica's load, unless it fully solves the problem. */
 const WORTHWHILE = 0.25;
 
 const isOfBrokers = (ranked: RankedGoal): ranked is RankedGoal<BrokerGoal> => ranked.goal.level === 'brokers';
@@ -56,7 +55,7 @@ function* improve(
   const { name, goal, isHard } = ranked;
   const rank = all.indexOf(ranked);
   const earlier = all.slice(0, rank).map((other) => other.goal);
-  // A hard goal spares the later hard goals if it can. If it cannot, they get the chance to make room afterwards.
+  // First try not to harm the later hard goals either. If that is impossible, they get their own turn to repair the harm.
   const laterHard = all.slice(rank + 1).flatMap((other) => (other.isHard ? [other.goal] : []));
   const attempts = laterHard.length === 0 ? [earlier] : [[...earlier, ...laterHard], earlier];
   const scope = isHard ? EVERYTHING : softScope;
