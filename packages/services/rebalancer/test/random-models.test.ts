@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Random, seededRandom } from '@skarab/base';
 import { seeds } from '../../../../tests/harness/seeds.ts';
-import { type ClusterSnapshot, roomOn } from '../src/core/cluster/snapshot.ts';
+import { type ClusterSnapshot, freeBytesOn } from '../src/core/cluster/snapshot.ts';
 import type { Proposal } from '../src/core/proposal/proposal.ts';
 import type { Operation } from '../src/core/proposal/request.ts';
 import { RebalanceError } from '../src/core/rebalance-error.ts';
@@ -54,25 +54,27 @@ function checkHardGoals({ brokers, topics }: ClusterSnapshot, leaving: readonly 
   for (const { id, disks } of brokers) {
     const count = partitions.filter(({ replicas }) => replicas.includes(id)).length;
     assert.ok(count <= (leaving.includes(id) ? 0 : maxReplicas), `broker ${id} has ${count} replicas`);
-    for (const disk of disks) assert.ok(roomOn(disk, 0.8) >= 0, `${disk.path} of broker ${id} is too full`);
+    for (const disk of disks) assert.ok(freeBytesOn(disk, 0.8) >= 0, `${disk.path} of broker ${id} is too full`);
   }
 }
 
 /** A copy takes its room before the old replica is deleted. */
 function checkEveryStep({ brokers }: ClusterSnapshot, { moves }: Proposal): void {
-  const rooms = new Map(brokers.flatMap(({ id, disks }) => disks.map((disk) => [id + disk.path, roomOn(disk, 0.8)])));
+  const freeBytes = new Map(
+    brokers.flatMap(({ id, disks }) => disks.map((disk) => [id + disk.path, freeBytesOn(disk, 0.8)])),
+  );
   for (const { copies, drops, size, reasons } of moves) {
     assert.ok(reasons.length > 0);
     for (const { brokerId, path } of copies) {
-      rooms.set(brokerId + path, rooms.get(brokerId + path)! - size);
-      assert.ok(rooms.get(brokerId + path)! >= 0);
+      freeBytes.set(brokerId + path, freeBytes.get(brokerId + path)! - size);
+      assert.ok(freeBytes.get(brokerId + path)! >= 0);
     }
-    for (const { brokerId, path } of drops) rooms.set(brokerId + path, rooms.get(brokerId + path)! + size);
+    for (const { brokerId, path } of drops) freeBytes.set(brokerId + path, freeBytes.get(brokerId + path)! + size);
   }
 }
 
 test('on random clusters, hard goals hold, every step fits on its disk, and a second run proposes nothing', (t) => {
-  let refused = 0;
+  let rejected = 0;
   for (const seed of SEEDS) {
     const { snapshot, operation, settings } = scenario(seededRandom(seed));
     try {
@@ -89,11 +91,11 @@ test('on random clusters, hard goals hold, every step fits on its disk, and a se
     } catch (error) {
       if (!(error instanceof RebalanceError)) throw new Error(`seed ${seed}: ${operation.kind}`, { cause: error });
       assert.equal(error.code, 'IMPOSSIBLE');
-      refused++;
+      rejected++;
     }
   }
-  t.diagnostic(`${refused} of ${SEEDS.length} requests were refused`);
-  assert.ok(refused < SEEDS.length / 4, `${refused} requests were refused`);
+  t.diagnostic(`${rejected} of ${SEEDS.length} requests were refused`);
+  assert.ok(rejected < SEEDS.length / 4, `${rejected} requests were refused`);
 });
 
 test('adding and removing brokers copies at most 1.2 times the bytes that it must', () => {

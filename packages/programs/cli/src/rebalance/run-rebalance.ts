@@ -17,7 +17,7 @@ import {
   type RebalanceRequest,
   Rebalancer,
   type RunningExecution,
-  statusText,
+  formatStatus,
 } from '@skarab/rebalancer/engine';
 import { type Control, parseOverrides, type Values } from './rebalance-options.ts';
 
@@ -131,7 +131,7 @@ async function follow(
   while (!ended.signal.aborted) {
     const status = running.status();
     const { bytes, copiedBytes, moves, done } = status.progress;
-    if (!hasEnded(status)) progress.show(statusText(status), bytes === 0 ? done / moves : copiedBytes / bytes);
+    if (!hasEnded(status)) progress.show(formatStatus(status), bytes === 0 ? done / moves : copiedBytes / bytes);
     await sleep(systemClock, REDRAW_MS, ended.signal);
   }
   progress.clear();
@@ -144,7 +144,7 @@ async function follow(
 }
 
 const statusLines = (status: ExecutionStatus): string[] => [
-  statusText(status),
+  formatStatus(status),
   ...status.notes.map((note) => `! ${note}`),
 ];
 

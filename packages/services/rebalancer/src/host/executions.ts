@@ -1,7 +1,7 @@
 /** Starts, resumes and stops executions. A cluster has at most one execution at a time, no matter how many rebalancers run. */
 import { ConcurrencyLimit, StateError } from '@skarab/base';
 import { OnDemand } from '@skarab/service';
-import type { ExecutionLimits } from '../core/execution/capacity.ts';
+import type { ExecutionLimits } from '../core/execution/move-admission.ts';
 import { Execution } from '../core/execution/execution.ts';
 import { type ExecutionStatus, hasEnded, type Origin } from '../core/execution/status.ts';
 import type { Proposal } from '../core/proposal/proposal.ts';
@@ -15,10 +15,10 @@ import {
   loadProposal,
   requestStop,
   saveStart,
-} from './journal.ts';
+} from './execution-records.ts';
 import { busy, Lease, seemsAbandoned } from './lease.ts';
 import { readTopics } from './read-topics.ts';
-import { checkRights, explained } from './rights.ts';
+import { checkAcls, explainMissingAcls } from './acls.ts';
 import { StateStore } from './state-store.ts';
 import { createStateTopic } from './state-topic.ts';
 import { hasThrottlesToRestore, Throttles } from './throttles.ts';
@@ -59,15 +59,15 @@ export class Executions {
    */
   start(proposal: Proposal, id: string, origin: Origin, limits: ExecutionLimits): Promise<RunningExecution> {
     return this.#run(async () => {
-      await checkRights(this.#context, proposal.moves);
+      await checkAcls(this.#context, proposal.moves);
       const store = (await this.#open()) ?? (await this.#create(proposal));
-      const refuseIfOpen = (): void => {
+      const throwIfRunning = (): void => {
         if (latestExecution(store)?.status.state === 'running')
           throw new RebalanceError('BUSY', 'Another execution has not ended. Wait for its end, resume it, or stop it');
       };
-      refuseIfOpen();
+      throwIfRunning();
       return this.#underLease(store, async (lease) => {
-        refuseIfOpen();
+        throwIfRunning();
         const { progress } = new Execution(proposal.moves, limits, 0);
         const { operation, totals } = proposal;
         const startedMs = this.#context.clock.nowMs();
@@ -84,7 +84,7 @@ export class Executions {
         const record = await saveStart(lease, proposal, { ...status, state: 'running' }, limits);
         return new Executor(this.#context, lease, record, proposal);
       });
-    }).catch(explained(this.#limits.stateTopic)) as Promise<RunningExecution>;
+    }).catch(explainMissingAcls(this.#limits.stateTopic)) as Promise<RunningExecution>;
   }
 
   /**
@@ -130,7 +130,7 @@ export class Executions {
   }
 
   /** Loads an execution's proposal from the state topic, without its moves if `hasMoves` is false. Errors: StateError if a later execution has replaced it. */
-  async proposalOf(record: ExecutionRecord, hasMoves = true): Promise<Proposal> {
+  async loadProposal(record: ExecutionRecord, hasMoves = true): Promise<Proposal> {
     return loadProposal(await this.#store.get(), record, this.#context.clock, hasMoves);
   }
 

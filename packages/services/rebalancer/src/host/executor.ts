@@ -8,7 +8,7 @@
  * Retriable errors are retried for up to `execution.stall.timeout.ms`. After the first non-retriable error, the executor cancels the moves in flight, and the execution ends as `failed`.
  */
 import { getOrInsert, KafkaError, sleep } from '@skarab/base';
-import { countText } from '../core/amounts.ts';
+import { formatCount } from '../core/format.ts';
 import { deriveBrokerRates } from '../core/cluster/rates.ts';
 import type { ClusterSnapshot } from '../core/cluster/snapshot.ts';
 import { Execution, type Progress } from '../core/execution/execution.ts';
@@ -16,7 +16,7 @@ import { type ExecutionStatus, timeLeftMs } from '../core/execution/status.ts';
 import { ThrottleRate } from '../core/execution/throttle.ts';
 import type { Move, Proposal } from '../core/proposal/proposal.ts';
 import { finishInSlices, type HostContext } from './context.ts';
-import { type ExecutionRecord, isStopRequested, saveEnd } from './journal.ts';
+import { type ExecutionRecord, isStopRequested, saveEnd } from './execution-records.ts';
 import type { Lease } from './lease.ts';
 import { readCluster, type Selection } from './read-cluster.ts';
 import { sendStep } from './send-step.ts';
@@ -37,7 +37,7 @@ export class Executor {
   readonly #throttles: Throttles;
   readonly #rate: ThrottleRate;
   /** The messages of the errors that have aborted the execution. */
-  readonly #faults: string[] = [];
+  readonly #errors: string[] = [];
   #previous: ClusterSnapshot | undefined;
   #start: { readonly progress: Progress; readonly atMs: number } | undefined;
 
@@ -63,9 +63,9 @@ export class Executor {
     for (let pauseMs = SHORTEST_PAUSE_MS; !execution.isOver; ) {
       const before = JSON.stringify({ ...execution.progress, copiedBytes: 0 });
       await this.#retrying(() => this.#step(signal), signal).catch((error: unknown) => {
-        if (!(error instanceof KafkaError) || error.retriable || this.#lease.isLost || this.#faults.length > 0)
+        if (!(error instanceof KafkaError) || error.retriable || this.#lease.isLost || this.#errors.length > 0)
           throw error;
-        this.#faults.push(`The execution was given up: ${error.message}`);
+        this.#errors.push(`The execution was given up: ${error.message}`);
         execution.stop();
       });
       const isQuiet = before === JSON.stringify({ ...execution.progress, copiedBytes: 0 });
@@ -87,7 +87,7 @@ export class Executor {
     const step = await finishInSlices(execution.step(moves, snapshot, nowMs), context.clock, signal);
     this.#rate.follow(snapshot.brokers, step.copying, nowMs);
     // Skip the throttles after a fatal error. Setting them may be what failed, and the moves must still be cancelled.
-    if (this.#faults.length === 0) await this.#throttles.apply(step, this.#rate.value, snapshot.brokers);
+    if (this.#errors.length === 0) await this.#throttles.apply(step, this.#rate.value, snapshot.brokers);
     signal.throwIfAborted();
     await sendStep(context, this.#lease, execution, step);
     const { progress, notes } = execution;
@@ -105,17 +105,17 @@ export class Executor {
   /** Walk: rebalance 7 — restores the throttles, checks that removed brokers and disks are empty, and stores the final status. */
   async #finish(signal: AbortSignal): Promise<ExecutionStatus> {
     const { progress, notes } = this.#execution;
-    const faults = [...this.#faults, ...(await this.#throttles.restore())];
+    const errors = [...this.#errors, ...(await this.#throttles.restore())];
     const isWhole = progress.failed + progress.cancelled === 0;
-    if (isWhole) faults.push(...(await this.#leftovers(signal)));
-    const state = progress.failed + faults.length > 0 ? 'failed' : isWhole ? 'succeeded' : 'stopped';
+    if (isWhole) errors.push(...(await this.#findRemainingReplicas(signal)));
+    const state = progress.failed + errors.length > 0 ? 'failed' : isWhole ? 'succeeded' : 'stopped';
     const status: ExecutionStatus = {
       ...this.status,
       state,
       progress: { ...progress, inFlight: 0 },
       throttle: 0,
       leftMs: 0,
-      notes: [...faults, ...notes],
+      notes: [...errors, ...notes],
     };
     await saveEnd(this.#lease, { ...this.#record, status });
     this.status = status;
@@ -123,7 +123,7 @@ export class Executor {
   }
 
   /** Returns a sentence for each removed broker or disk that still has replicas, as happens if partitions were created on it during the execution. */
-  async #leftovers(signal: AbortSignal): Promise<string[]> {
+  async #findRemainingReplicas(signal: AbortSignal): Promise<string[]> {
     const { emptied } = this.#proposal;
     for (let check = 1; emptied.length > 0; check++) {
       const snapshot = await readCluster(this.#context);
@@ -132,7 +132,7 @@ export class Executor {
         const place = path === undefined ? `Broker ${brokerId}` : `The disk ${path} of broker ${brokerId}`;
         return count === 0
           ? []
-          : `${place} still has ${countText(count, 'replica')}. Repeat the request to move them too.`;
+          : `${place} still has ${formatCount(count, 'replica')}. Repeat the request to move them too.`;
       });
       if (sentences.length === 0 || check === EMPTY_CHECKS) return sentences;
       await sleep(this.#context.clock, SHORTEST_PAUSE_MS * 2 ** check, signal);

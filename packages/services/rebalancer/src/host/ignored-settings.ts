@@ -3,11 +3,11 @@ import { PropertyCatalogue } from '@skarab/service';
 import { engineSettings } from './rebalancer.ts';
 
 /** These properties are exempt: a library has no web server to restrict, takes its Kafka client from the caller, and never estimates capacity. */
-const OF_OTHERS = /^(client|webserver)\.|\.capacity\.estimation$/;
+const EXEMPT_PROPERTIES = /^(client|webserver)\.|\.capacity\.estimation$/;
 
 /** @throws ConfigError if a property is meant to limit what the rebalancer does, but has no effect. */
 export function checkIgnoredSettings(properties: ReadonlyMap<string, string>): void {
-  const isPassedOn = (name: string): boolean => OF_OTHERS.test(name);
+  const isPassedOn = (name: string): boolean => EXEMPT_PROPERTIES.test(name);
   const catalogue = new PropertyCatalogue({ variablePrefix: 'REBALANCER_', tables: [engineSettings], isPassedOn });
   for (const name of catalogue.ignoredIn(properties)) catalogue.checkIgnored(name, properties.get(name)!);
 }

@@ -20,17 +20,17 @@ import type { ClusterSnapshot } from '../core/cluster/snapshot.ts';
 import type { Origin } from '../core/execution/status.ts';
 import { executionSettings } from '../core/execution-settings.ts';
 import { goalSettings } from '../core/goal-settings.ts';
-import { goalNamed, type TopicMatcher } from '../core/goals/catalogue.ts';
+import { resolveGoalName, type TopicMatcher } from '../core/goals/catalogue.ts';
 import type { Proposal } from '../core/proposal/proposal.ts';
-import { type Inputs, propose } from '../core/proposal/propose.ts';
+import { type ProposalInputs, propose } from '../core/proposal/propose.ts';
 import type { RebalanceRequest } from '../core/proposal/request.ts';
 import { invalidRequest, RebalanceError } from '../core/rebalance-error.ts';
-import { wholeName } from '../core/setting-types.ts';
+import { compilePattern } from '../core/setting-types.ts';
 import { finishInSlices, type HostContext } from './context.ts';
 import { Executions, type RunningExecution } from './executions.ts';
 import { loadSettings } from './load-settings.ts';
 import { readCluster } from './read-cluster.ts';
-import { explained } from './rights.ts';
+import { explainMissingAcls } from './acls.ts';
 
 /** All settings of the rebalancer library, which leaves out those of the REST service and of anomaly detection. */
 export const engineSettings = { ...goalSettings, ...executionSettings, ...loadSettings };
@@ -87,7 +87,7 @@ export class Rebalancer implements AsyncDisposable {
     random = systemRandom,
   }: RebalancerOptions) {
     this.settings = resolveSettings(engineSettings, settings);
-    for (const name of [...this.settings.hardGoals, ...this.settings.defaultGoals]) goalNamed(name);
+    for (const name of [...this.settings.hardGoals, ...this.settings.defaultGoals]) resolveGoalName(name);
     const { cluster, close } = kafka.open({ requestTimeoutMs: REQUEST_TIMEOUT_MS }, false);
     const access = new AdminCluster({ cluster, timeoutMs: CALL_TIMEOUT_MS });
     const { signal } = this.#closed;
@@ -125,7 +125,7 @@ export class Rebalancer implements AsyncDisposable {
         this.#latest = snapshot;
         return snapshot;
       }, signal)
-      .catch(explained());
+      .catch(explainMissingAcls());
   }
 
   /** Reads the cluster, and passes it to `use`. One such call runs at a time, because the model of a large cluster takes much memory. */
@@ -138,13 +138,16 @@ export class Rebalancer implements AsyncDisposable {
   /** Reads the cluster and computes a proposal, without changing anything. `settings` should be those of the later execution, because the time estimate depends on them. Errors: RebalanceError; KafkaError. */
   propose(request: RebalanceRequest, settings: OptionsOf<typeof executionSettings> = {}): Promise<Proposal> {
     return this.withSample((snapshot) => {
-      const inputs = { ...this.inputsOf(snapshot, request), settings: { ...this.settings, ...this.#limits(settings) } };
+      const inputs = {
+        ...this.buildInputs(snapshot, request),
+        settings: { ...this.settings, ...this.#limits(settings) },
+      };
       return finishInSlices(propose(inputs), this.#context.clock, this.#closed.signal);
     });
   }
 
   /** Combines a snapshot and a request with the settings, as the input for `propose` or for anomaly detection. */
-  inputsOf(snapshot: ClusterSnapshot, request: RebalanceRequest): Inputs {
+  buildInputs(snapshot: ClusterSnapshot, request: RebalanceRequest): ProposalInputs {
     return { snapshot, request, settings: this.settings, matching: topicMatcher(snapshot) };
   }
 
@@ -152,7 +155,7 @@ export class Rebalancer implements AsyncDisposable {
   async proposeUndo(): Promise<Proposal> {
     const record = await this.executions.latest();
     if (record === undefined) throw invalidRequest('There has been no execution to undo');
-    const { moves } = await this.executions.proposalOf(record);
+    const { moves } = await this.executions.loadProposal(record);
     return this.propose({ operation: { kind: 'undo', moves } });
   }
 
@@ -188,7 +191,7 @@ export class Rebalancer implements AsyncDisposable {
 export function topicMatcher({ topics }: ClusterSnapshot): TopicMatcher {
   return (pattern) => {
     if (pattern === '') return new Set();
-    const expression = wholeName(pattern);
+    const expression = compilePattern(pattern);
     if (expression === undefined) throw invalidRequest(`${pattern} is not a regular expression`);
     const names = matchingNames(expression, topics);
     if (names === undefined) throw invalidRequest(`The regular expression ${pattern} takes too long`);

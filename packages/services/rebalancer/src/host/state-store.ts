@@ -38,7 +38,7 @@ export class StateStore {
   /** All record keys in the topic, including those of ignored records. */
   readonly #keys = new Set<string>();
   /** The offset of the latest valid record for each of this writer's keys. */
-  readonly #counted = new Map<string, number>();
+  readonly #validOffsets = new Map<string, number>();
   readonly #writes = new ConcurrencyLimit(1);
 
   /** Opens the store, and reads its topic to the end. Errors: KafkaError. */
@@ -91,14 +91,14 @@ export class StateStore {
         check();
         await this.#log.append(0, key, JSON.stringify({ at, value }));
         await this.refresh();
-        if (this.#counted.get(key) === at) return;
+        if (this.#validOffsets.get(key) === at) return;
       }
       throw this.#unavailable('is being written by others all the time');
     });
   }
 
   /** Writes tombstones for superseded and ignored records, and for the names that `isObsolete` selects. Only the lease holder may call it. Errors: KafkaError. */
-  sweep(isObsolete: (name: string) => boolean): Promise<void> {
+  deleteObsolete(isObsolete: (name: string) => boolean): Promise<void> {
     return this.#writes.run(async () => {
       const garbage = [...this.#keys].filter(
         (key) => isObsolete(nameIn(key)) || this.#entries.get(nameIn(key))?.key !== key,
@@ -116,7 +116,7 @@ export class StateStore {
     const name = nameIn(key);
     if (value === null) {
       this.#keys.delete(key);
-      this.#counted.delete(key);
+      this.#validOffsets.delete(key);
       // A tombstone removes the value only for a proposal part, whose name has a slash. Any other key may have been written again after the sweep selected it.
       if (name.includes('/') && this.#entries.get(name)?.key === key) this.#entries.delete(name);
       return;
@@ -124,7 +124,7 @@ export class StateStore {
     this.#keys.add(key);
     if (!value.startsWith(`{"at":${offset},`)) return;
     this.#entries.set(name, { key, offset, json: value });
-    if (key.endsWith(this.writer)) this.#counted.set(key, offset);
+    if (key.endsWith(this.writer)) this.#validOffsets.set(key, offset);
   }
 
   #unavailable(what: string): KafkaError {

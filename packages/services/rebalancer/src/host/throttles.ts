@@ -10,7 +10,7 @@
 import { KafkaError } from '@skarab/base';
 import { alterConfigs, describeConfigs, resourceName } from '@skarab/client/admin';
 import type { BrokerState } from '../core/cluster/snapshot.ts';
-import type { Step } from '../core/execution/execution.ts';
+import type { ExecutionStep } from '../core/execution/execution.ts';
 import {
   DISK_RATE,
   FOLLOWER_REPLICAS,
@@ -81,7 +81,7 @@ export class Throttles {
    * Walk: rebalance 5 — stores the original throttles, and then sets a rate that adapts to the brokers' latency.
    * Errors: KafkaError.
    */
-  async apply(step: Step, rate: number, brokers: readonly BrokerState[]): Promise<void> {
+  async apply(step: ExecutionStep, rate: number, brokers: readonly BrokerState[]): Promise<void> {
     if (step.copying.length === 0 && !step.hasDiskMoves && this.#changed.size === 0) return;
     const lists = throttledReplicas(step);
     const topics = [...lists].map(([name, { topicId }]): Resource => ({ type: 'TOPIC', name, topicId }));

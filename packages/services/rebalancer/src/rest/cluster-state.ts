@@ -8,7 +8,7 @@ type Counts = Record<number, number>;
 type Lists = Record<string, (readonly [TopicState, PartitionState])[]>;
 
 /** The per-broker counts cover all topics, but only the partitions of the `listed` topics are listed. */
-export function* clusterStateOf(
+export function* buildClusterStateResponse(
   snapshot: ClusterSnapshot,
   listed: ReadonlySet<string>,
   isVerbose: boolean,

@@ -1,8 +1,8 @@
 /** Builds the `AnomalyDetectorState` section of the `state` endpoint's response. */
 import { keyOf } from '../core/anomalies/anomalies.ts';
 import type { AnomalyKind } from '../core/anomalies/find-anomalies.ts';
-import { goalNamed } from '../core/goals/catalogue.ts';
-import { balancednessOf } from './proposal-json.ts';
+import { resolveGoalName } from '../core/goals/catalogue.ts';
+import { balancednessScore } from './proposal-json.ts';
 import type { RestContext } from './rest-context.ts';
 
 /** Maps each kind of anomaly to Cruise Control's anomaly type, and to the response field that lists it. */
@@ -24,7 +24,7 @@ export function detectorState(rest: RestContext): object {
   ];
   const lists = Object.fromEntries(KINDS.map((kind): [string, object[]] => [TYPES[kind][1], []]));
   for (const { finding, sinceMs, healing } of anomalies.reported) {
-    const waiting = anomalies.mayHeal(finding.kind) && finding.remedy !== undefined ? 'CHECK_WITH_DELAY' : 'IGNORED';
+    const waiting = anomalies.mayHeal(finding.kind) && finding.fix !== undefined ? 'CHECK_WITH_DELAY' : 'IGNORED';
     lists[TYPES[finding.kind][1]]!.push({
       anomalyId: keyOf(finding),
       description: finding.text,
@@ -51,10 +51,10 @@ function byType(read: (kinds: readonly AnomalyKind[]) => number): Record<string,
 }
 
 function scoreOf({ monitor, rebalancer: { settings } }: RestContext): number {
-  const hard = settings.hardGoals.map(goalNamed);
+  const hard = settings.hardGoals.map(resolveGoalName);
   const violated = new Set(monitor.anomalies.reported.map(({ finding }) => keyOf(finding)));
-  const names = [...new Set([...hard, ...settings.defaultGoals.map(goalNamed)])];
-  return balancednessOf(
+  const names = [...new Set([...hard, ...settings.defaultGoals.map(resolveGoalName)])];
+  return balancednessScore(
     names.map((name) => ({ isHard: hard.includes(name), isMet: !violated.has(`violated-goal/${name}`) })),
   );
 }

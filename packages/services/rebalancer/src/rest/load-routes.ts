@@ -3,14 +3,14 @@ import type { Steps } from '@skarab/base';
 import { HttpError } from '@skarab/http';
 import { ANY_OBJECT, asIs, type DeclaredRoute, type QueryOf } from '@skarab/http/api';
 import { type ClusterSnapshot, NO_TRAFFIC } from '../core/cluster/snapshot.ts';
-import { AS_IT_IS, buildModel } from '../core/model/build-model.ts';
-import type { Model } from '../core/model/model.ts';
+import { NO_RESTRICTIONS, buildModel } from '../core/model/build-model.ts';
+import type { ClusterModel } from '../core/model/model.ts';
 import { Resource, WHOLE_CPU } from '../core/model/resources.ts';
 import { brokerLines } from '../core/proposal/proposal-text.ts';
-import { loadOf, reportOf } from '../core/proposal/reports.ts';
+import { loadOf, buildBrokerReport } from '../core/proposal/reports.ts';
 import { finishInSlices } from '../host/context.ts';
 import { topicMatcher } from '../host/rebalancer.ts';
-import { clusterStateOf } from './cluster-state.ts';
+import { buildClusterStateResponse } from './cluster-state.ts';
 import { COMMON, count, flag, ids, onlyIf, SAMPLING, text } from './parameters.ts';
 import { KIB, loadJson, MIB } from './proposal-json.ts';
 import { linesResponse, listResponse, respond } from './responses.ts';
@@ -53,16 +53,16 @@ const SORTED_BY = new Map<string, Resource>([
 
 export function loadRoutes({ route, rebalancer, context }: RestContext): DeclaredRoute[] {
   const inSlices = <Result>(work: Steps<Result>) => finishInSlices(work, context.clock);
-  const withModel = <Result>(use: (model: Model, snapshot: ClusterSnapshot) => Steps<Result>): Promise<Result> =>
+  const withModel = <Result>(use: (model: ClusterModel, snapshot: ClusterSnapshot) => Steps<Result>): Promise<Result> =>
     rebalancer.withSample(async (snapshot) =>
-      inSlices(use(await inSlices(buildModel(snapshot, AS_IT_IS, rebalancer.settings)), snapshot)),
+      inSlices(use(await inSlices(buildModel(snapshot, NO_RESTRICTIONS, rebalancer.settings)), snapshot)),
     );
   return [
     route('GET /load', 'Describes the load of the brokers', { query: LOAD, returns: ANY_OBJECT }, (_, { query }) =>
       withModel(function* (model) {
         const reports = model.brokers
           .slice(0, -1)
-          .map((one) => reportOf(one, loadOf(model, one.index), loadOf(model, one.index)));
+          .map((one) => buildBrokerReport(one, loadOf(model, one.index), loadOf(model, one.index)));
         if (!query.json) return asIs(linesResponse(brokerLines(reports)));
         const { hosts, brokers } = loadJson(reports, 'before', rebalancer.settings);
         for (const [index, broker] of brokers.entries()) {
@@ -86,13 +86,13 @@ export function loadRoutes({ route, rebalancer, context }: RestContext): Declare
       (_, { query }) =>
         rebalancer.withSample(async (snapshot) => {
           const topics = topicMatcher(snapshot)(query.topic ?? '.*');
-          return asIs(await inSlices(clusterStateOf(snapshot, topics, query.verbose === true)));
+          return asIs(await inSlices(buildClusterStateResponse(snapshot, topics, query.verbose === true)));
         }),
     ),
   ];
 }
 
-function diskStates(model: Model, broker: number): object {
+function diskStates(model: ClusterModel, broker: number): object {
   const entries = model.brokers[broker]!.disks.map(({ index, state, load }) => {
     const replicas = model.replicasOn[broker]!.filter((replica) => model.diskOf[replica] === index);
     const share = state.totalBytes === 0 ? 0 : load / state.totalBytes;
@@ -109,7 +109,7 @@ function diskStates(model: Model, broker: number): object {
 
 /** Returns the rows of `partition_load`, highest load first. Errors: HttpError; RebalanceError. */
 function* partitionLoads(
-  model: Model,
+  model: ClusterModel,
   snapshot: ClusterSnapshot,
   query: QueryOf<typeof PARTITIONS>,
 ): Steps<Iterable<object>> {

@@ -40,10 +40,10 @@ export function optimizationJson(proposal: Proposal, settings: GoalSettings) {
 }
 
 const scoreOf = (goals: readonly GoalReport[], when: 'before' | 'after'): number =>
-  balancednessOf(goals.map((goal) => ({ isHard: goal.isHard, isMet: goal[when].problems === 0 })));
+  balancednessScore(goals.map((goal) => ({ isHard: goal.isHard, isMet: goal[when].problems === 0 })));
 
 /** Returns Cruise Control's balancedness score: the weighted percentage of goals that are met. Each goal weighs 1.1 times as much as the next, and a hard goal gets a further factor of 1.5. */
-export function balancednessOf(goals: readonly { readonly isHard: boolean; readonly isMet: boolean }[]): number {
+export function balancednessScore(goals: readonly { readonly isHard: boolean; readonly isMet: boolean }[]): number {
   const weights = goals.map(({ isHard }, rank) => 1.1 ** -rank * (isHard ? 1.5 : 1));
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   const missed = weights.reduce((sum, weight, rank) => sum + (goals[rank]!.isMet ? 0 : weight), 0);

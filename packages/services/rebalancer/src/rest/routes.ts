@@ -24,8 +24,8 @@ function lowerNames(query: URLSearchParams): void {
   }
 }
 
-export function restRoutes(parts: Omit<RestContext, 'tasks' | 'route'>): Route[] {
-  const { clock, healthRoutes } = parts.context;
+export function restRoutes(dependencies: Omit<RestContext, 'tasks' | 'route'>): Route[] {
+  const { clock, healthRoutes } = dependencies.context;
   const route = routesIn<HttpRequest>({
     prefix: '/kafkacruisecontrol',
     clock,
@@ -38,7 +38,7 @@ export function restRoutes(parts: Omit<RestContext, 'tasks' | 'route'>): Route[]
       });
     },
   });
-  const rest = { ...parts, route, tasks: new UserTasks(clock, parts.settings.maxActiveTasks) };
+  const rest = { ...dependencies, route, tasks: new UserTasks(clock, dependencies.settings.maxActiveTasks) };
   const routes = [...operationRoutes(rest), ...stateRoutes(rest), ...loadRoutes(rest)];
   return [...routes, openApiRoute(INFO, [...routes, ...healthRoutes])];
 }

@@ -26,7 +26,7 @@ export async function runTask(
   const { rebalancer, tasks, settings, context } = rest;
   if (query.dryrun === false) checkAdmin(rest, request);
   const operation = await operationOf();
-  const priorities = prioritiesOf(query);
+  const priorities = parsePriorities(query);
   const given = request.headers[TASK_HEADER];
   const asked = {
     id: typeof given === 'string' && given !== '' ? given : undefined,
@@ -50,7 +50,7 @@ export async function runTask(
   const task = known ?? tasks.start(asked, id, () => work().catch((error: unknown) => logBug(rest, error)));
   await withDeadline(context.clock, settings.maxBlockMs, task.settled, () => {});
   task.isDelivered = task.outcome !== undefined;
-  return withHeaders(responseOf(rest, task, query), { [TASK_HEADER]: task.id });
+  return withHeaders(buildResponse(rest, task, query), { [TASK_HEADER]: task.id });
 }
 
 function logBug({ context }: RestContext, error: unknown): never {
@@ -79,7 +79,7 @@ async function proposeAndExecute(
   const proposal =
     operation === 'undo'
       ? await rebalancer.proposeUndo()
-      : await rebalancer.propose({ ...(await requestOf(rest, query)), operation, priorities }, settings);
+      : await rebalancer.propose({ ...(await buildRequest(rest, query)), operation, priorities }, settings);
   if (query.dryrun === false && proposal.moves.length > 0) {
     const origin = { client, url: url.slice(0, 2000), reason: query.reason?.slice(0, 1000) ?? 'No reason provided' };
     monitor.follow(await rebalancer.execute(proposal, { id, origin, settings }));
@@ -111,7 +111,7 @@ async function whileStopping({ rebalancer, context: { clock } }: RestContext): P
   }
 }
 
-async function requestOf(
+async function buildRequest(
   { rebalancer }: RestContext,
   query: ExecutionQuery,
 ): Promise<Omit<RebalanceRequest, 'operation'>> {
@@ -128,7 +128,7 @@ async function requestOf(
   };
 }
 
-function prioritiesOf({ replica_movement_strategies: names = [] }: ExecutionQuery): Priority[] {
+function parsePriorities({ replica_movement_strategies: names = [] }: ExecutionQuery): Priority[] {
   return names.flatMap((name) => {
     const simple = name.slice(name.lastIndexOf('.') + 1);
     if (Object.hasOwn(STRATEGIES, simple)) return STRATEGIES[simple]!;
@@ -139,7 +139,7 @@ function prioritiesOf({ replica_movement_strategies: names = [] }: ExecutionQuer
   });
 }
 
-function responseOf({ rebalancer, context }: RestContext, task: UserTask, query: ExecutionQuery): HttpResponse {
+function buildResponse({ rebalancer, context }: RestContext, task: UserTask, query: ExecutionQuery): HttpResponse {
   const { outcome, url, startMs } = task;
   if (outcome === undefined) {
     const description = 'Reading the cluster and computing the proposal';

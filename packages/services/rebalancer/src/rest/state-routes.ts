@@ -1,9 +1,9 @@
 /** The endpoints that describe the rebalancer itself: its state and its tasks. */
 import { HttpError } from '@skarab/http';
 import { ANY_OBJECT, asIs, type DeclaredRoute } from '@skarab/http/api';
-import { type ExecutionStatus, hasEnded, statusText } from '../core/execution/status.ts';
+import { type ExecutionStatus, hasEnded, formatStatus } from '../core/execution/status.ts';
 import { GOALS } from '../core/goals/catalogue.ts';
-import type { ExecutionRecord } from '../host/journal.ts';
+import type { ExecutionRecord } from '../host/execution-records.ts';
 import { detectorState } from './detector-state.ts';
 import { COMMON, count, flag, words } from './parameters.ts';
 import { MIB, optimizationJson } from './proposal-json.ts';
@@ -167,11 +167,11 @@ function listedExecution(
   const { id, origin, startedMs, state, notes } = status;
   const hasFailed = state === 'failed' || state === 'stopped';
   const response = async (): Promise<object> => {
-    if (hasFailed) return errorBody([statusText(status), ...notes].join(' '));
+    if (hasFailed) return errorBody([formatStatus(status), ...notes].join(' '));
     const known = tasks.all.find((task) => task.id === id)?.outcome;
     if (known !== undefined && !(known instanceof Error)) return optimizationJson(known, rebalancer.settings);
     if (id !== latest.status.id) return { summary: {}, loadAfterOptimization: { hosts: [], brokers: [] } };
-    return optimizationJson(await rebalancer.executions.proposalOf(latest, false), rebalancer.settings);
+    return optimizationJson(await rebalancer.executions.loadProposal(latest, false), rebalancer.settings);
   };
   return {
     UserTaskId: id,

@@ -20,7 +20,7 @@ export function registerMetrics({ metrics, clock }: ServiceContext, rebalancer: 
   ofExecution('seconds_left', 'The estimated time until the end.', ({ leftMs }) => leftMs / 1000);
   ofExecution('throttle_bytes_per_second', 'The current throttle.', ({ throttle }) => throttle);
   metrics.collected(`${PREFIX}executions_total`, 'Executions that this instance has ended.', 'counter', ['state'], () =>
-    Object.entries(monitor.endings).map(([state, count]) => [{ state }, count]),
+    Object.entries(monitor.endedCounts).map(([state, count]) => [{ state }, count]),
   );
   metrics.collected(`${PREFIX}anomalies`, 'The current anomalies of each kind.', 'gauge', ['kind'], () =>
     ANOMALY_KINDS.map((kind) => [

@@ -2,16 +2,16 @@
 import { KafkaError, sleep } from '@skarab/base';
 import type { SettingsOf } from '@skarab/config/settings';
 import type { ServiceContext } from '@skarab/service';
-import { Anomalies, type Anomaly, keyOf } from '../core/anomalies/anomalies.ts';
-import { type Finding, findAnomalies } from '../core/anomalies/find-anomalies.ts';
+import { AnomalyTracker, type Anomaly, keyOf } from '../core/anomalies/anomalies.ts';
+import { type DetectedAnomaly, findAnomalies } from '../core/anomalies/find-anomalies.ts';
 import type { AnomalySettings } from '../core/anomaly-settings.ts';
 import type { ClusterSnapshot } from '../core/cluster/snapshot.ts';
-import { type ExecutionStatus, hasEnded, statusText } from '../core/execution/status.ts';
-import { goalNamed } from '../core/goals/catalogue.ts';
+import { type ExecutionStatus, hasEnded, formatStatus } from '../core/execution/status.ts';
+import { resolveGoalName } from '../core/goals/catalogue.ts';
 import type { RebalanceRequest } from '../core/proposal/request.ts';
 import { finishInSlices } from '../host/context.ts';
 import type { RunningExecution } from '../host/executions.ts';
-import type { ExecutionRecord } from '../host/journal.ts';
+import type { ExecutionRecord } from '../host/execution-records.ts';
 import type { Rebalancer } from '../host/rebalancer.ts';
 import type { rebalancerSettings } from './rebalancer-settings.ts';
 import { Webhook } from './webhook.ts';
@@ -22,12 +22,12 @@ export type ServerSettings = SettingsOf<typeof rebalancerSettings> & AnomalySett
 const RETRY_MS = 2000;
 
 export class Monitor {
-  readonly anomalies: Anomalies;
+  readonly anomalies: AnomalyTracker;
   readonly webhook: Webhook | undefined;
   /** The cluster's latest execution, whichever rebalancer runs it. It is refreshed every few seconds. */
   execution: ExecutionRecord | undefined;
   /** The number of this instance's executions that have ended, by final state. */
-  readonly endings = { succeeded: 0, stopped: 0, failed: 0 };
+  readonly endedCounts = { succeeded: 0, stopped: 0, failed: 0 };
   /** Why the cluster could not be read, or undefined if it could. */
   reasonNotReady: string | undefined = 'the cluster has not been read yet';
   readonly #rebalancer: Rebalancer;
@@ -40,8 +40,8 @@ export class Monitor {
     this.#rebalancer = rebalancer;
     this.#settings = settings;
     this.#context = context;
-    for (const name of [...settings.detectionGoals, ...settings.healingGoals]) goalNamed(name);
-    this.anomalies = new Anomalies(settings);
+    for (const name of [...settings.detectionGoals, ...settings.healingGoals]) resolveGoalName(name);
+    this.anomalies = new AnomalyTracker(settings);
     this.webhook = settings.webhookUrl === undefined ? undefined : new Webhook(settings.webhookUrl, context.logger);
   }
 
@@ -58,8 +58,8 @@ export class Monitor {
     const { id, operation, origin } = status();
     logger.info({ id, operation, client: origin.client, reason: origin.reason }, 'Executing a proposal');
     const onEnded = (end: ExecutionStatus): void => {
-      this.endings[end.state as keyof Monitor['endings']]++;
-      logger[end.state === 'failed' ? 'error' : 'info']({ id, notes: end.notes }, statusText(end));
+      this.endedCounts[end.state as keyof Monitor['endings']]++;
+      logger[end.state === 'failed' ? 'error' : 'info']({ id, notes: end.notes }, formatStatus(end));
     };
     ended.then(onEnded, (error: unknown) => {
       if (!this.#closed.signal.aborted) logger.warn({ id, error: String(error) }, 'The execution is left open');
@@ -126,18 +126,18 @@ export class Monitor {
     await this.webhook?.flush(signal);
   }
 
-  async #examine(snapshot: ClusterSnapshot): Promise<Finding[]> {
+  async #examine(snapshot: ClusterSnapshot): Promise<DetectedAnomaly[]> {
     this.reasonNotReady = undefined;
     const { removedBrokers, demotedBrokers } = this.execution ?? {};
     const request: RebalanceRequest = { operation: { kind: 'rebalance' }, removedBrokers, demotedBrokers };
-    const steps = findAnomalies(this.#rebalancer.inputsOf(snapshot, request), this.#settings);
+    const steps = findAnomalies(this.#rebalancer.buildInputs(snapshot, request), this.#settings);
     return finishInSlices(steps, this.#context.clock, this.#closed.signal);
   }
 
   async #heal(anomaly: Anomaly): Promise<void> {
-    const { text, remedy } = anomaly.finding;
+    const { text, fix } = anomaly.finding;
     const atMs = this.#context.clock.nowMs();
-    const failure = await this.#execute(remedy!, text).catch((error: unknown) => {
+    const failure = await this.#execute(fix!, text).catch((error: unknown) => {
       if (!(error instanceof KafkaError) || this.#closed.signal.aborted) throw error;
       return error.message;
     });

@@ -36,12 +36,15 @@ export class RebalancerServer extends Service {
   /** Errors: ConfigError; TransportError LISTEN. */
   static start(options: RebalancerServerOptions): Promise<RebalancerServer> {
     return new RebalancerServer(rebalancerService, options, ['settings'], (context) =>
-      logicOf(options, context),
+      createServiceLogic(options, context),
     ).open();
   }
 }
 
-function logicOf({ kafka, settings: given = {} }: RebalancerServerOptions, context: ServiceContext): ServiceLogic {
+function createServiceLogic(
+  { kafka, settings: given = {} }: RebalancerServerOptions,
+  context: ServiceContext,
+): ServiceLogic {
   const settings = resolveSettings(allSettings, given);
   const rebalancer = new Rebalancer({ ...context, kafka, settings });
   const monitor = new Monitor(rebalancer, settings, context);

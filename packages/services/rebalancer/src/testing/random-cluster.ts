@@ -10,7 +10,7 @@ import {
   type TopicState,
 } from '../core/cluster/snapshot.ts';
 import type { Move, Proposal } from '../core/proposal/proposal.ts';
-import { type Inputs, propose } from '../core/proposal/propose.ts';
+import { type ProposalInputs, propose } from '../core/proposal/propose.ts';
 import type { Operation, RebalanceRequest } from '../core/proposal/request.ts';
 import { engineSettings, topicMatcher } from '../host/rebalancer.ts';
 
@@ -132,7 +132,7 @@ export function inputsFor(
   snapshot: ClusterSnapshot,
   request: RebalanceRequest | Operation,
   settings: OptionsOf<typeof engineSettings> = {},
-): Inputs {
+): ProposalInputs {
   return {
     snapshot,
     request: 'kind' in request ? { operation: request } : request,

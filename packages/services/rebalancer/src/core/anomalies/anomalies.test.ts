@@ -6,13 +6,13 @@ import { inputsFor } from '../../testing/random-cluster.ts';
 import { smallCluster, times } from '../../testing/small-cluster.ts';
 import { anomalySettings } from '../anomaly-settings.ts';
 import type { ClusterSnapshot } from '../cluster/snapshot.ts';
-import { Anomalies, keyOf } from './anomalies.ts';
+import { AnomalyTracker, keyOf } from './anomalies.ts';
 import { findAnomalies } from './find-anomalies.ts';
 
 const find = (snapshot: ClusterSnapshot, settings = {}) =>
   finishNow(findAnomalies(inputsFor(snapshot, { kind: 'rebalance' }), resolveSettings(anomalySettings, settings)));
 const found = (...args: Parameters<typeof find>) =>
-  find(...args).map((one) => `${keyOf(one)} ${one.remedy?.operation.kind}`);
+  find(...args).map((one) => `${keyOf(one)} ${one.fix?.operation.kind}`);
 const even = [0, 1, 2].map((id) => ({ replicas: [id, (id + 1) % 3] }));
 const withDead = smallCluster([{}, {}, { isDead: true }], even);
 
@@ -42,15 +42,13 @@ test('finds each kind of anomaly with its remedy, and none in a healthy cluster'
 });
 
 test('has no remedy while most brokers are dead', () => {
-  assert.ok(
-    find(smallCluster([{}, { isDead: true }, { isDead: true }], even)).every(({ remedy }) => remedy === undefined),
-  );
+  assert.ok(find(smallCluster([{}, { isDead: true }, { isDead: true }], even)).every(({ fix }) => fix === undefined));
 });
 
 test('reports an anomaly once it has lasted, and heals it later and only if that is allowed', () => {
   const dead = find(withDead).slice(0, 1);
   const dueAt = (settings: object, nowMs: number): boolean => {
-    const anomalies = new Anomalies(resolveSettings(anomalySettings, settings));
+    const anomalies = new AnomalyTracker(resolveSettings(anomalySettings, settings));
     const reports = [0, 60_000, 61_000].map((atMs) => anomalies.update(dead, atMs).found.length);
     assert.deepEqual(reports, [0, 1, 0]);
     const isDue = anomalies.nextToHeal(nowMs) !== undefined;

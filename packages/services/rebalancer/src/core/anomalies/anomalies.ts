@@ -1,9 +1,9 @@
 /** Tracks anomalies across snapshots, and decides when each is reported and when self-healing starts. Times are milliseconds since the epoch. */
 import type { AnomalySettings } from '../anomaly-settings.ts';
-import { ANOMALY_KINDS, type AnomalyKind, type Finding } from './find-anomalies.ts';
+import { ANOMALY_KINDS, type AnomalyKind, type DetectedAnomaly } from './find-anomalies.ts';
 
 export interface Anomaly {
-  finding: Finding;
+  finding: DetectedAnomaly;
   readonly sinceMs: number;
   isReported: boolean;
   /** The latest self-healing attempt: its time, and whether it started an execution. */
@@ -19,9 +19,9 @@ const SWITCHES = {
   'violated-goal': 'healsGoals',
 } as const;
 
-export const keyOf = ({ kind, subject }: Finding): string => `${kind}/${subject}`;
+export const keyOf = ({ kind, subject }: DetectedAnomaly): string => `${kind}/${subject}`;
 
-export class Anomalies {
+export class AnomalyTracker {
   /** Counts the self-healing attempts. `waitedMs` sums, over those that started, the time from detection to the start. */
   readonly healings = { started: 0, failed: 0, waitedMs: 0 };
   /** For each kind of anomaly: how many have been reported, and when the first and the latest were detected. */
@@ -43,7 +43,7 @@ export class Anomalies {
   }
 
   /** Records the findings of a new snapshot. Returns the anomalies that are due to be reported now, and the reported ones that have ended. */
-  update(findings: readonly Finding[], nowMs: number): { found: Anomaly[]; ended: Anomaly[] } {
+  update(findings: readonly DetectedAnomaly[], nowMs: number): { found: Anomaly[]; ended: Anomaly[] } {
     const before = this.#current;
     this.#current = new Map();
     for (const finding of findings) {
@@ -75,8 +75,8 @@ export class Anomalies {
   /** Returns the most urgent anomaly that may be healed now. */
   nextToHeal(nowMs: number): Anomaly | undefined {
     const { deadHealingMs, healingMs } = this.#settings;
-    const isDue = ({ finding: { kind, remedy }, sinceMs, healing }: Anomaly): boolean =>
-      remedy !== undefined &&
+    const isDue = ({ finding: { kind, fix }, sinceMs, healing }: Anomaly): boolean =>
+      fix !== undefined &&
       this.mayHeal(kind) &&
       nowMs - sinceMs >= (kind === 'dead-broker' ? deadHealingMs : healingMs) &&
       (healing === undefined || nowMs - healing.atMs >= healingMs);

@@ -24,7 +24,7 @@ function ratesOf(readings: readonly PartitionSketch[], uptimes?: readonly number
 }
 
 test('measured rates survive a change of the leader and a restart', () => {
-  const counted = (...totals: number[]) => ({
+  const validOffsets = (...totals: number[]) => ({
     replicas: [0, 1],
     logs: totals.map((bytesIn, broker) => ({
       broker,
@@ -35,7 +35,7 @@ test('measured rates survive a change of the leader and a restart', () => {
     })),
   });
   assert.deepEqual(
-    ratesOf([counted(500, 0), counted(600, 0), counted(650, 150), counted(0, 7)], [10, 20, 30, 1]),
+    ratesOf([validOffsets(500, 0), validOffsets(600, 0), validOffsets(650, 150), validOffsets(0, 7)], [10, 20, 30, 1]),
     [10, 20, 20],
   );
 });

@@ -12,14 +12,14 @@ export function deriveBrokerRates(previous: ClusterSnapshot, current: ClusterSna
   const earlier = new Map(previous.brokers.map((broker) => [broker.id, broker]));
   const intervals = new Map<number, number>();
   for (const broker of current.brokers) {
-    const { counters: before, busyShare } = earlier.get(broker.id) ?? {};
+    const { counters: before, utilization } = earlier.get(broker.id) ?? {};
     const now = broker.counters;
     if (before === undefined || now === undefined) continue;
     if (now.uptimeMs <= before.uptimeMs || now.busyMs < before.busyMs) continue;
     const elapsedMs = now.uptimeMs - before.uptimeMs;
     const requests = now.produceRequests - before.produceRequests;
     const busy = Math.min(1, (now.busyMs - before.busyMs) / elapsedMs);
-    broker.busyShare = blend(busyShare ?? busy, busy, weight);
+    broker.utilization = blend(utilization ?? busy, busy, weight);
     if (requests > 0) broker.latencyMs = (now.produceMs - before.produceMs) / requests;
     intervals.set(broker.id, elapsedMs / 1000);
   }
@@ -39,15 +39,15 @@ export function* deriveRates(previous: ClusterSnapshot, current: ClusterSnapshot
     for (const now of topic.partitions) {
       const before = partitions?.[now.partition];
       if (before === undefined) continue;
-      const latest = estimated(before, now, elapsedMs / 1000) ?? measured(before, now, intervals);
-      now.rates = latest === undefined ? before.rates : blended(before.rates, latest, weight);
+      const latest = estimateRates(before, now, elapsedMs / 1000) ?? measureRates(before, now, intervals);
+      now.rates = latest === undefined ? before.rates : blendRates(before.rates, latest, weight);
       if (++count % PARTITIONS_PER_STEP === 0) yield;
     }
   }
 }
 
 /** Computes a partition's rates from the brokers' counters. It sums over all replicas, because the leader may have changed, and consumers may fetch from followers. */
-function measured(before: PartitionState, now: PartitionState, intervals: Intervals): Traffic | undefined {
+function measureRates(before: PartitionState, now: PartitionState, intervals: Intervals): Traffic | undefined {
   if (!intervals.has(now.leader)) return undefined;
   const sum = { ...NO_TRAFFIC };
   for (const { broker, counters, isFuture } of now.logs) {
@@ -61,7 +61,7 @@ function measured(before: PartitionState, now: PartitionState, intervals: Interv
 }
 
 /** Estimates a partition's rates from the growth of its log, assuming one consumer. If retention has deleted segments, it multiplies the number of new offsets by the mean record size instead. */
-function estimated(before: PartitionState, now: PartitionState, seconds: number): Traffic | undefined {
+function estimateRates(before: PartitionState, now: PartitionState, seconds: number): Traffic | undefined {
   if (before.offsets === undefined || now.offsets === undefined) return undefined;
   const records = Math.max(0, now.offsets.end - before.offsets.end);
   const growth = sizeOf(now) - sizeOf(before);
@@ -72,7 +72,7 @@ function estimated(before: PartitionState, now: PartitionState, seconds: number)
 
 const blend = (old: number, latest: number, weight: number): number => old + (latest - old) * weight;
 
-function blended(old: Traffic | undefined, latest: Traffic, weight: number): Traffic | undefined {
+function blendRates(old: Traffic | undefined, latest: Traffic, weight: number): Traffic | undefined {
   if (old === undefined && latest.bytesIn + latest.bytesOut === 0) return undefined;
   const { bytesIn, bytesOut, appends, records } = old ?? NO_TRAFFIC;
   return {

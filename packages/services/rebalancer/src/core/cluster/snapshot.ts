@@ -24,7 +24,7 @@ export interface BrokerState {
   /** The mean latency of produce requests, or else that of a small probe request. Undefined if the broker has not responded. */
   latencyMs?: number | undefined;
   /** The fraction of the time, from 0 to 1, for which a Skarab broker's event loop was busy. */
-  busyShare?: number | undefined;
+  utilization?: number | undefined;
 }
 
 /** A broker's cumulative counters since its start. */
@@ -110,7 +110,7 @@ export function targetReplicasOf({ replicas, reassignment }: PartitionState): re
 }
 
 /** Returns how many more bytes fit on the disk until `threshold` of it is used. The result is negative if it is fuller than that. */
-export function roomOn({ totalBytes, usedBytes }: DiskState, threshold: number): number {
+export function freeBytesOn({ totalBytes, usedBytes }: DiskState, threshold: number): number {
   return totalBytes === 0 ? Number.POSITIVE_INFINITY : Math.floor(totalBytes * threshold) - usedBytes;
 }
 

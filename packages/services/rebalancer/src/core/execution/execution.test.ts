@@ -12,7 +12,7 @@ import { ThrottleRate, withEntries } from './throttle.ts';
 const LIMITS = { ...resolveSettings(executionSettings, {}), diskCapacityThreshold: 0.8 };
 const { stallMs, deadBrokerMs } = LIMITS;
 
-function moveOf(partition: number, from: number[], to: number[], size = 1): Move {
+function computeMove(partition: number, from: number[], to: number[], size = 1): Move {
   const disks = (ids: number[], others: number[]) =>
     ids.filter((id) => !others.includes(id)).map((brokerId) => ({ brokerId, path: '/0' }));
   const leaders = { oldLeader: from[0]!, leader: to[0]! };
@@ -47,14 +47,14 @@ function stepper(execution: Execution, minInSync = 1) {
 const copying = { replicas: [1, 0], leader: 0, isr: [0], reassignment: { adding: [1], removing: [0] } };
 
 test('starts as many moves as a broker may have, counting those that a predecessor has started', () => {
-  const moves = [0, 1, 2].map((partition) => moveOf(partition, [0], [1]));
+  const moves = [0, 1, 2].map((partition) => computeMove(partition, [0], [1]));
   const step = stepper(new Execution(moves, { ...LIMITS, movesPerBroker: 2 }, 0));
   assert.deepEqual(step([{ replicas: [0] }, { replicas: [0] }, copying]), ['start 0']);
   assert.deepEqual(step([copying, { replicas: [0] }, { replicas: [1] }]), ['start 1']);
 });
 
 test('starts the second half of a swap only when the first has made room', () => {
-  const step = stepper(new Execution([moveOf(0, [0], [1], 120), moveOf(1, [1], [0], 60)], LIMITS, 0));
+  const step = stepper(new Execution([computeMove(0, [0], [1], 120), computeMove(1, [1], [0], 60)], LIMITS, 0));
   const others = [
     { replicas: [1], size: 60 },
     { replicas: [0], size: 670 },
@@ -66,7 +66,7 @@ test('starts the second half of a swap only when the first has made room', () =>
 });
 
 test('counts what moves in flight will still copy against the room of their disk', () => {
-  const execution = new Execution([moveOf(0, [0], [1], 500), moveOf(1, [2], [1], 500)], LIMITS, 0);
+  const execution = new Execution([computeMove(0, [0], [1], 500), computeMove(1, [2], [1], 500)], LIMITS, 0);
   const step = stepper(execution);
   const second = { replicas: [2], size: 500 };
   assert.deepEqual(step([{ replicas: [0], size: 500 }, second]), ['start 0']);
@@ -76,13 +76,13 @@ test('counts what moves in flight will still copy against the room of their disk
 });
 
 test('does not drop a replica while too few of the others are in sync', () => {
-  const step = stepper(new Execution([moveOf(0, [0, 1, 2], [0, 1])], LIMITS, 0), 2);
+  const step = stepper(new Execution([computeMove(0, [0, 1, 2], [0, 1])], LIMITS, 0), 2);
   assert.deepEqual(step([{ replicas: [0, 1, 2], isr: [0, 2] }]), []);
   assert.deepEqual(step([{ replicas: [0, 1, 2] }]), ['start 0']);
 });
 
 test('a stop does not cancel a move whose new replica is needed for the minimum in sync', () => {
-  const execution = new Execution([moveOf(0, [0, 1, 2], [0, 3, 4])], LIMITS, 0);
+  const execution = new Execution([computeMove(0, [0, 1, 2], [0, 3, 4])], LIMITS, 0);
   const state = { replicas: [0, 3, 4, 1, 2], reassignment: { adding: [3, 4], removing: [1, 2] } };
   execution.stop();
   assert.deepEqual(stepper(execution, 2)([{ ...state, isr: [0, 3] }]), []);
@@ -90,7 +90,7 @@ test('a stop does not cancel a move whose new replica is needed for the minimum 
 });
 
 test('waits for a dead target for a while, and then cancels its move as a failure', () => {
-  const execution = new Execution([moveOf(0, [0], [1])], LIMITS, 0);
+  const execution = new Execution([computeMove(0, [0], [1])], LIMITS, 0);
   const brokers = [{}, { isDead: true }];
   assert.deepEqual(stepper(execution)([copying], 0, brokers), []);
   assert.deepEqual(stepper(execution)([copying], deadBrokerMs, brokers), ['cancel 0']);
@@ -98,7 +98,7 @@ test('waits for a dead target for a while, and then cancels its move as a failur
 });
 
 test('takes stale metadata for a change by another program only if it lasts', () => {
-  const execution = new Execution([moveOf(0, [0], [1]), moveOf(1, [0], [1])], LIMITS, 0);
+  const execution = new Execution([computeMove(0, [0], [1]), computeMove(1, [0], [1])], LIMITS, 0);
   const step = stepper(execution);
   step(times(2, { replicas: [0] }));
   assert.deepEqual(step([{ replicas: [1, 0] }, { replicas: [0] }], 1), []);
@@ -110,7 +110,7 @@ test('takes stale metadata for a change by another program only if it lasts', ()
 });
 
 test('cancels a move that makes no progress', () => {
-  const step = stepper(new Execution([moveOf(0, [0], [1])], LIMITS, 0));
+  const step = stepper(new Execution([computeMove(0, [0], [1])], LIMITS, 0));
   assert.deepEqual([step([copying]), step([copying], stallMs - 1), step([copying], stallMs)], [[], [], ['cancel 0']]);
 });
 
@@ -121,7 +121,7 @@ test("the throttle falls while a broker's latency is high, but not below what pr
     0,
   );
   const [broker] = smallCluster([{}], []).brokers;
-  const moves = [{ ...moveOf(0, [0], [1]), bytesIn: 100 }];
+  const moves = [{ ...computeMove(0, [0], [1]), bytesIn: 100 }];
   const rates = [25, 26, 90, 90, 90, 5, 5].map((latencyMs, second) => {
     rate.follow([{ ...broker!, latencyMs }], moves, (second + 1) * 1000);
     return rate.value;
@@ -131,7 +131,7 @@ test("the throttle falls while a broker's latency is high, but not below what pr
 });
 
 test('the time left follows the speed so far, but not a burst that is faster than the throttle', () => {
-  const start = new Execution([moveOf(0, [0], [1], 900)], LIMITS, 0).progress;
+  const start = new Execution([computeMove(0, [0], [1], 900)], LIMITS, 0).progress;
   const half = { ...start, copiedBytes: 500 };
   assert.deepEqual([timeLeftMs(half, start, 8000, 2000), timeLeftMs(half, start, 1, 2000)], [8000, 1000]);
 });

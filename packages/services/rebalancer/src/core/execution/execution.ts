@@ -13,11 +13,11 @@
 import type { Steps } from '@skarab/base';
 import type { ClusterSnapshot } from '../cluster/snapshot.ts';
 import { addedBy, type Move, nameOf, type ReplicaDisk } from '../proposal/proposal.ts';
-import { Capacity, type ExecutionLimits } from './capacity.ts';
-import { ClusterView, type Phase } from './phase.ts';
+import { MoveAdmission, type ExecutionLimits } from './move-admission.ts';
+import { ClusterView, type MovePhase } from './phase.ts';
 
 /** The requests that the executor is to send next, once it has set the throttles. */
-export interface Step {
+export interface ExecutionStep {
   /** The moves that are copying data between brokers, including those that start in this step. They must be throttled. */
   readonly copying: Move[];
   /** Whether any replica is moving between the disks of a broker. */
@@ -44,27 +44,27 @@ export interface Progress {
   readonly copiedBytes: number;
 }
 
-type Outcome = 'done' | 'obsolete' | 'failed' | 'cancelled';
+type MoveResult = 'done' | 'obsolete' | 'failed' | 'cancelled';
 
 /** What the execution tracks about an unfinished move. It is only kept in memory, and can be rebuilt from the cluster after a restart. */
-interface Memory {
+interface MoveState {
   isRequested?: boolean;
   /** Whether the controller has accepted the move's reassignment. */
   isStarted?: boolean;
   /** When the partition was first seen with unexpected replicas. That may only be stale metadata, so the move fails only if it lasts. */
-  unclearMs?: number | undefined;
+  unexpectedSinceMs?: number | undefined;
   outageMs?: number | undefined;
   leastMissing?: number;
-  phase?: Phase;
+  phase?: MovePhase;
   /** Why the move is being cancelled, if the reason is a failure and not a stop. */
   failure?: string;
 }
 
 /** The inputs and the result of the step that is being decided. */
-interface Round {
+interface StepContext {
   readonly view: ClusterView;
-  readonly capacity: Capacity;
-  readonly step: Step;
+  readonly admission: MoveAdmission;
+  readonly step: ExecutionStep;
   readonly nowMs: number;
   readonly isStalled: boolean;
 }
@@ -80,12 +80,12 @@ export class Execution {
   /** One sentence for each move that has failed or become obsolete, up to `MAX_NOTES`. */
   readonly notes: string[] = [];
   readonly #limits: ExecutionLimits;
-  readonly #open: Map<Move, Memory>;
+  readonly #open: Map<Move, MoveState>;
   readonly #counts = { done: 0, obsolete: 0, failed: 0, cancelled: 0 };
   readonly #moves: number;
   #bytes: number;
   #settledBytes = 0;
-  #flyingBytes = 0;
+  #inFlightBytes = 0;
   #inFlight = 0;
   #progressMs: number;
   #isStopping = false;
@@ -105,7 +105,7 @@ export class Execution {
   }
 
   get progress(): Progress {
-    const copiedBytes = Math.min(this.#bytes, this.#settledBytes + this.#flyingBytes);
+    const copiedBytes = Math.min(this.#bytes, this.#settledBytes + this.#inFlightBytes);
     return { moves: this.#moves, ...this.#counts, inFlight: this.#inFlight, bytes: this.#bytes, copiedBytes };
   }
 
@@ -124,7 +124,7 @@ export class Execution {
    * Decides the next requests. `moves` must come from `watched`, and `snapshot` must have been read after that call.
    * Walk: rebalance 4 — reads each move's progress from a new snapshot, and starts the moves that have disk space and enough in-sync replicas.
    */
-  *step(moves: readonly Move[], snapshot: ClusterSnapshot, nowMs: number): Steps<Step> {
+  *step(moves: readonly Move[], snapshot: ClusterSnapshot, nowMs: number): Steps<ExecutionStep> {
     const view = new ClusterView(snapshot);
     const step = {
       copying: [],
@@ -135,23 +135,23 @@ export class Execution {
       cancellations: [],
       elections: [],
     };
-    const phases: [Move, Phase][] = [];
+    const phases: [Move, MovePhase][] = [];
     for (const move of moves) {
       phases.push([move, this.#observe(move, view, nowMs)]);
       if (phases.length % MOVES_PER_STEP === 0) yield;
     }
     const isStalled = nowMs - this.#progressMs >= this.#limits.stallMs;
-    const round: Round = { view, capacity: new Capacity(view, this.#limits), step, nowMs, isStalled };
+    const context: StepContext = { view, admission: new MoveAdmission(view, this.#limits), step, nowMs, isStalled };
     this.#watchesAll = false;
     this.#inFlight = 0;
-    this.#flyingBytes = 0;
+    this.#inFlightBytes = 0;
     // Count the moves in flight first, so that they hold their share of the limits before any other move starts.
     for (const [index, [move, phase]] of phases.entries()) {
-      if (!isWaiting(phase)) this.#follow(move, phase, round);
+      if (!isWaiting(phase)) this.#follow(move, phase, context);
       if (index % MOVES_PER_STEP === 0) yield;
     }
     for (const [index, [move, phase]] of phases.entries()) {
-      if (isWaiting(phase)) this.#consider(move, phase === 'disks-pending', round);
+      if (isWaiting(phase)) this.#consider(move, phase === 'disks-pending', context);
       if (index % MOVES_PER_STEP === 0) yield;
     }
     if (isStalled) this.#progressMs = nowMs;
@@ -159,8 +159,8 @@ export class Execution {
   }
 
   onReassigned(move: Move): void {
-    const memory = this.#open.get(move);
-    if (memory !== undefined) memory.isStarted = true;
+    const moveState = this.#open.get(move);
+    if (moveState !== undefined) moveState.isStarted = true;
   }
 
   onCancelled(move: Move): void {
@@ -169,51 +169,51 @@ export class Execution {
   }
 
   /** Fails a move because the cluster has rejected one of its requests with a non-retriable error. */
-  onRefused(move: Move, message: string): void {
+  onRejected(move: Move, message: string): void {
     this.#settle(move, 'failed', message);
   }
 
   /** Returns the move's phase, and records when it last made progress. A started move that looks pending again counts as `changed`, which is tolerated for a while as stale metadata. */
-  #observe(move: Move, view: ClusterView, nowMs: number): Phase {
-    const memory = this.#open.get(move)!;
+  #observe(move: Move, view: ClusterView, nowMs: number): MovePhase {
+    const moveState = this.#open.get(move)!;
     let phase = view.phaseOf(move);
-    if (phase === 'changed' || (phase === 'pending' && memory.isStarted)) {
-      memory.unclearMs ??= nowMs;
+    if (phase === 'changed' || (phase === 'pending' && moveState.isStarted)) {
+      moveState.unexpectedSinceMs ??= nowMs;
       phase = 'changed';
-    } else memory.unclearMs = undefined;
-    if (phase === 'reassigning') memory.isStarted = true;
-    if (phase !== memory.phase && !isWaiting(phase)) this.#progressMs = nowMs;
-    if (phase !== memory.phase) memory.leastMissing = Number.POSITIVE_INFINITY;
-    memory.phase = phase;
+    } else moveState.unexpectedSinceMs = undefined;
+    if (phase === 'reassigning') moveState.isStarted = true;
+    if (phase !== moveState.phase && !isWaiting(phase)) this.#progressMs = nowMs;
+    if (phase !== moveState.phase) moveState.leastMissing = Number.POSITIVE_INFINITY;
+    moveState.phase = phase;
     if (phase === 'reassigning' || phase === 'moving-disks') {
       const missing = missingOf(move, view);
-      if (missing < memory.leastMissing!) [memory.leastMissing, this.#progressMs] = [missing, nowMs];
+      if (missing < moveState.leastMissing!) [moveState.leastMissing, this.#progressMs] = [missing, nowMs];
     }
     return phase;
   }
 
-  #follow(move: Move, phase: Phase, round: Round): void {
-    const { view, capacity, step, nowMs } = round;
-    const memory = this.#open.get(move)!;
+  #follow(move: Move, phase: MovePhase, context: StepContext): void {
+    const { view, admission, step, nowMs } = context;
+    const moveState = this.#open.get(move)!;
     if (phase === 'done') this.#settle(move, 'done');
     else if (phase === 'deleted') this.#settle(move, 'obsolete', 'its topic was deleted');
     else if (phase === 'taken-over') this.#settle(move, 'failed', 'another program is reassigning it');
-    else if (phase === 'changed' && nowMs - memory.unclearMs! >= STALE_METADATA_MS)
+    else if (phase === 'changed' && nowMs - moveState.unexpectedSinceMs! >= STALE_METADATA_MS)
       this.#settle(move, 'failed', `another program has assigned it to ${view.partitionOf(move)!.replicas.join(',')}`);
-    else if (phase === 'electing') this.#elect(move, round);
+    else if (phase === 'electing') this.#elect(move, context);
     else {
       this.#inFlight++;
-      this.#flyingBytes += Math.max(0, bytesOf(move) - missingOf(move, view));
-      capacity.take(move, phase === 'moving-disks');
+      this.#inFlightBytes += Math.max(0, bytesOf(move) - missingOf(move, view));
+      admission.take(move, phase === 'moving-disks');
       if (phase === 'moving-disks') step.hasDiskMoves = true;
       else if (addedBy(move).length > 0) step.copying.push(move);
-      if (phase !== 'changed') this.#cancelIfNeeded(move, phase === 'moving-disks', round);
+      if (phase !== 'changed') this.#cancelIfNeeded(move, phase === 'moving-disks', context);
     }
   }
 
-  #cancelIfNeeded(move: Move, isBetweenDisks: boolean, round: Round): void {
-    const { view, step, isStalled } = round;
-    const failure = this.#lastingOutage(move, round) ?? (isStalled ? 'it has made no progress' : undefined);
+  #cancelIfNeeded(move: Move, isBetweenDisks: boolean, context: StepContext): void {
+    const { view, step, isStalled } = context;
+    const failure = this.#lastingOutage(move, context) ?? (isStalled ? 'it has made no progress' : undefined);
     if (failure === undefined && !this.#isStopping) return;
     if (failure !== undefined) this.#open.get(move)!.failure = failure;
     if (isBetweenDisks) {
@@ -232,40 +232,40 @@ export class Execution {
       );
   }
 
-  #elect(move: Move, round: Round): void {
-    const { view, capacity, step, isStalled } = round;
+  #elect(move: Move, context: StepContext): void {
+    const { view, admission, step, isStalled } = context;
     const failure =
-      this.#lastingOutage(move, round) ?? (isStalled ? `broker ${move.leader} cannot lead it` : undefined);
-    this.#flyingBytes += bytesOf(move);
+      this.#lastingOutage(move, context) ?? (isStalled ? `broker ${move.leader} cannot lead it` : undefined);
+    this.#inFlightBytes += bytesOf(move);
     if (failure !== undefined) this.#settle(move, 'failed', failure);
     else if (!view.partitionOf(move)!.isr.includes(move.leader)) {
       if (this.#isStopping) this.#settle(move, 'cancelled');
     } else if (step.elections.length < this.#limits.leaderMoves) {
       this.#inFlight++;
-      capacity.take(move, false);
+      admission.take(move, false);
       step.elections.push(move);
     }
   }
 
-  #consider(move: Move, isBetweenDisks: boolean, round: Round): void {
-    const { capacity, isStalled } = round;
-    const memory = this.#open.get(move)!;
-    const failure = this.#lastingOutage(move, round);
+  #consider(move: Move, isBetweenDisks: boolean, context: StepContext): void {
+    const { admission, isStalled } = context;
+    const moveState = this.#open.get(move)!;
+    const failure = this.#lastingOutage(move, context);
     if (this.#isStopping) this.#settle(move, 'cancelled');
     else if (failure !== undefined) this.#settle(move, 'failed', failure);
-    else if (memory.outageMs === undefined) {
-      const ignored = isStalled && memory.isRequested ? 'the cluster does not start it' : undefined;
-      const obstacle = obstacleOf(move, isBetweenDisks, round) ?? ignored;
+    else if (moveState.outageMs === undefined) {
+      const ignored = isStalled && moveState.isRequested ? 'the cluster does not start it' : undefined;
+      const obstacle = findBlocker(move, isBetweenDisks, context) ?? ignored;
       if (obstacle !== undefined && isStalled) this.#settle(move, 'failed', obstacle);
-      else if (obstacle !== undefined || !capacity.admits(move, isBetweenDisks)) capacity.postpone(move);
-      else this.#start(move, isBetweenDisks, round);
+      else if (obstacle !== undefined || !admission.admits(move, isBetweenDisks)) admission.postpone(move);
+      else this.#start(move, isBetweenDisks, context);
     }
   }
 
-  #start(move: Move, isBetweenDisks: boolean, { view, capacity, step }: Round): void {
+  #start(move: Move, isBetweenDisks: boolean, { view, admission, step }: StepContext): void {
     this.#open.get(move)!.isRequested = true;
     this.#inFlight++;
-    capacity.take(move, isBetweenDisks);
+    admission.take(move, isBetweenDisks);
     if (isBetweenDisks) step.hasDiskMoves = true;
     else step.reassignments.push(move);
     if (!isBetweenDisks && addedBy(move).length > 0) step.copying.push(move);
@@ -275,14 +275,14 @@ export class Execution {
   }
 
   /** Describes a failed broker, disk or leader that has blocked the move for longer than `deadBrokerMs`, if there is one. */
-  #lastingOutage(move: Move, { view, nowMs }: Round): string | undefined {
-    const memory = this.#open.get(move)!;
+  #lastingOutage(move: Move, { view, nowMs }: StepContext): string | undefined {
+    const moveState = this.#open.get(move)!;
     const outage = view.outage(move);
-    memory.outageMs = outage === undefined ? undefined : (memory.outageMs ?? nowMs);
-    return outage !== undefined && nowMs - memory.outageMs! >= this.#limits.deadBrokerMs ? outage : undefined;
+    moveState.outageMs = outage === undefined ? undefined : (moveState.outageMs ?? nowMs);
+    return outage !== undefined && nowMs - moveState.outageMs! >= this.#limits.deadBrokerMs ? outage : undefined;
   }
 
-  #settle(move: Move, outcome: Outcome, note?: string): void {
+  #settle(move: Move, outcome: MoveResult, note?: string): void {
     if (!this.#open.delete(move)) return;
     this.#counts[outcome]++;
     if (outcome === 'done') this.#settledBytes += bytesOf(move);
@@ -292,15 +292,15 @@ export class Execution {
 }
 
 /** Returns why a move could not start even if no other move were in flight, or undefined if it could. */
-function obstacleOf(move: Move, isBetweenDisks: boolean, { view, capacity }: Round): string | undefined {
+function findBlocker(move: Move, isBetweenDisks: boolean, { view, admission }: StepContext): string | undefined {
   const state = view.partitionOf(move)!;
   if (!isBetweenDisks && !view.mayStart(move)) return 'it would have too few replicas in sync';
   const silent = view.misplaced(move).find(({ brokerId }) => view.pathOf(state, brokerId) === undefined);
   if (isBetweenDisks && silent !== undefined) return `broker ${silent.brokerId} does not report its replica`;
-  return capacity.lackOfRoom(move);
+  return admission.findFullDisk(move);
 }
 
-const isWaiting = (phase: Phase): boolean => phase === 'pending' || phase === 'disks-pending';
+const isWaiting = (phase: MovePhase): boolean => phase === 'pending' || phase === 'disks-pending';
 const bytesOf = ({ size, copies }: Move): number => size * copies.length;
 const missingOf = (move: Move, view: ClusterView): number =>
   move.copies.reduce((sum, copy) => sum + view.missingOn(move, copy), 0);

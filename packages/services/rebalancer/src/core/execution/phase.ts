@@ -13,7 +13,7 @@ import {
 import { addedBy, type Move, type ReplicaDisk } from '../proposal/proposal.ts';
 
 /** The phases of a move in their normal order, from `pending` to `done`. The last three mean that something else has happened to the partition. */
-export type Phase =
+export type MovePhase =
   | 'pending'
   | 'reassigning'
   | 'disks-pending'
@@ -55,7 +55,7 @@ export class ClusterView {
     return log && this.#brokers.get(brokerId)!.disks[log.disk]!.path;
   }
 
-  phaseOf(move: Move): Phase {
+  phaseOf(move: Move): MovePhase {
     const state = this.partitionOf(move);
     if (state === undefined) return 'deleted';
     const { replicas, reassignment, leader } = state;

@@ -1,5 +1,5 @@
 /** The status of an execution. It is plain data, and is stored in the state topic. */
-import { bytesText, countText, durationText } from '../amounts.ts';
+import { formatBytes, formatCount, formatDuration } from '../format.ts';
 import type { Progress } from './execution.ts';
 
 export interface ExecutionStatus {
@@ -39,12 +39,12 @@ export function timeLeftMs(now: Progress, start: Progress, elapsedMs: number, es
 }
 
 /** Formats a one-line summary of the execution, without its notes. */
-export function statusText(status: ExecutionStatus): string {
+export function formatStatus(status: ExecutionStatus): string {
   const { state, progress, throttle, leftMs } = status;
   const { moves, done, failed, bytes, copiedBytes } = progress;
-  const counts = `${done} of ${countText(moves, 'move')}${failed === 0 ? '' : `, ${failed} failed`}`;
-  if (hasEnded(status)) return `The execution has ${state}: ${counts}, ${bytesText(copiedBytes)} copied.`;
-  const copied = `${bytesText(copiedBytes)} of ${bytesText(bytes)}, throttle ${bytesText(throttle)}/s`;
+  const counts = `${done} of ${formatCount(moves, 'move')}${failed === 0 ? '' : `, ${failed} failed`}`;
+  if (hasEnded(status)) return `The execution has ${state}: ${counts}, ${formatBytes(copiedBytes)} copied.`;
+  const copied = `${formatBytes(copiedBytes)} of ${formatBytes(bytes)}, throttle ${formatBytes(throttle)}/s`;
   // The least important part comes last, because a narrow terminal cuts off the end of the line.
-  return `${state === 'running' ? 'Running' : 'Stopping'}: ${counts}, about ${durationText(leftMs)} left, ${copied}`;
+  return `${state === 'running' ? 'Running' : 'Stopping'}: ${counts}, about ${formatDuration(leftMs)} left, ${copied}`;
 }

@@ -9,7 +9,7 @@ import { getOrInsert } from '@skarab/base';
 import type { BrokerState } from '../cluster/snapshot.ts';
 import type { ExecutionSettings } from '../execution-settings.ts';
 import { addedBy, type BrokerReport, type Move } from '../proposal/proposal.ts';
-import type { Step } from './execution.ts';
+import type { ExecutionStep } from './execution.ts';
 
 export const REPLICATION_RATES = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'];
 export const DISK_RATE = 'replica.alter.log.dirs.io.max.bytes.per.second';
@@ -43,13 +43,13 @@ export class ThrottleRate {
     if (nowMs - this.#changedMs < checkIntervalMs) return;
     this.#changedMs = nowMs;
     const isSlow = brokers.some(({ id, latencyMs = 0 }) => latencyMs > (this.#limitsMs.get(id) ?? Infinity));
-    const wanted = Math.max(this.value * (isSlow ? 0.5 : GROWTH), minThrottle, busiest(copying) * HEADROOM);
+    const wanted = Math.max(this.value * (isSlow ? 0.5 : GROWTH), minThrottle, highestProducerRate(copying) * HEADROOM);
     this.value = Math.ceil(Math.min(wanted, maxThrottle));
   }
 }
 
 /** Returns the highest rate of throttled replication traffic that producers cause on any one broker. A leader's rate includes what it sends to all its followers. */
-function busiest(copying: readonly Move[]): number {
+function highestProducerRate(copying: readonly Move[]): number {
   const rates = new Map<number, number>();
   const add = (id: number, rate: number) => rates.set(id, (rates.get(id) ?? 0) + rate);
   for (const move of copying) {
@@ -68,7 +68,7 @@ export interface ThrottledReplicas {
 }
 
 /** Returns the replicas to throttle, by topic. All old replicas get the leader throttle, because any of them may become the leader during the move. */
-export function throttledReplicas({ copying }: Step): Map<string, ThrottledReplicas> {
+export function throttledReplicas({ copying }: ExecutionStep): Map<string, ThrottledReplicas> {
   const topics = new Map<string, ThrottledReplicas>();
   for (const move of copying) {
     const { topicId, partition } = move;

@@ -1,13 +1,13 @@
 /** The capacity goals, which keep each broker's load below a fixed limit. */
-import { bytesText, percentText } from '../amounts.ts';
+import { formatBytes, formatPercent } from '../format.ts';
 import type { Action } from '../model/action.ts';
 import type { Broker } from '../model/brokers.ts';
-import { type Model, NONE } from '../model/model.ts';
+import { type ClusterModel, NONE } from '../model/model.ts';
 import { Resource } from '../model/resources.ts';
-import { BandGoal } from './band.ts';
-import type { Band } from './goal.ts';
+import { LoadBoundsGoal } from './load-bounds.ts';
+import type { LoadBounds } from './goal.ts';
 
-function bandUpTo(model: Model, resource: Resource, limitOf: (broker: Broker) => number): Band {
+function capacityBounds(model: ClusterModel, resource: Resource, limitOf: (broker: Broker) => number): LoadBounds {
   const upper = Float64Array.from(model.brokers, (broker) =>
     broker.isMember ? Math.floor(limitOf(broker)) : Number.POSITIVE_INFINITY,
   );
@@ -15,25 +15,29 @@ function bandUpTo(model: Model, resource: Resource, limitOf: (broker: Broker) =>
 }
 
 /** Returns a goal with the same `limit` for every broker. `setting` names the setting that the error message advises raising. */
-export function capacityGoal(model: Model, resource: Resource, limit: number, setting: string): BandGoal {
-  return new BandGoal(
+export function capacityGoal(model: ClusterModel, resource: Resource, limit: number, setting: string): LoadBoundsGoal {
+  return new LoadBoundsGoal(
     model,
-    bandUpTo(model, resource, () => limit),
+    capacityBounds(model, resource, () => limit),
     `Add brokers, or raise ${setting}.`,
   );
 }
 
 /** Limits the bytes on each broker to the total capacity of its disks, and also checks that each new replica fits on a single disk. */
-export class DiskCapacityGoal extends BandGoal {
-  constructor(model: Model) {
+export class DiskCapacityGoal extends LoadBoundsGoal {
+  constructor(model: ClusterModel) {
     const limitOf = ({ disks }: Broker): number =>
       disks.reduce((sum, { state, limit }) => sum + (state.isOnline ? limit : 0), 0);
-    super(model, bandUpTo(model, Resource.DISK, limitOf), 'Add brokers or disks, or raise disk.capacity.threshold.');
+    super(
+      model,
+      capacityBounds(model, Resource.DISK, limitOf),
+      'Add brokers or disks, or raise disk.capacity.threshold.',
+    );
   }
 
   override change(action: Action): number {
-    const { shift, out, back, from, to } = action;
-    if (shift === 'leader') return 0;
+    const { movementType, out, back, from, to } = action;
+    if (movementType === 'leader') return 0;
     const change = super.change(action);
     if (change > 0 || !action.isLegal) return change;
     if (back === NONE) return this.#fits(out, to, NONE) ? change : Number.POSITIVE_INFINITY;
@@ -48,9 +52,9 @@ export class DiskCapacityGoal extends BandGoal {
     const { state } = this.model.brokers[broker]!;
     const total = state.disks.reduce((sum, { totalBytes }) => sum + totalBytes, 0);
     const used = state.disks.reduce((sum, { usedBytes }) => sum + usedBytes, 0);
-    const stored = bytesText(this.model.load(broker, Resource.DISK));
-    const volumes = `its ${bytesText(total)} are ${percentText(used / Math.max(1, total))} full now, with all other files`;
-    return `broker ${state.id} stores ${stored}, but has room for only ${bytesText(bound)} of replicas: ${volumes}`;
+    const stored = formatBytes(this.model.load(broker, Resource.DISK));
+    const volumes = `its ${formatBytes(total)} are ${formatPercent(used / Math.max(1, total))} full now, with all other files`;
+    return `broker ${state.id} stores ${stored}, but has room for only ${formatBytes(bound)} of replicas: ${volumes}`;
   }
 
   #fits(replica: number, broker: number, leaving: number): boolean {

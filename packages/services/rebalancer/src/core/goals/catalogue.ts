@@ -1,7 +1,7 @@
 /** All goals that a request can name. The names are Cruise Control's. */
 import { nearest } from '@skarab/base';
 import type { GoalSettings } from '../goal-settings.ts';
-import type { Model } from '../model/model.ts';
+import type { ClusterModel } from '../model/model.ts';
 import { Resource, WHOLE_CPU } from '../model/resources.ts';
 import { invalidRequest } from '../rebalance-error.ts';
 import { capacityGoal, DiskCapacityGoal } from './capacity.ts';
@@ -16,7 +16,7 @@ import { TopicReplicaGoal } from './topic-replicas.ts';
 /** Returns the names of the topics that fully match a regular expression. Errors: RebalanceError. */
 export type TopicMatcher = (pattern: string) => ReadonlySet<string>;
 
-type GoalFactory = (model: Model, settings: GoalSettings, matching: TopicMatcher) => Goal;
+type GoalFactory = (model: ClusterModel, settings: GoalSettings, matching: TopicMatcher) => Goal;
 
 const networkOutCapacity =
   (resource: Resource): GoalFactory =>
@@ -57,7 +57,7 @@ export const GOALS: Readonly<Record<string, GoalFactory>> = {
 };
 
 /** Returns a goal's canonical name. The given name may be in any letter case, or be Cruise Control's full Java class name. Errors: RebalanceError. */
-export function goalNamed(given: string): string {
+export function resolveGoalName(given: string): string {
   const simple = given.slice(given.lastIndexOf('.') + 1);
   const names = Object.keys(GOALS);
   const name = names.find((known) => known.toLowerCase() === simple.toLowerCase());

@@ -1,23 +1,23 @@
 /** The intra-broker goals, which limit and balance the bytes on the disks of each broker. */
-import { bytesText } from '../amounts.ts';
+import { formatBytes } from '../format.ts';
 import type { GoalSettings } from '../goal-settings.ts';
 import type { Disk } from '../model/brokers.ts';
-import type { Model } from '../model/model.ts';
+import type { ClusterModel } from '../model/model.ts';
 import { boundsAround } from './distribution.ts';
-import { type DiskGoal, NO_PROBLEMS, outside } from './goal.ts';
+import { type DiskGoal, NO_PROBLEMS, distanceFromBounds } from './goal.ts';
 
-function diskGoal(model: Model, boundsOf: DiskGoal['boundsOf'], advice: string): DiskGoal {
-  const amountOf = (disk: Disk): number => outside(disk.load, ...boundsOf(disk));
+function diskGoal(model: ClusterModel, boundsOf: DiskGoal['boundsOf'], advice: string): DiskGoal {
+  const amountOf = (disk: Disk): number => distanceFromBounds(disk.load, ...boundsOf(disk));
   const describe = (disk: Disk): string => {
     const [lower, upper] = boundsOf(disk);
     const limit =
-      disk.load > upper ? `above the limit of ${bytesText(upper)}` : `below the limit of ${bytesText(lower)}`;
+      disk.load > upper ? `above the limit of ${formatBytes(upper)}` : `below the limit of ${formatBytes(lower)}`;
     const { id } = model.brokers[disk.broker]!.state;
-    return `the disk ${disk.state.path} of broker ${id} stores ${bytesText(disk.load)}, ${limit}`;
+    return `the disk ${disk.state.path} of broker ${id} stores ${formatBytes(disk.load)}, ${limit}`;
   };
   return {
     level: 'disks',
-    places: model.brokers.length,
+    checkCount: model.brokers.length,
     advice,
     boundsOf,
     describe,
@@ -31,11 +31,11 @@ function diskGoal(model: Model, boundsOf: DiskGoal['boundsOf'], advice: string):
   };
 }
 
-export function diskCapacityGoal(model: Model): DiskGoal {
+export function diskCapacityGoal(model: ClusterModel): DiskGoal {
   return diskGoal(model, ({ limit }) => [0, limit], 'Add disks or brokers, or raise disk.capacity.threshold.');
 }
 
-export function diskDistributionGoal(model: Model, { diskBalance, diskMinGap }: GoalSettings): DiskGoal {
+export function diskDistributionGoal(model: ClusterModel, { diskBalance, diskMinGap }: GoalSettings): DiskGoal {
   const boundsOf = (disk: Disk): [number, number] => {
     if (!disk.canReceive) return [0, Number.POSITIVE_INFINITY];
     const open = model.brokers[disk.broker]!.disks.filter(({ canReceive }) => canReceive);

@@ -1,8 +1,8 @@
 /** The distribution goals, which keep each broker's load near its fair share of a resource. */
 import type { Broker } from '../model/brokers.ts';
-import type { Model } from '../model/model.ts';
+import type { ClusterModel } from '../model/model.ts';
 import { Resource } from '../model/resources.ts';
-import { BandGoal } from './band.ts';
+import { LoadBoundsGoal } from './load-bounds.ts';
 
 /** Returns the integer bounds within which a load counts as balanced. They always include `share` rounded down and up, so that the goal can be met. */
 export function boundsAround(share: number, threshold: number, minGap: number): [number, number] {
@@ -13,12 +13,12 @@ export function boundsAround(share: number, threshold: number, minGap: number): 
   ];
 }
 
-const ONLY_OF_LEADERS: readonly Resource[] = [Resource.LEADERS, Resource.NETWORK_OUT, Resource.LEADER_BYTES_IN];
+const LEADER_RESOURCES: readonly Resource[] = [Resource.LEADERS, Resource.NETWORK_OUT, Resource.LEADER_BYTES_IN];
 
 /** Returns each broker's weight in the distribution: 0 if it takes no part, otherwise 1. For disk usage, the weight is the broker's disk capacity, if all capacities are known. */
-function weightsFor({ brokers }: Model, resource: Resource): number[] {
+function weightsFor({ brokers }: ClusterModel, resource: Resource): number[] {
   const takesPart = (broker: Broker): boolean =>
-    (ONLY_OF_LEADERS.includes(resource) ? broker.canLead : broker.isMember) &&
+    (LEADER_RESOURCES.includes(resource) ? broker.canLead : broker.isMember) &&
     broker.disks.some(({ state }) => state.isOnline);
   const sizes = brokers.map(({ disks }) => disks.reduce((sum, { state }) => sum + state.totalBytes, 0));
   const isBySize =
@@ -26,7 +26,12 @@ function weightsFor({ brokers }: Model, resource: Resource): number[] {
   return brokers.map((broker) => (takesPart(broker) ? (isBySize ? sizes[broker.index]! : 1) : 0));
 }
 
-export function distributionGoal(model: Model, resource: Resource, threshold: number, minGap: number): BandGoal {
+export function distributionGoal(
+  model: ClusterModel,
+  resource: Resource,
+  threshold: number,
+  minGap: number,
+): LoadBoundsGoal {
   const weights = weightsFor(model, resource);
   const allWeights = weights.reduce((sum, weight) => sum + weight, 0);
   const total = model.brokers.reduce(
@@ -38,5 +43,5 @@ export function distributionGoal(model: Model, resource: Resource, threshold: nu
   for (const [broker, weight] of weights.entries())
     if (weight > 0) [lower[broker], upper[broker]] = boundsAround((total * weight) / allWeights, threshold, minGap);
   const advice = 'Raise its balance threshold, or make it a soft goal.';
-  return new BandGoal(model, { resource, lower, upper, isAroundMean: true }, advice);
+  return new LoadBoundsGoal(model, { resource, lower, upper, isAroundMean: true }, advice);
 }

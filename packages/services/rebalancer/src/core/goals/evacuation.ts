@@ -1,16 +1,16 @@
 /** The goal that finds a broker for each replica that needs one: because its broker is being removed, its disk has failed, or a higher replication factor has added it. */
 import type { Steps } from '@skarab/base';
-import { countText } from '../amounts.ts';
+import { formatCount } from '../format.ts';
 import { NO_BROKER } from '../cluster/snapshot.ts';
-import { Flag, type Model } from '../model/model.ts';
+import { ReplicaFlag, type ClusterModel } from '../model/model.ts';
 import { type BrokerGoal, NO_PROBLEMS } from './goal.ts';
 
-export function* evacuationGoal(model: Model): Steps<BrokerGoal> {
+export function* evacuationGoal(model: ClusterModel): Steps<BrokerGoal> {
   // Place large replicas first, while there is the most free space. Bucketing by powers of two is precise enough, and needs no sort.
   const byMagnitude = Array.from({ length: 64 }, (): number[] => []);
   for (const replicas of model.replicasOn) {
     for (const replica of replicas)
-      if (model.has(replica, Flag.MUST_LEAVE))
+      if (model.has(replica, ReplicaFlag.MUST_LEAVE))
         byMagnitude[63 - Math.floor(Math.log2(model.sizeOf(replica) + 1))]!.push(replica);
     yield;
   }
@@ -18,27 +18,28 @@ export function* evacuationGoal(model: Model): Steps<BrokerGoal> {
   const receivers = model.brokers.filter(({ canReceive }) => canReceive).length;
   return {
     level: 'brokers',
-    shifts: ['replica'],
+    movementTypes: ['replica'],
     advice:
-      `Each replica of a partition needs a broker of its own, and ${countText(receivers, 'broker')} can take replicas. ` +
+      `Each replica of a partition needs a broker of its own, and ${formatCount(receivers, 'broker')} can take replicas. ` +
       'Add brokers, or lower the replication factor.',
-    places: leaving.length,
+    checkCount: leaving.length,
     problemsAt: (place) => {
       const replica = leaving[place]!;
-      const amount = (): number => Number(model.has(replica, Flag.MUST_LEAVE));
+      const amount = (): number => Number(model.has(replica, ReplicaFlag.MUST_LEAVE));
       if (amount() === 0) return NO_PROBLEMS;
       const broker = model.brokerOf[replica]!;
       return [{ broker, isShortage: false, amount, text: () => describe(model, replica), candidates: () => [replica] }];
     },
-    change: ({ shift, out }) => (shift === 'replica' && model.has(out, Flag.MUST_LEAVE) ? -1 : 0),
+    change: ({ movementType, out }) => (movementType === 'replica' && model.has(out, ReplicaFlag.MUST_LEAVE) ? -1 : 0),
   };
 }
 
-function describe(model: Model, replica: number): string {
+function describe(model: ClusterModel, replica: number): string {
   const name = model.nameOf(model.partitionOf[replica]!);
   const { state, isLeaving } = model.brokers[model.brokerOf[replica]!]!;
   if (state.id === NO_BROKER) return `${name} needs another replica`;
-  if (model.has(replica, Flag.PINNED)) return `${name} must leave broker ${state.id}, but is already being reassigned`;
+  if (model.has(replica, ReplicaFlag.PINNED))
+    return `${name} must leave broker ${state.id}, but is already being reassigned`;
   if (!isLeaving) return `the replica of ${name} on broker ${state.id} is on a failed disk`;
   return `${name} must leave broker ${state.id}, which is ${state.isAlive ? 'being removed' : 'dead'}`;
 }

@@ -1,5 +1,5 @@
 /** The interface between the goals and the search. A goal measures how far the model is from meeting it as an integer, called its violation. */
-import type { Action, Shift } from '../model/action.ts';
+import type { Action, MovementType } from '../model/action.ts';
 import type { Disk } from '../model/brokers.ts';
 import type { Resource } from '../model/resources.ts';
 
@@ -19,27 +19,27 @@ export interface BrokerProblem extends Problem {
   candidates(broker: number): readonly number[];
 }
 
-interface Checked<Found extends Problem> {
+interface GoalChecks<Found extends Problem> {
   /** The number of indexes that `problemsAt` accepts. Depending on the goal, they stand for brokers, topics, partitions or replicas. */
-  readonly places: number;
+  readonly checkCount: number;
   problemsAt(place: number): readonly Found[];
   /** A sentence that tells the user what to do if the goal cannot be met. */
   readonly advice: string;
 }
 
 /** An inter-broker goal: it is met by moving replicas or leadership between brokers. */
-export interface BrokerGoal extends Checked<BrokerProblem> {
+export interface BrokerGoal extends GoalChecks<BrokerProblem> {
   readonly level: 'brokers';
   /** The types of movement that can help this goal, cheapest first. */
-  readonly shifts: readonly Shift[];
+  readonly movementTypes: readonly MovementType[];
   /** Each broker's bounds, if the goal limits the load of one resource. */
-  readonly band?: Band;
+  readonly bounds?: LoadBounds;
   /** Returns how much the action would change the goal's violation. A negative result is an improvement. */
   change(action: Action): number;
 }
 
 /** An intra-broker goal: it is met by moving replicas between the disks of a broker. `problemsAt` takes a broker index. */
-export interface DiskGoal extends Checked<Problem> {
+export interface DiskGoal extends GoalChecks<Problem> {
   readonly level: 'disks';
   /** Returns the lower and upper bound of a disk's load, in bytes. */
   boundsOf(disk: Disk): readonly [number, number];
@@ -50,7 +50,7 @@ export interface DiskGoal extends Checked<Problem> {
 export type Goal = BrokerGoal | DiskGoal;
 
 /** The lower and upper bound of one resource's load, indexed by broker. */
-export interface Band {
+export interface LoadBounds {
   readonly resource: Resource;
   readonly lower: Float64Array;
   readonly upper: Float64Array;
@@ -68,6 +68,6 @@ export interface RankedGoal<Kind extends Goal = Goal> {
 export const NO_PROBLEMS: readonly never[] = [];
 
 /** Returns the distance of `value` from the bounds, or 0 if it is within them. */
-export function outside(value: number, lower: number, upper: number): number {
+export function distanceFromBounds(value: number, lower: number, upper: number): number {
   return value > upper ? value - upper : value < lower ? lower - value : 0;
 }

@@ -1,29 +1,29 @@
 /** Makes every broker lead some partitions of certain topics, such as a canary topic with which clients monitor each broker. */
-import { countText } from '../amounts.ts';
+import { formatCount } from '../format.ts';
 import type { Action } from '../model/action.ts';
-import { type Model, NONE } from '../model/model.ts';
+import { type ClusterModel, NONE } from '../model/model.ts';
 import { type BrokerGoal, type BrokerProblem, NO_PROBLEMS } from './goal.ts';
 
 export class MinTopicLeadersGoal implements BrokerGoal {
   readonly level = 'brokers';
-  readonly shifts = ['leader', 'replica'] as const;
+  readonly movementTypes = ['leader', 'replica'] as const;
   readonly advice = 'Add partitions to the topic, or lower min.topic.leaders.per.broker.';
   /** One check for each combination of a selected topic and a broker. */
-  readonly places: number;
-  readonly #model: Model;
+  readonly checkCount: number;
+  readonly #model: ClusterModel;
   /** The minimum number of leaders on each broker, indexed by topic. */
   readonly #minimums: readonly number[];
   readonly #topics: readonly number[];
   readonly #isWatched: Uint8Array;
 
   /** `names` selects the topics. A `minimum` of 0 means each topic's partition count divided by the number of brokers that can lead. */
-  constructor(model: Model, names: ReadonlySet<string>, minimum: number) {
+  constructor(model: ClusterModel, names: ReadonlySet<string>, minimum: number) {
     this.#model = model;
     const leading = Math.max(1, model.brokers.filter(({ canLead }) => canLead).length);
     this.#minimums = model.topics.map(({ partitions }) => minimum || Math.floor(partitions.length / leading));
     this.#isWatched = Uint8Array.from(model.topics, ({ name }) => Number(names.has(name)));
     this.#topics = [...model.topics.keys()].filter((topic) => this.#isWatched[topic] === 1);
-    this.places = this.#topics.length * model.brokers.length;
+    this.checkCount = this.#topics.length * model.brokers.length;
   }
 
   problemsAt(place: number): readonly BrokerProblem[] {
@@ -33,13 +33,13 @@ export class MinTopicLeadersGoal implements BrokerGoal {
     const amount = (): number => Math.max(0, this.#minimums[topic]! - this.#leaders(topic, broker));
     if (!canLead || amount() === 0) return NO_PROBLEMS;
     const text = (): string =>
-      `broker ${state.id} leads ${countText(this.#leaders(topic, broker), 'partition')} of ${model.topics[topic]!.name}, ` +
+      `broker ${state.id} leads ${formatCount(this.#leaders(topic, broker), 'partition')} of ${model.topics[topic]!.name}, ` +
       `below the limit of ${this.#minimums[topic]}`;
     return [{ broker, isShortage: true, amount, text, candidates: (on) => model.topicReplicasOn(topic, on) }];
   }
 
   change({ out, back, from, to }: Action): number {
-    if (this.places === 0) return 0;
+    if (this.checkCount === 0) return 0;
     const topic = this.#ledTopic(out);
     const other = this.#ledTopic(back);
     return topic === other ? 0 : this.#changeOf(topic, from, to) + this.#changeOf(other, to, from);

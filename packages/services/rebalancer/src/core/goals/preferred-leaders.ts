@@ -1,20 +1,20 @@
 /** The goal that each partition is led by its preferred (first) replica. No action can harm it, because every leader change also makes the new leader the preferred one. */
-import { Flag, type Model } from '../model/model.ts';
+import { ReplicaFlag, type ClusterModel } from '../model/model.ts';
 import { type BrokerGoal, NO_PROBLEMS } from './goal.ts';
 
-export function preferredLeaderGoal(model: Model): BrokerGoal {
+export function preferredLeaderGoal(model: ClusterModel): BrokerGoal {
   const { leaderOf, preferredOf, brokerOf, brokers } = model;
   return {
     level: 'brokers',
-    shifts: ['leader'],
+    movementTypes: ['leader'],
     advice: 'Make it a soft goal.',
-    places: model.partitions.length,
+    checkCount: model.partitions.length,
     problemsAt: (partition) => {
       const leader = leaderOf[partition]!;
       const preferred = preferredOf[partition]!;
-      if (leader === preferred || model.has(leader, Flag.PINNED)) return NO_PROBLEMS;
+      if (leader === preferred || model.has(leader, ReplicaFlag.PINNED)) return NO_PROBLEMS;
       const { canLead, state } = brokers[brokerOf[preferred]!]!;
-      if (!canLead || model.has(preferred, Flag.PINNED | Flag.OUT_OF_SYNC)) return NO_PROBLEMS;
+      if (!canLead || model.has(preferred, ReplicaFlag.PINNED | ReplicaFlag.OUT_OF_SYNC)) return NO_PROBLEMS;
       return [
         {
           broker: brokerOf[leader]!,
@@ -25,7 +25,7 @@ export function preferredLeaderGoal(model: Model): BrokerGoal {
         },
       ];
     },
-    change: ({ shift, out, to }) =>
-      shift === 'leader' && brokerOf[preferredOf[model.partitionOf[out]!]!] === to ? -1 : 0,
+    change: ({ movementType, out, to }) =>
+      movementType === 'leader' && brokerOf[preferredOf[model.partitionOf[out]!]!] === to ? -1 : 0,
   };
 }

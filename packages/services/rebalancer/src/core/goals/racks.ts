@@ -1,24 +1,24 @@
 /** Spreads the replicas of each partition over the racks. It measures a partition's rack collisions: the number of pairs of its replicas that share a rack. A replica that must leave its broker counts as being in no rack. */
 import type { Action } from '../model/action.ts';
-import { Flag, type Model, NONE } from '../model/model.ts';
+import { ReplicaFlag, type ClusterModel, NONE } from '../model/model.ts';
 import { type BrokerGoal, type BrokerProblem, NO_PROBLEMS } from './goal.ts';
 
 export class RackGoal implements BrokerGoal {
   readonly level = 'brokers';
-  readonly shifts = ['replica'] as const;
-  readonly places: number;
+  readonly movementTypes = ['replica'] as const;
+  readonly checkCount: number;
   readonly advice: string;
-  readonly #model: Model;
+  readonly #model: ClusterModel;
   readonly #rackOf: Int32Array;
   /** The number of rack collisions that cannot be avoided, indexed by replication factor. It is undefined in strict mode, which allows none. */
   readonly #least: readonly number[] | undefined;
 
   /** With `isStrict`, no two replicas may share a rack. Otherwise they are spread as evenly as the racks allow. */
-  constructor(model: Model, isStrict: boolean) {
+  constructor(model: ClusterModel, isStrict: boolean) {
     this.#model = model;
     this.#rackOf = Int32Array.from(model.brokers, ({ rack }) => rack);
-    this.#least = isStrict ? undefined : leastCrowding(model);
-    this.places = model.partitions.length;
+    this.#least = isStrict ? undefined : minRackCollisions(model);
+    this.checkCount = model.partitions.length;
     this.advice = isStrict
       ? 'Add brokers in other racks, or use RackAwareDistributionGoal, which allows fewer racks than replicas.'
       : 'Add brokers to the other racks.';
@@ -30,7 +30,7 @@ export class RackGoal implements BrokerGoal {
     const problems: BrokerProblem[] = [];
     for (let replica = model.firstReplica[partition + 1]! - 1; replica >= model.firstReplica[partition]!; replica--) {
       const broker = model.brokerOf[replica]!;
-      if (model.has(replica, Flag.PINNED) || this.#neighbours(replica, broker) === 0) continue;
+      if (model.has(replica, ReplicaFlag.PINNED) || this.#neighbours(replica, broker) === 0) continue;
       const { id, rack } = model.brokers[broker]!.state;
       problems.push({
         broker,
@@ -44,13 +44,13 @@ export class RackGoal implements BrokerGoal {
     return problems;
   }
 
-  change({ shift, out, back, from, to }: Action): number {
-    if (shift === 'leader') return 0;
+  change({ movementType, out, back, from, to }: Action): number {
+    if (movementType === 'leader') return 0;
     return this.#changeOf(out, from, to) + (back === NONE ? 0 : this.#changeOf(back, to, from));
   }
 
   #changeOf(replica: number, from: number, to: number): number {
-    const before = this.#model.has(replica, Flag.MUST_LEAVE) ? 0 : this.#neighbours(replica, from);
+    const before = this.#model.has(replica, ReplicaFlag.MUST_LEAVE) ? 0 : this.#neighbours(replica, from);
     const added = this.#neighbours(replica, to) - before;
     if (added === 0) return 0;
     const partition = this.#model.partitionOf[replica]!;
@@ -64,7 +64,11 @@ export class RackGoal implements BrokerGoal {
     const rack = this.#rackOf[broker];
     let count = 0;
     for (let other = firstReplica[partition]!; other < firstReplica[partition + 1]!; other++)
-      if (other !== replica && this.#rackOf[brokerOf[other]!] === rack && (flags[other]! & Flag.MUST_LEAVE) === 0)
+      if (
+        other !== replica &&
+        this.#rackOf[brokerOf[other]!] === rack &&
+        (flags[other]! & ReplicaFlag.MUST_LEAVE) === 0
+      )
         count++;
     return count;
   }
@@ -78,8 +82,8 @@ export class RackGoal implements BrokerGoal {
     for (let one = start; one < end; one++) {
       for (let other = one + 1; other < end; other++) {
         if (this.#rackOf[brokerOf[one]!] !== this.#rackOf[brokerOf[other]!]) continue;
-        if (((flags[one]! | flags[other]!) & Flag.MUST_LEAVE) !== 0) continue;
-        if ((flags[one]! & flags[other]! & Flag.PINNED) === 0) pairs++;
+        if (((flags[one]! | flags[other]!) & ReplicaFlag.MUST_LEAVE) !== 0) continue;
+        if ((flags[one]! & flags[other]! & ReplicaFlag.PINNED) === 0) pairs++;
       }
     }
     // If the partition has more replicas than there are brokers that can receive one, the minimum is unknown, and no collision counts as avoidable.
@@ -89,7 +93,7 @@ export class RackGoal implements BrokerGoal {
 }
 
 /** Computes the fewest possible rack collisions for each replication factor. It fills the racks round-robin: a replica placed in round n shares its rack with n - 1 others. */
-function leastCrowding({ brokers }: Model): number[] {
+function minRackCollisions({ brokers }: ClusterModel): number[] {
   const racks = Map.groupBy(
     brokers.filter(({ isMember, disks }) => isMember && disks.some(({ canReceive }) => canReceive)),
     ({ rack }) => rack,

@@ -1,26 +1,26 @@
 /** Keeps the replicas of each topic spread over the brokers. */
-import { countText } from '../amounts.ts';
+import { formatCount } from '../format.ts';
 import type { GoalSettings } from '../goal-settings.ts';
 import type { Action } from '../model/action.ts';
-import { Flag, type Model, NONE } from '../model/model.ts';
-import { type BrokerGoal, type BrokerProblem, NO_PROBLEMS, outside } from './goal.ts';
+import { ReplicaFlag, type ClusterModel, NONE } from '../model/model.ts';
+import { type BrokerGoal, type BrokerProblem, NO_PROBLEMS, distanceFromBounds } from './goal.ts';
 
 export class TopicReplicaGoal implements BrokerGoal {
   readonly level = 'brokers';
-  readonly shifts = ['replica'] as const;
+  readonly movementTypes = ['replica'] as const;
   readonly advice = 'Raise topic.replica.count.balance.threshold, or make it a soft goal.';
-  readonly places: number;
-  readonly #model: Model;
+  readonly checkCount: number;
+  readonly #model: ClusterModel;
   readonly #lower: Int32Array;
   readonly #upper: Int32Array;
 
-  constructor(model: Model, { topicBalance, topicMinGap, topicMaxGap }: GoalSettings) {
+  constructor(model: ClusterModel, { topicBalance, topicMinGap, topicMaxGap }: GoalSettings) {
     this.#model = model;
-    this.places = model.topics.length;
-    this.#lower = new Int32Array(this.places);
-    this.#upper = new Int32Array(this.places);
+    this.checkCount = model.topics.length;
+    this.#lower = new Int32Array(this.checkCount);
+    this.#upper = new Int32Array(this.checkCount);
     const members = Math.max(1, model.brokers.filter(({ isMember }) => isMember).length);
-    for (let topic = 0; topic < this.places; topic++) {
+    for (let topic = 0; topic < this.checkCount; topic++) {
       const mean = (model.firstReplicaOfTopic(topic + 1) - model.firstReplicaOfTopic(topic)) / members;
       const gap = Math.min(topicMaxGap, Math.max(topicMinGap, Math.floor(mean * (topicBalance - 1))));
       this.#lower[topic] = Math.max(0, Math.floor(mean) - gap);
@@ -36,7 +36,7 @@ export class TopicReplicaGoal implements BrokerGoal {
     const crowded = new Set<number>();
     let isMovable = false;
     for (let replica = start; replica < end; replica++) {
-      if (model.has(replica, Flag.PINNED | Flag.MUST_LEAVE)) continue;
+      if (model.has(replica, ReplicaFlag.PINNED | ReplicaFlag.MUST_LEAVE)) continue;
       isMovable = true;
       if (model.topicCount(topic, model.brokerOf[replica]!) > upper) crowded.add(model.brokerOf[replica]!);
     }
@@ -47,8 +47,8 @@ export class TopicReplicaGoal implements BrokerGoal {
     return problems;
   }
 
-  change({ shift, out, back, from, to }: Action): number {
-    if (shift === 'leader') return 0;
+  change({ movementType, out, back, from, to }: Action): number {
+    if (movementType === 'leader') return 0;
     const { topicOf, partitionOf } = this.#model;
     const topic = topicOf[partitionOf[out]!]!;
     const other = back === NONE ? NONE : topicOf[partitionOf[back]!]!;
@@ -62,7 +62,7 @@ export class TopicReplicaGoal implements BrokerGoal {
     const count = this.#model.topicCount(topic, broker);
     const lower = this.#lower[topic]!;
     const upper = this.#upper[topic]!;
-    return outside(count + added, lower, upper) - outside(count, lower, upper);
+    return distanceFromBounds(count + added, lower, upper) - distanceFromBounds(count, lower, upper);
   }
 
   #problem(topic: number, broker: number, isShortage: boolean, bound: number): BrokerProblem {
@@ -73,7 +73,7 @@ export class TopicReplicaGoal implements BrokerGoal {
       isShortage,
       amount: () => Math.max(0, isShortage ? bound - count() : count() - bound),
       text: () =>
-        `broker ${model.brokers[broker]!.state.id} has ${countText(count(), 'replica')} of ${model.topics[topic]!.name}, ` +
+        `broker ${model.brokers[broker]!.state.id} has ${formatCount(count(), 'replica')} of ${model.topics[topic]!.name}, ` +
         `${isShortage ? 'below' : 'above'} the limit of ${bound}`,
       candidates: (on) => model.topicReplicasOn(topic, on),
     };

@@ -41,13 +41,13 @@ export interface Broker {
 }
 
 /** A placeholder broker. It holds the replicas that a higher replication factor adds, until the search has found real brokers for them. */
-const NOWHERE: BrokerState = { id: -1, host: '', rack: null, isAlive: false, disks: [] };
+const UNASSIGNED_BROKER: BrokerState = { id: -1, host: '', rack: null, isAlive: false, disks: [] };
 
 /** Returns the model's brokers in the order of `states`, followed by the placeholder broker for unassigned replicas. */
-export function brokersOf(states: readonly BrokerState[], roles: BrokerRoles): Broker[] {
+export function buildBrokers(states: readonly BrokerState[], roles: BrokerRoles): Broker[] {
   const racks = new Map<string, number>();
   let diskCount = 0;
-  return [...states, NOWHERE].map((state, index) => {
+  return [...states, UNASSIGNED_BROKER].map((state, index) => {
     const { id, rack } = state;
     if (rack !== null && !racks.has(rack)) racks.set(rack, index);
     const disks = state.disks.map((disk): Disk => {
@@ -55,7 +55,7 @@ export function brokersOf(states: readonly BrokerState[], roles: BrokerRoles): B
       const canReceive = disk.isOnline && !disk.isCordoned && !isLeaving;
       return { index: diskCount++, broker: index, state: disk, isLeaving, canReceive, load: 0, limit: 0 };
     });
-    const isLeaving = state === NOWHERE || roles.leaving.has(id);
+    const isLeaving = state === UNASSIGNED_BROKER || roles.leaving.has(id);
     const isFrozen = !isLeaving && (!state.isAlive || disks.length === 0 || roles.excluded.has(id));
     const isMember = !isLeaving && !isFrozen;
     return {
@@ -73,7 +73,7 @@ export function brokersOf(states: readonly BrokerState[], roles: BrokerRoles): B
 }
 
 /** Returns the broker's disk with the most free space, among those that can receive replicas. */
-export function roomiestDisk({ disks }: Broker): Disk | undefined {
+export function diskWithMostFreeSpace({ disks }: Broker): Disk | undefined {
   let best: Disk | undefined;
   for (const disk of disks) {
     if (!disk.canReceive) continue;

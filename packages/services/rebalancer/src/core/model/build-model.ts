@@ -5,15 +5,15 @@ import {
   logOn,
   NO_BROKER,
   type PartitionState,
-  roomOn,
+  freeBytesOn,
   sizeOf,
   type TopicState,
   targetReplicasOf,
 } from '../cluster/snapshot.ts';
 import type { GoalSettings } from '../goal-settings.ts';
-import { type Broker, type BrokerRoles, brokersOf, roomiestDisk } from './brokers.ts';
-import { Flag, Model, NONE } from './model.ts';
-import { cpuCapacityOf, RESOURCES, ROWS, writeWeights } from './resources.ts';
+import { type Broker, type BrokerRoles, buildBrokers, diskWithMostFreeSpace } from './brokers.ts';
+import { ReplicaFlag, ClusterModel, NONE } from './model.ts';
+import { estimateCpuCapacity, RESOURCES, ROWS, writeWeights } from './resources.ts';
 
 /** The replicas and leader with which a partition enters the search, if the operation changes them in advance. */
 export interface Placement {
@@ -25,19 +25,19 @@ export interface Placement {
 }
 
 /** The restrictions and initial changes that a request applies to the cluster model. */
-export interface Layout extends BrokerRoles {
+export interface OptimizationOptions extends BrokerRoles {
   readonly excludedTopics: ReadonlySet<string>;
   /** Partitions that must not change, in addition to those of the excluded topics. */
   readonly pinned: ReadonlySet<PartitionState>;
   /** The brokers that this request demotes. They lose their leaders even if they don't respond. */
-  readonly resigning: ReadonlySet<number>;
+  readonly demoting: ReadonlySet<number>;
   readonly placements: ReadonlyMap<PartitionState, Placement>;
   /** Whether the replicas on failed disks must leave their brokers. */
   readonly movesOffline: boolean;
 }
 
 /** The options that model the cluster as it is, without restrictions or changes. */
-export const AS_IT_IS: Layout = {
+export const NO_RESTRICTIONS: OptimizationOptions = {
   leaving: new Set(),
   excluded: new Set(),
   demoted: new Set(),
@@ -45,31 +45,35 @@ export const AS_IT_IS: Layout = {
   isDiskLeaving: () => false,
   excludedTopics: new Set(),
   pinned: new Set(),
-  resigning: new Set(),
+  demoting: new Set(),
   placements: new Map(),
   movesOffline: false,
 };
 
 const PARTITIONS_PER_STEP = 256;
 
-export function* buildModel(snapshot: ClusterSnapshot, layout: Layout, settings: GoalSettings): Steps<Model> {
+export function* buildModel(
+  snapshot: ClusterSnapshot,
+  options: OptimizationOptions,
+  settings: GoalSettings,
+): Steps<ClusterModel> {
   const { topics } = snapshot;
   let [partitionCount, replicaCount] = [0, 0];
   for (const { partitions } of topics) {
     partitionCount += partitions.length;
-    for (const state of partitions) replicaCount += replicasOf(state, layout).length;
+    for (const state of partitions) replicaCount += replicasOf(state, options).length;
     yield;
   }
-  const model = new Model(brokersOf(snapshot.brokers, layout), topics, partitionCount, replicaCount);
-  const cpuCapacity = yield* cpuCapacityOf(snapshot, settings.cpuCapacity);
+  const model = new ClusterModel(buildBrokers(snapshot.brokers, options), topics, partitionCount, replicaCount);
+  const cpuCapacity = yield* estimateCpuCapacity(snapshot, settings.cpuCapacity);
   const byId = new Map(model.brokers.map((broker) => [broker.state.id, broker]));
-  for (const disk of model.disks) disk.limit = roomOn(disk.state, settings.diskCapacityThreshold);
+  for (const disk of model.disks) disk.limit = freeBytesOn(disk.state, settings.diskCapacityThreshold);
   for (const [index, topic] of topics.entries()) {
     for (const state of topic.partitions) {
       const partition = model.partitions.push(state) - 1;
       model.topicOf[partition] = index;
-      writeWeights(model.weights, partition * ROWS * RESOURCES, state, replicasOf(state, layout).length, cpuCapacity);
-      addReplicas(model, partition, topic, layout, byId);
+      writeWeights(model.weights, partition * ROWS * RESOURCES, state, replicasOf(state, options).length, cpuCapacity);
+      addReplicas(model, partition, topic, options, byId);
       // A disk's limit is its free space plus the size of the replicas that it already holds.
       for (const { broker, disk, isFuture } of state.logs)
         if (!isFuture) byId.get(broker)!.disks[disk]!.limit += sizeOf(state);
@@ -85,34 +89,34 @@ export function* buildModel(snapshot: ClusterSnapshot, layout: Layout, settings:
   return model;
 }
 
-function replicasOf(state: PartitionState, { placements }: Layout): readonly number[] {
+function replicasOf(state: PartitionState, { placements }: OptimizationOptions): readonly number[] {
   return placements.get(state)?.replicas ?? targetReplicasOf(state);
 }
 
 function addReplicas(
-  model: Model,
+  model: ClusterModel,
   partition: number,
   topic: TopicState,
-  layout: Layout,
+  options: OptimizationOptions,
   byId: ReadonlyMap<number, Broker>,
 ): void {
   const state = model.partitions[partition]!;
-  const placement = layout.placements.get(state);
-  const replicas = replicasOf(state, layout);
+  const placement = options.placements.get(state);
+  const replicas = replicasOf(state, options);
   const leader = placement?.leader ?? state.leader;
   const first = model.firstReplica[partition]!;
   model.firstReplica[partition + 1] = first + replicas.length;
   model.preferredOf[partition] = first;
   model.leaderOf[partition] = first + (leader === NO_BROKER ? 0 : Math.max(0, replicas.indexOf(leader)));
-  const isExcluded = layout.excludedTopics.has(topic.name) || layout.pinned.has(state) || state.leader === NO_BROKER;
+  const isExcluded = options.excludedTopics.has(topic.name) || options.pinned.has(state) || state.leader === NO_BROKER;
   for (const [position, id] of replicas.entries()) {
     const replica = first + position;
     const broker = byId.get(id)!;
-    const flags = flagsOf(state, broker, isExcluded, layout);
+    const flags = flagsOf(state, broker, isExcluded, options);
     const wanted = placement?.disks?.get(id);
     const disk =
       broker.disks.find(({ state: { path }, canReceive }) => path === wanted && canReceive) ??
-      (flags & Flag.MOVED ? roomiestDisk(broker) : broker.disks[logOn(state, id)?.disk ?? NONE]);
+      (flags & ReplicaFlag.MOVED ? diskWithMostFreeSpace(broker) : broker.disks[logOn(state, id)?.disk ?? NONE]);
     model.partitionOf[replica] = partition;
     model.brokerOf[replica] = broker.index;
     model.diskOf[replica] = disk?.index ?? NONE;
@@ -121,12 +125,16 @@ function addReplicas(
   }
 }
 
-function flagsOf(state: PartitionState, broker: Broker, isExcluded: boolean, layout: Layout): number {
+function flagsOf(state: PartitionState, broker: Broker, isExcluded: boolean, options: OptimizationOptions): number {
   const { id } = broker.state;
   const isOffline = state.offline.includes(id);
-  const mustLeave = broker.isLeaving || (isOffline && layout.movesOffline);
-  const isFrozen = broker.isFrozen && !layout.resigning.has(id);
+  const mustLeave = broker.isLeaving || (isOffline && options.movesOffline);
+  const isFrozen = broker.isFrozen && !options.demoting.has(id);
   const isPinned = state.reassignment !== undefined || (!mustLeave && (isExcluded || isOffline || isFrozen));
-  const place = state.replicas.includes(id) ? (state.isr.includes(id) ? 0 : Flag.OUT_OF_SYNC) : Flag.MOVED;
-  return place | (isPinned ? Flag.PINNED : 0) | (mustLeave ? Flag.MUST_LEAVE : 0);
+  const place = state.replicas.includes(id)
+    ? state.isr.includes(id)
+      ? 0
+      : ReplicaFlag.OUT_OF_SYNC
+    : ReplicaFlag.MOVED;
+  return place | (isPinned ? ReplicaFlag.PINNED : 0) | (mustLeave ? ReplicaFlag.MUST_LEAVE : 0);
 }

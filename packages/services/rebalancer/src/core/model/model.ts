@@ -3,7 +3,7 @@
  * Brokers, disks, topics, partitions and replicas are identified by their indexes, not by their Kafka IDs. The partitions of a topic have consecutive indexes, and so do the replicas of a partition.
  */
 import { logOn, type PartitionState, type TopicState } from '../cluster/snapshot.ts';
-import { type Broker, type Disk, roomiestDisk } from './brokers.ts';
+import { type Broker, type Disk, diskWithMostFreeSpace } from './brokers.ts';
 import { RESOURCES, Resource, ROWS, Row } from './resources.ts';
 
 /** Why the search has made a change: the goal, and a description of the problem. */
@@ -15,7 +15,7 @@ export interface Reason {
 export const NONE = -1;
 
 /** The bit flags in `ClusterModel.flags`. */
-export const Flag = {
+export const ReplicaFlag = {
   /** The replica must stay on its broker, and must neither gain nor lose leadership. */
   PINNED: 1,
   MUST_LEAVE: 2,
@@ -24,7 +24,7 @@ export const Flag = {
   OUT_OF_SYNC: 8,
 } as const;
 
-export class Model {
+export class ClusterModel {
   readonly brokers: readonly Broker[];
   readonly disks: readonly Disk[];
   readonly topics: readonly TopicState[];
@@ -160,7 +160,7 @@ export class Model {
     const target = this.brokers[broker]!;
     if (target.disks.length === 1) return target.disks[0]!;
     const log = logOn(this.partitions[this.partitionOf[replica]!]!, target.state.id);
-    return log === undefined ? roomiestDisk(target)! : target.disks[log.disk]!;
+    return log === undefined ? diskWithMostFreeSpace(target)! : target.disks[log.disk]!;
   }
 
   /** Moves a replica to another broker. A leader replica stays the leader, and becomes the preferred one. */
@@ -171,7 +171,7 @@ export class Model {
     this.count(replica, -1);
     this.brokerOf[replica] = broker;
     this.diskOf[replica] = this.diskFor(replica, broker).index;
-    this.flags[replica] = replicas.includes(id) ? (isr.includes(id) ? 0 : Flag.OUT_OF_SYNC) : Flag.MOVED;
+    this.flags[replica] = replicas.includes(id) ? (isr.includes(id) ? 0 : ReplicaFlag.OUT_OF_SYNC) : ReplicaFlag.MOVED;
     this.count(replica, 1);
     if (this.isLeader(replica)) this.preferredOf[partition] = replica;
     if (!this.replicaReasons.has(replica)) this.replicaReasons.set(replica, reason);

@@ -31,20 +31,21 @@ const APPEND_BYTES = 4096;
 const SLOWEST_BYTES_PER_SECOND = 20e6;
 
 /** Estimates the CPU cost of a replica's traffic, as an equivalent rate of produced bytes per second. */
-function workOf({ bytesIn, bytesOut, appends }: Traffic, isLeader: boolean, followers: number): number {
+function estimateCpuCost({ bytesIn, bytesOut, appends }: Traffic, isLeader: boolean, followers: number): number {
   const produced = bytesIn + appends * APPEND_BYTES;
   return isLeader ? produced + (bytesOut + bytesIn * followers) * COPY_COST : produced * COPY_COST;
 }
 
 /** Estimates the rate of produced bytes that would saturate a broker's CPU, from the brokers' traffic and utilization. Returns `assumed` if no broker reports any utilization. */
-export function* cpuCapacityOf({ brokers, topics }: ClusterSnapshot, assumed: number): Steps<number> {
-  const reporting = new Set(brokers.filter(({ busyShare }) => busyShare !== undefined).map(({ id }) => id));
-  const busy = brokers.reduce((sum, { busyShare = 0 }) => sum + busyShare, 0);
+export function* estimateCpuCapacity({ brokers, topics }: ClusterSnapshot, assumed: number): Steps<number> {
+  const reporting = new Set(brokers.filter(({ utilization }) => utilization !== undefined).map(({ id }) => id));
+  const busy = brokers.reduce((sum, { utilization = 0 }) => sum + utilization, 0);
   if (busy === 0) return assumed;
   let work = 0;
   for (const { partitions } of topics) {
     for (const { rates = NO_TRAFFIC, replicas, leader } of partitions)
-      for (const id of replicas) if (reporting.has(id)) work += workOf(rates, id === leader, replicas.length - 1);
+      for (const id of replicas)
+        if (reporting.has(id)) work += estimateCpuCost(rates, id === leader, replicas.length - 1);
     yield;
   }
   return Math.max(SLOWEST_BYTES_PER_SECOND, work / busy);
@@ -66,7 +67,8 @@ export function writeWeights(
     weights[at + Row.LEADER * RESOURCES + resource] = leader;
     weights[at + Row.LEADERSHIP * RESOURCES + resource] = leader - follower;
   };
-  const cpu = (isLeader: boolean) => Math.round((workOf(rates, isLeader, replicaCount - 1) / cpuCapacity) * WHOLE_CPU);
+  const cpu = (isLeader: boolean) =>
+    Math.round((estimateCpuCost(rates, isLeader, replicaCount - 1) / cpuCapacity) * WHOLE_CPU);
   const size = sizeOf(state);
   set(Resource.REPLICAS, 1, 1);
   set(Resource.LEADERS, 0, 1);

@@ -2,30 +2,30 @@
 import type { Steps } from '@skarab/base';
 import { isSameList, logOn, NO_BROKER, sizeOf } from '../cluster/snapshot.ts';
 import type { Broker } from '../model/brokers.ts';
-import type { Layout } from '../model/build-model.ts';
-import { type Model, NONE, type Reason } from '../model/model.ts';
+import type { OptimizationOptions } from '../model/build-model.ts';
+import { type ClusterModel, NONE, type Reason } from '../model/model.ts';
 import type { Move, ReplicaDisk } from './proposal.ts';
 
 const PARTITIONS_PER_STEP = 256;
 
 /** Returns one move for each changed partition. Brokers that are being demoted go to the end of the replica lists. `fallback` is the reason given for changes that the search has not made. */
-export function* movesOf(model: Model, layout: Layout, fallback: Reason): Steps<Move[]> {
+export function* computeMoves(model: ClusterModel, options: OptimizationOptions, fallback: Reason): Steps<Move[]> {
   const byId = new Map(model.brokers.map((broker) => [broker.state.id, broker]));
   const moves: Move[] = [];
-  const resigning = [...layout.resigning];
+  const demoting = [...options.demoting];
   for (let partition = 0; partition < model.partitions.length; partition++) {
     const isKept =
-      layout.pinned.has(model.partitions[partition]!) ||
-      layout.excludedTopics.has(model.topics[model.topicOf[partition]!]!.name);
-    const move = moveOf(model, partition, byId, isKept ? [] : resigning, fallback);
+      options.pinned.has(model.partitions[partition]!) ||
+      options.excludedTopics.has(model.topics[model.topicOf[partition]!]!.name);
+    const move = computeMove(model, partition, byId, isKept ? [] : demoting, fallback);
     if (move !== undefined) moves.push(move);
     if (partition % PARTITIONS_PER_STEP === 0) yield;
   }
   return moves;
 }
 
-function moveOf(
-  model: Model,
+function computeMove(
+  model: ClusterModel,
   partition: number,
   byId: ReadonlyMap<number, Broker>,
   last: readonly number[],
@@ -72,7 +72,7 @@ function moveOf(
 }
 
 /** Whether the model has put the replica on a disk that does not have its log yet, so that it must be copied. */
-function isCopied(model: Model, replica: number): boolean {
+function isCopied(model: ClusterModel, replica: number): boolean {
   if (model.diskOf[replica] === NONE) return false;
   const state = model.partitions[model.partitionOf[replica]!]!;
   const broker = model.brokers[model.brokerOf[replica]!]!;

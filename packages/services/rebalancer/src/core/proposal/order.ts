@@ -6,7 +6,7 @@
  * For example, disk A has 10 GiB free and disk B has 50 GiB. Partition p (30 GiB) moves from B to A, and q (40 GiB) from A to B. p does not fit yet, so q goes first. That leaves 50 GiB free on A, and p follows. If B had only 20 GiB free, neither could start. Both would be returned as `stuck`, and `propose` would search again without moving them.
  */
 import { getOrInsert, type Steps } from '@skarab/base';
-import { type ClusterSnapshot, roomOn } from '../cluster/snapshot.ts';
+import { type ClusterSnapshot, freeBytesOn } from '../cluster/snapshot.ts';
 import type { Move, ReplicaDisk } from './proposal.ts';
 import type { Priority } from './request.ts';
 
@@ -26,14 +26,14 @@ export function* orderMoves(
   threshold: number,
   priorities: readonly Priority[],
 ): Steps<Ordering> {
-  const rooms = new Map<string, number>();
+  const freeBytes = new Map<string, number>();
   for (const { id: brokerId, disks } of snapshot.brokers)
-    for (const disk of disks) rooms.set(diskKey({ brokerId, path: disk.path }), roomOn(disk, threshold));
-  const tooFull = ({ copies, size }: Move) => copies.find((copy) => size > 0 && rooms.get(diskKey(copy))! < size);
+    for (const disk of disks) freeBytes.set(diskKey({ brokerId, path: disk.path }), freeBytesOn(disk, threshold));
+  const tooFull = ({ copies, size }: Move) => copies.find((copy) => size > 0 && freeBytes.get(diskKey(copy))! < size);
   const add = (disks: readonly ReplicaDisk[], bytes: number): void => {
-    for (const key of disks.map(diskKey)) rooms.set(key, rooms.get(key)! + bytes);
+    for (const key of disks.map(diskKey)) freeBytes.set(key, freeBytes.get(key)! + bytes);
   };
-  let waiting = yield* interleaved(moves);
+  let waiting = yield* interleaveByBroker(moves);
   for (const priority of priorities.toReversed()) waiting = yield* sortedBy(waiting, rankFunction(priority, snapshot));
   const ordered: Move[] = [];
   for (let before = -1; ordered.length > before; ) {
@@ -54,7 +54,7 @@ export function* orderMoves(
 }
 
 /** Orders the moves round-robin by receiving broker, so that all brokers copy at the same time. */
-function* interleaved(moves: readonly Move[]): Steps<Move[]> {
+function* interleaveByBroker(moves: readonly Move[]): Steps<Move[]> {
   const counts = new Map<number | undefined, number>();
   return yield* sortedBy(moves, ({ copies }) => {
     const receiver = copies[0]?.brokerId;

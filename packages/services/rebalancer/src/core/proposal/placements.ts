@@ -1,6 +1,6 @@
 /** The operations that change replica lists before the search starts: changing the replication factor, and undoing an execution. */
 import type { Steps } from '@skarab/base';
-import { countText } from '../amounts.ts';
+import { formatCount } from '../format.ts';
 import {
   type BrokerState,
   type ClusterSnapshot,
@@ -39,7 +39,9 @@ export function* factorPlacements(
       const replicas = [...state.replicas];
       while (replicas.length < factor) replicas.push(NO_BROKER);
       while (replicas.length > factor) {
-        const needs = replicas.map((id) => (leaving.has(id) ? -Infinity : needOf(id, replicas, state, byId, counts)));
+        const needs = replicas.map((id) =>
+          leaving.has(id) ? -Infinity : replicaValue(id, replicas, state, byId, counts),
+        );
         const [dropped] = replicas.splice(needs.lastIndexOf(Math.min(...needs)), 1);
         counts.set(dropped!, counts.get(dropped!)! - 1);
       }
@@ -55,7 +57,7 @@ function checkFactor(topic: TopicState, state: PartitionState, factor: number, b
   if (state.reassignment !== undefined)
     throw invalidRequest(`${name}-${state.partition} is being reassigned. Try again when that has ended`);
   if (factor > brokers.length) {
-    const problem = `${name} would have ${factor} replicas, but the cluster has ${countText(brokers.length, 'broker')}`;
+    const problem = `${name} would have ${factor} replicas, but the cluster has ${formatCount(brokers.length, 'broker')}`;
     throw impossible({ goal: EVACUATION, brokerId: undefined }, problem, 'Add brokers.');
   }
   if (factor < state.replicas.length && factor < minInSyncReplicas)
@@ -65,7 +67,7 @@ function checkFactor(topic: TopicState, state: PartitionState, factor: number, b
 }
 
 /** Scores how valuable a replica is; the lowest is dropped first. The leader scores highest, then in-sync replicas, then those that are alone in their rack, and then those on brokers with few replicas. */
-function needOf(
+function replicaValue(
   id: number,
   replicas: readonly number[],
   { leader, isr }: PartitionState,

@@ -1,5 +1,5 @@
 /** Formats a proposal for the terminal: a table of brokers with load bars, the goals before and after, and the moves with their reasons. */
-import { bytesText, countText, durationText, percentText, rateText } from '../amounts.ts';
+import { formatBytes, formatCount, formatDuration, formatPercent, formatRate } from '../format.ts';
 import { type BrokerLoad, type BrokerReport, type GoalState, type Move, nameOf, type Proposal } from './proposal.ts';
 
 const BAR_WIDTH = 10;
@@ -14,10 +14,10 @@ interface Column {
 const COLUMNS: readonly Column[] = [
   { title: 'Replicas', field: 'replicas', text: String, hasBar: true },
   { title: 'Leaders', field: 'leaders', text: String, hasBar: true },
-  { title: 'Disk', field: 'diskBytes', text: bytesText, hasBar: true },
-  { title: 'In', field: 'bytesIn', text: rateText, hasBar: false },
-  { title: 'Out', field: 'bytesOut', text: rateText, hasBar: false },
-  { title: 'CPU', field: 'cpu', text: percentText, hasBar: false },
+  { title: 'Disk', field: 'diskBytes', text: formatBytes, hasBar: true },
+  { title: 'In', field: 'bytesIn', text: formatRate, hasBar: false },
+  { title: 'Out', field: 'bytesOut', text: formatRate, hasBar: false },
+  { title: 'CPU', field: 'cpu', text: formatPercent, hasBar: false },
 ];
 
 const LOAD_NOTES: Readonly<Record<Proposal['load'], readonly string[]>> = {
@@ -37,12 +37,12 @@ export function proposalLines(proposal: Proposal, maxMoves: number): string[] {
   ]);
   const moveRows = moves
     .slice(0, maxMoves)
-    .map((move) => [nameOf(move), changeText(move), bytesText(move.size * move.copies.length), reasonsText(move)]);
+    .map((move) => [nameOf(move), changeText(move), formatBytes(move.size * move.copies.length), reasonsText(move)]);
   const sections = [
     [...brokerLines(brokers), ...LOAD_NOTES[load]],
     table([['Goal', 'Before', 'After', 'Largest problem'], ...goalRows]),
     moveRows.length === 0 ? [] : table([['Partition', 'Change', 'Copies', 'Why'], ...moveRows]),
-    moves.length > maxMoves && maxMoves > 0 ? [`… and ${countText(moves.length - maxMoves, 'further move')}.`] : [],
+    moves.length > maxMoves && maxMoves > 0 ? [`… and ${formatCount(moves.length - maxMoves, 'further move')}.`] : [],
     warnings.map((warning) => `! ${warning}`),
     [summaryText(proposal)],
   ];
@@ -77,7 +77,7 @@ function bar(before: number, after: number, largest: number): string {
   );
 }
 
-const stateText = ({ problems }: GoalState): string => (problems === 0 ? 'met' : countText(problems, 'problem'));
+const stateText = ({ problems }: GoalState): string => (problems === 0 ? 'met' : formatCount(problems, 'problem'));
 
 const reasonsText = ({ reasons }: Move): string => reasons.map(({ text }) => text).join('; ');
 
@@ -96,12 +96,12 @@ function summaryText({ moves, totals, goals }: Proposal): string {
       ? 'All goals are met. There is nothing to move.'
       : 'No move that this operation allows would improve a goal. There is nothing to move.';
   const parts = [
-    ...(replicaMoves === 0 ? [] : [`${countText(replicaMoves, 'new replica')} (${bytesText(replicaBytes)})`]),
-    ...(diskMoves === 0 ? [] : [`${countText(diskMoves, 'move')} between disks (${bytesText(diskBytes)})`]),
-    ...(leaderMoves === 0 ? [] : [`${countText(leaderMoves, 'change')} of leaders only`]),
+    ...(replicaMoves === 0 ? [] : [`${formatCount(replicaMoves, 'new replica')} (${formatBytes(replicaBytes)})`]),
+    ...(diskMoves === 0 ? [] : [`${formatCount(diskMoves, 'move')} between disks (${formatBytes(diskBytes)})`]),
+    ...(leaderMoves === 0 ? [] : [`${formatCount(leaderMoves, 'change')} of leaders only`]),
   ];
   const details = parts.length === 0 ? '' : `: ${parts.join(', ')}`;
-  return `${countText(moves.length, 'partition')} would change${details}. That takes about ${durationText(estimatedMs)}.`;
+  return `${formatCount(moves.length, 'partition')} would change${details}. That takes about ${formatDuration(estimatedMs)}.`;
 }
 
 function table(rows: readonly (readonly string[])[]): string[] {

@@ -1,25 +1,25 @@
 /** Turns a snapshot and a request into a proposal. */
 import type { Steps } from '@skarab/base';
-import { bytesText, countText } from '../amounts.ts';
+import { formatBytes, formatCount } from '../format.ts';
 import { type ClusterSnapshot, NO_BROKER } from '../cluster/snapshot.ts';
 import type { ExecutionSettings } from '../execution-settings.ts';
 import type { GoalSettings } from '../goal-settings.ts';
 import type { TopicMatcher } from '../goals/catalogue.ts';
-import { buildModel, type Layout } from '../model/build-model.ts';
-import type { Model, Reason } from '../model/model.ts';
+import { buildModel, type OptimizationOptions } from '../model/build-model.ts';
+import type { ClusterModel, Reason } from '../model/model.ts';
 import { impossible } from '../rebalance-error.ts';
 import { EVACUATION, evacuateDisks } from '../search/disk-search.ts';
 import { search } from '../search/search.ts';
-import { agendaOf, DEMOTION } from './agenda.ts';
-import { layoutOf } from './layout.ts';
-import { movesOf } from './moves.ts';
+import { buildGoalPlan, DEMOTION } from './goal-plan.ts';
+import { buildOptimizationOptions } from './optimization-options.ts';
+import { computeMoves } from './moves.ts';
 import { orderMoves } from './order.ts';
 import { type BrokerLoad, type GoalReport, type GoalState, nameOf, type Proposal } from './proposal.ts';
-import { loadOf, loadSourceOf, reportOf, stateOf, totalsOf, warningsOf } from './reports.ts';
+import { loadOf, loadSourceOf, buildBrokerReport, evaluateGoal, computeTotals, collectWarnings } from './reports.ts';
 import type { Operation, RebalanceRequest } from './request.ts';
 
 /** Everything that a proposal depends on. */
-export interface Inputs {
+export interface ProposalInputs {
   readonly snapshot: ClusterSnapshot;
   readonly request: RebalanceRequest;
   readonly settings: GoalSettings & ExecutionSettings;
@@ -34,40 +34,42 @@ interface Assessment {
 
 /** The maximum number of searches. The search is repeated if its moves wait for each other's disk space, with those partitions pinned. */
 const MAX_ATTEMPTS = 6;
-const EVEN_OUT: readonly Operation['kind'][] = ['rebalance', 'rebalance-disks', 'add-brokers'];
+const BALANCING_OPERATIONS: readonly Operation['kind'][] = ['rebalance', 'rebalance-disks', 'add-brokers'];
 
 /**
  * Computes a proposal. The same inputs always give the same proposal.
  * Walk: rebalance 2 — builds the cluster model, optimizes the goals in priority order, and orders the moves so that each fits on its disk.
  * Errors: RebalanceError.
  */
-export function* propose(given: Inputs): Steps<Proposal> {
-  const inputs = { ...given, snapshot: withoutOwnTopic(given) };
+export function* propose(given: ProposalInputs): Steps<Proposal> {
+  const inputs = { ...given, snapshot: withoutStateTopic(given) };
   const { snapshot, request, settings, matching } = inputs;
   const { operation, priorities = [] } = request;
-  const requested = yield* layoutOf(snapshot, request, settings, matching);
+  const requested = yield* buildOptimizationOptions(snapshot, request, settings, matching);
   const pinned = new Set(requested.pinned);
-  const layout = { ...requested, pinned };
+  const options = { ...requested, pinned };
   let before: Assessment | undefined;
-  if (layout.placements.size > 0)
-    before = yield* assess(yield* buildModel(snapshot, { ...layout, placements: new Map() }, settings), inputs);
+  if (options.placements.size > 0)
+    before = yield* assess(yield* buildModel(snapshot, { ...options, placements: new Map() }, settings), inputs);
   for (let attempt = 1; ; attempt++) {
-    const model = yield* buildModel(snapshot, layout, settings);
+    const model = yield* buildModel(snapshot, options, settings);
     before ??= yield* assess(model, inputs);
     const goals = yield* optimize(model, inputs, before);
-    const moves = yield* movesOf(model, layout, reasonOf(operation));
-    if (moves.length === 0) yield* checkEmpty(snapshot, layout.leaving);
+    const moves = yield* computeMoves(model, options, reasonOf(operation));
+    if (moves.length === 0) yield* checkEmpty(snapshot, options.leaving);
     const { ordered, stuck } = yield* orderMoves(moves, snapshot, settings.diskCapacityThreshold, priorities);
     if (stuck.length === 0) {
       const { loads } = before;
       return {
-        ...describeRequest(model, operation, layout),
+        ...describeRequest(model, operation, options),
         moves: ordered,
-        totals: yield* totalsOf(ordered, settings),
+        totals: yield* computeTotals(ordered, settings),
         goals,
-        brokers: model.brokers.slice(0, -1).map((one) => reportOf(one, loads[one.index]!, loadOf(model, one.index))),
+        brokers: model.brokers
+          .slice(0, -1)
+          .map((one) => buildBrokerReport(one, loads[one.index]!, loadOf(model, one.index))),
         load: loadSourceOf(snapshot),
-        warnings: yield* warningsOf(model),
+        warnings: yield* collectWarnings(model),
       };
     }
     const topics = new Map(snapshot.topics.map((topic) => [topic.id, topic]));
@@ -75,7 +77,7 @@ export function* propose(given: Inputs): Steps<Proposal> {
     for (const [{ topicId, partition }] of stuck) pinned.add(topics.get(topicId)!.partitions[partition]!);
     if (attempt < MAX_ATTEMPTS && pinned.size > pinnedBefore) continue;
     const [move, { brokerId, path }] = stuck[0]!;
-    const problem = `the disk ${path} of broker ${brokerId} has no room for the ${bytesText(move.size)} of ${nameOf(move)}`;
+    const problem = `the disk ${path} of broker ${brokerId} has no room for the ${formatBytes(move.size)} of ${nameOf(move)}`;
     throw impossible({ goal: 'DiskCapacityGoal', brokerId }, problem, 'Add disks, or raise disk.capacity.threshold.');
   }
 }
@@ -83,9 +85,9 @@ export function* propose(given: Inputs): Steps<Proposal> {
 /** Checks that the brokers being removed are really empty, since users take a proposal without moves as proof of that. Errors: RebalanceError. */
 function* checkEmpty({ brokers, topics }: ClusterSnapshot, leaving: ReadonlySet<number>): Steps<void> {
   for (const { id: brokerId, unknownReplicas = 0 } of brokers.filter(({ id }) => leaving.has(id))) {
-    const refuse = (count: number, what: string, advice: string): void => {
+    const reject = (count: number, what: string, advice: string): void => {
       if (count === 0) return;
-      const problem = `broker ${brokerId} has ${countText(count, 'replica')} of ${what}`;
+      const problem = `broker ${brokerId} has ${formatCount(count, 'replica')} of ${what}`;
       throw impossible({ goal: EVACUATION, brokerId }, problem, advice);
     };
     let moving = 0;
@@ -93,42 +95,46 @@ function* checkEmpty({ brokers, topics }: ClusterSnapshot, leaving: ReadonlySet<
       moving += partitions.filter(({ replicas }) => replicas.includes(brokerId)).length;
       yield;
     }
-    refuse(moving, 'partitions that are already being reassigned', 'Try again when that has ended.');
+    reject(moving, 'partitions that are already being reassigned', 'Try again when that has ended.');
     const advice = 'Let the login describe all topics, and try again.';
-    refuse(unknownReplicas, 'topics that are new, deleted, or hidden from this login', advice);
+    reject(unknownReplicas, 'topics that are new, deleted, or hidden from this login', advice);
   }
 }
 
 /** Returns how far the cluster currently is from meeting each goal, without running the search. Errors: RebalanceError. */
-export function* assessGoals(given: Inputs): Steps<ReadonlyMap<string, GoalState>> {
-  const snapshot = withoutOwnTopic(given);
-  const layout = yield* layoutOf(snapshot, given.request, given.settings, given.matching);
-  return (yield* assess(yield* buildModel(snapshot, layout, given.settings), given)).goals;
+export function* assessGoals(given: ProposalInputs): Steps<ReadonlyMap<string, GoalState>> {
+  const snapshot = withoutStateTopic(given);
+  const options = yield* buildOptimizationOptions(snapshot, given.request, given.settings, given.matching);
+  return (yield* assess(yield* buildModel(snapshot, options, given.settings), given)).goals;
 }
 
 /** Hides the state topic from balancing. The first execution creates it, which would otherwise unbalance a small cluster that has just been balanced. */
-function withoutOwnTopic({ snapshot, request, settings }: Inputs): ClusterSnapshot {
-  if (!EVEN_OUT.includes(request.operation.kind)) return snapshot;
+function withoutStateTopic({ snapshot, request, settings }: ProposalInputs): ClusterSnapshot {
+  if (!BALANCING_OPERATIONS.includes(request.operation.kind)) return snapshot;
   return { ...snapshot, topics: snapshot.topics.filter(({ name }) => name !== settings.stateTopic) };
 }
 
-function* assess(model: Model, { request, settings, matching }: Inputs): Steps<Assessment> {
+function* assess(model: ClusterModel, { request, settings, matching }: ProposalInputs): Steps<Assessment> {
   const goals = new Map<string, GoalState>();
-  for (const { name, goal } of (yield* agendaOf(model, request, settings, matching)).goals)
-    goals.set(name, yield* stateOf(model, goal));
+  for (const { name, goal } of (yield* buildGoalPlan(model, request, settings, matching)).goals)
+    goals.set(name, yield* evaluateGoal(model, goal));
   return { goals, loads: model.brokers.map(({ index }) => loadOf(model, index)) };
 }
 
 /** Runs the search on the model, and returns each goal's state before and after. Errors: RebalanceError if a hard goal is not met. */
-function* optimize(model: Model, { request, settings, matching }: Inputs, before: Assessment): Steps<GoalReport[]> {
-  const agenda = yield* agendaOf(model, request, settings, matching);
+function* optimize(
+  model: ClusterModel,
+  { request, settings, matching }: ProposalInputs,
+  before: Assessment,
+): Steps<GoalReport[]> {
+  const plan = yield* buildGoalPlan(model, request, settings, matching);
   yield* evacuateDisks(model);
-  yield* search(model, agenda);
+  yield* search(model, plan);
   const reports: GoalReport[] = [];
-  for (const ranked of agenda.goals) {
+  for (const ranked of plan.goals) {
     const { name, isHard, goal } = ranked;
-    const after = yield* stateOf(model, goal);
-    if (after.worst !== undefined && isHard && agenda.isPursued(ranked)) {
+    const after = yield* evaluateGoal(model, goal);
+    if (after.worst !== undefined && isHard && plan.isOptimized(ranked)) {
       const { brokerId, text } = after.worst;
       throw impossible({ goal: name, brokerId: brokerId === NO_BROKER ? undefined : brokerId }, text, goal.advice);
     }
@@ -144,16 +150,16 @@ function reasonOf({ kind }: Operation): Reason {
   return { goal: EVACUATION, text: 'the replication factor is lowered' };
 }
 
-function describeRequest(model: Model, operation: Operation, layout: Layout) {
+function describeRequest(model: ClusterModel, operation: Operation, options: OptimizationOptions) {
   const disks = model.disks
     .filter(({ isLeaving }) => isLeaving)
     .map(({ broker, state }) => ({ brokerId: model.brokers[broker]!.state.id, path: state.path }));
   return {
     operation: operation.kind,
     namedBrokers: 'brokers' in operation ? operation.brokers : [],
-    emptied: [...[...layout.leaving].map((brokerId) => ({ brokerId })), ...disks],
-    excludedTopics: [...layout.excludedTopics],
-    excludedBrokers: [...layout.excluded],
-    demotedBrokers: [...layout.demoted],
+    emptied: [...[...options.leaving].map((brokerId) => ({ brokerId })), ...disks],
+    excludedTopics: [...options.excludedTopics],
+    excludedBrokers: [...options.excluded],
+    demotedBrokers: [...options.demoted],
   };
 }

@@ -1,34 +1,34 @@
 /** Computes the goal states, broker loads, totals and warnings that a proposal reports. */
 import { listed, type Steps } from '@skarab/base';
-import { countText } from '../amounts.ts';
+import { formatCount } from '../format.ts';
 import { type ClusterSnapshot, isEstimated, NO_BROKER } from '../cluster/snapshot.ts';
 import type { ExecutionSettings } from '../execution-settings.ts';
 import type { Goal, Problem } from '../goals/goal.ts';
 import type { Broker } from '../model/brokers.ts';
-import type { Model } from '../model/model.ts';
+import type { ClusterModel } from '../model/model.ts';
 import { Resource, WHOLE_CPU } from '../model/resources.ts';
 import type { BrokerLoad, BrokerReport, GoalState, Move, Proposal, Totals } from './proposal.ts';
 
-const PLACES_PER_STEP = 64;
+const CHECKS_PER_STEP = 64;
 /** The estimated fixed duration of a batch of moves, even if it copies nothing: the requests, and the time until the new replicas join the ISR. */
 const BATCH_MS = 1000;
 
-export function* stateOf(model: Model, goal: Goal): Steps<GoalState> {
+export function* evaluateGoal(model: ClusterModel, goal: Goal): Steps<GoalState> {
   let [problems, violation] = [0, 0];
   let worst: Problem | undefined;
-  for (let place = 0; place < goal.places; place++) {
+  for (let place = 0; place < goal.checkCount; place++) {
     for (const problem of goal.problemsAt(place)) {
       problems++;
       violation += problem.amount();
       if (worst === undefined || problem.amount() > worst.amount()) worst = problem;
     }
-    if (place % PLACES_PER_STEP === 0) yield;
+    if (place % CHECKS_PER_STEP === 0) yield;
   }
   if (worst === undefined) return { problems, violation };
   return { problems, violation, worst: { brokerId: model.brokers[worst.broker]!.state.id, text: worst.text() } };
 }
 
-export function loadOf(model: Model, broker: number): BrokerLoad {
+export function loadOf(model: ClusterModel, broker: number): BrokerLoad {
   return {
     replicas: model.load(broker, Resource.REPLICAS),
     leaders: model.load(broker, Resource.LEADERS),
@@ -41,7 +41,7 @@ export function loadOf(model: Model, broker: number): BrokerLoad {
   };
 }
 
-export function reportOf({ state }: Broker, before: BrokerLoad, after: BrokerLoad): BrokerReport {
+export function buildBrokerReport({ state }: Broker, before: BrokerLoad, after: BrokerLoad): BrokerReport {
   const { id, host, rack, isAlive, counters, latencyMs, disks } = state;
   return {
     id,
@@ -63,7 +63,7 @@ export function loadSourceOf(snapshot: ClusterSnapshot): Proposal['load'] {
 }
 
 /** Counts the moves and estimates the execution time, which is set by the broker that has the most to send, receive or copy. */
-export function* totalsOf(moves: readonly Move[], settings: ExecutionSettings): Steps<Totals> {
+export function* computeTotals(moves: readonly Move[], settings: ExecutionSettings): Steps<Totals> {
   const totals = { replicaMoves: 0, replicaBytes: 0, diskMoves: 0, diskBytes: 0, leaderMoves: 0, estimatedMs: 0 };
   const busyMs = new Map<string, number>();
   const spend = (who: string, size: number, atOnce: number): void => {
@@ -91,7 +91,7 @@ export function* totalsOf(moves: readonly Move[], settings: ExecutionSettings): 
   return totals;
 }
 
-export function* warningsOf(model: Model): Steps<string[]> {
+export function* collectWarnings(model: ClusterModel): Steps<string[]> {
   const warnings: string[] = [];
   for (const { state, isFrozen, index } of model.brokers) {
     const { id, isAlive, disks, unknownReplicas = 0 } = state;
@@ -101,7 +101,7 @@ export function* warningsOf(model: Model): Steps<string[]> {
       warnings.push(`Broker ${id} has not described its disks, so it gets no replicas.`);
     if (unknownReplicas > 0)
       warnings.push(
-        `Broker ${id} has ${countText(unknownReplicas, 'replica')} of topics that are new, deleted, or hidden from this login. They are left out.`,
+        `Broker ${id} has ${formatCount(unknownReplicas, 'replica')} of topics that are new, deleted, or hidden from this login. They are left out.`,
       );
   }
   const offline: string[] = [];

@@ -1,8 +1,8 @@
 /** Moves replicas between the disks of their brokers. */
 import type { Steps } from '@skarab/base';
-import { type DiskGoal, outside, type RankedGoal } from '../goals/goal.ts';
-import { type Broker, type Disk, roomiestDisk } from '../model/brokers.ts';
-import { Flag, type Model, NONE } from '../model/model.ts';
+import { type DiskGoal, distanceFromBounds, type RankedGoal } from '../goals/goal.ts';
+import { type Broker, type Disk, diskWithMostFreeSpace } from '../model/brokers.ts';
+import { ReplicaFlag, type ClusterModel, NONE } from '../model/model.ts';
 import { impossible } from '../rebalance-error.ts';
 
 export const EVACUATION = 'EvacuationGoal';
@@ -10,7 +10,7 @@ export const EVACUATION = 'EvacuationGoal';
 /** How many replicas of each disk are tried for swaps. */
 const SWAP_CANDIDATES = 32;
 /** A swap must reduce the violation by at least this fraction of the bytes that it copies, unless it fully solves the disk's problem. */
-const WORTHWHILE = 0.05;
+const MIN_GAIN_FRACTION = 0.05;
 
 interface DiskMove {
   readonly replica: number;
@@ -20,14 +20,14 @@ interface DiskMove {
 }
 
 /** Empties the disks that are being removed, largest replica first. Errors: RebalanceError if a broker has no other usable disk. */
-export function* evacuateDisks(model: Model): Steps<void> {
+export function* evacuateDisks(model: ClusterModel): Steps<void> {
   for (const disk of model.disks.filter(({ isLeaving }) => isLeaving)) {
     const broker = model.brokers[disk.broker]!;
     const place = `the disk ${disk.state.path} of broker ${broker.state.id}`;
     const reason = { goal: EVACUATION, text: `${place} is being removed` };
     const replicas = model.replicasOn[broker.index]!.filter((replica) => model.diskOf[replica] === disk.index);
     for (const replica of replicas.sort((a, b) => model.sizeOf(b) - model.sizeOf(a))) {
-      const target = roomiestDisk(broker);
+      const target = diskWithMostFreeSpace(broker);
       if (target === undefined) {
         const obstacle = { goal: EVACUATION, brokerId: broker.state.id };
         throw impossible(obstacle, `${place} is the last one that takes replicas`, 'Remove the broker instead.');
@@ -40,19 +40,19 @@ export function* evacuateDisks(model: Model): Steps<void> {
 
 /** Optimizes one intra-broker goal without making any of the `protectedGoals` worse. Returns whether any replica has moved. */
 export function* improveDisks(
-  model: Model,
+  model: ClusterModel,
   { name, goal }: RankedGoal<DiskGoal>,
-  guards: readonly DiskGoal[],
+  protectedGoals: readonly DiskGoal[],
 ): Steps<boolean> {
   let hasMoved = false;
   for (const broker of model.brokers) {
     while (broker.disks.length > 1 && goal.problemsAt(broker.index).length > 0) {
       const move: DiskMove | undefined =
-        bestMove(model, broker, goal, guards) ?? (yield* bestSwap(model, broker, goal, guards));
+        bestMove(model, broker, goal, protectedGoals) ?? (yield* bestSwap(model, broker, goal, protectedGoals));
       yield;
       if (move === undefined) break;
       const source = model.disks[model.diskOf[move.replica]!]!;
-      const cause = outside(source.load, ...goal.boundsOf(source)) > 0 ? source : move.target;
+      const cause = distanceFromBounds(source.load, ...goal.boundsOf(source)) > 0 ? source : move.target;
       const reason = { goal: name, text: goal.describe(cause) };
       model.moveToDisk(move.replica, move.target, reason);
       if (move.back !== undefined) model.moveToDisk(move.back, source, reason);
@@ -63,20 +63,25 @@ export function* improveDisks(
 }
 
 /** Returns the single move with the best score: its reduction of the violation, minus half the bytes that it has to copy. */
-function bestMove(model: Model, broker: Broker, goal: DiskGoal, guards: readonly DiskGoal[]): DiskMove | undefined {
-  const [change, ...guardChanges] = [goal, ...guards].map((one) => changeFunction(broker, one));
+function bestMove(
+  model: ClusterModel,
+  broker: Broker,
+  goal: DiskGoal,
+  protectedGoals: readonly DiskGoal[],
+): DiskMove | undefined {
+  const [change, ...protectedChanges] = [goal, ...protectedGoals].map((one) => changeFunction(broker, one));
   let best: DiskMove | undefined;
   let bestScore = Number.NEGATIVE_INFINITY;
   for (const replica of model.replicasOn[broker.index]!) {
-    if (model.diskOf[replica] === NONE || model.has(replica, Flag.PINNED)) continue;
+    if (model.diskOf[replica] === NONE || model.has(replica, ReplicaFlag.PINNED)) continue;
     const source = model.disks[model.diskOf[replica]!]!;
     const size = model.sizeOf(replica);
-    const cost = model.has(replica, Flag.MOVED) ? 0 : size / 2;
+    const cost = model.has(replica, ReplicaFlag.MOVED) ? 0 : size / 2;
     for (const target of broker.disks) {
       if (target === source || !target.canReceive || target.load + size > target.limit) continue;
       const gain = -change!(source, target, size);
       if (gain <= 0 || gain - cost <= bestScore) continue;
-      if (guardChanges.some((guard) => guard(source, target, size) > 0)) continue;
+      if (protectedChanges.some((protectedGoal) => protectedGoal(source, target, size) > 0)) continue;
       best = { replica, target };
       bestScore = gain - cost;
     }
@@ -86,26 +91,27 @@ function bestMove(model: Model, broker: Broker, goal: DiskGoal, guards: readonly
 
 /** Returns the swap that reduces the violation most. One of its replicas must fit before the other has freed any space. */
 function* bestSwap(
-  model: Model,
+  model: ClusterModel,
   broker: Broker,
   goal: DiskGoal,
-  guards: readonly DiskGoal[],
+  protectedGoals: readonly DiskGoal[],
 ): Steps<DiskMove | undefined> {
-  const [change, ...guardChanges] = [goal, ...guards].map((one) => changeFunction(broker, one));
+  const [change, ...protectedChanges] = [goal, ...protectedGoals].map((one) => changeFunction(broker, one));
   const open = broker.disks.filter(({ canReceive }) => canReceive);
   const candidates = new Map(open.map((disk) => [disk, swapCandidates(model, disk)]));
   let best: DiskMove | undefined;
   let bestGain = 0;
   for (const source of open) {
-    const amount = outside(source.load, ...goal.boundsOf(source));
+    const amount = distanceFromBounds(source.load, ...goal.boundsOf(source));
     for (const target of amount === 0 ? [] : open.filter((disk) => disk !== source)) {
       for (const replica of candidates.get(source)!) {
         for (const back of candidates.get(target)!) {
           const [size, backSize] = [model.sizeOf(replica), model.sizeOf(back)];
           const gain = -change!(source, target, size - backSize);
-          if (gain <= bestGain || gain < Math.min(amount, (size + backSize) * WORTHWHILE)) continue;
+          if (gain <= bestGain || gain < Math.min(amount, (size + backSize) * MIN_GAIN_FRACTION)) continue;
           const fits = fitsInTurn(target, size, source, backSize) || fitsInTurn(source, backSize, target, size);
-          if (!fits || guardChanges.some((guard) => guard(source, target, size - backSize) > 0)) continue;
+          if (!fits || protectedChanges.some((protectedGoal) => protectedGoal(source, target, size - backSize) > 0))
+            continue;
           [best, bestGain] = [{ replica, target, back }, gain];
         }
       }
@@ -120,9 +126,9 @@ const fitsInTurn = (first: Disk, size: number, second: Disk, backSize: number): 
   first.load + size <= first.limit && second.load - size + backSize <= second.limit;
 
 /** Returns a sample of the disk's movable replicas, spread evenly from the largest to the smallest. */
-function swapCandidates(model: Model, disk: Disk): number[] {
+function swapCandidates(model: ClusterModel, disk: Disk): number[] {
   const replicas = model.replicasOn[disk.broker]!.filter(
-    (replica) => model.diskOf[replica] === disk.index && !model.has(replica, Flag.PINNED),
+    (replica) => model.diskOf[replica] === disk.index && !model.has(replica, ReplicaFlag.PINNED),
   ).sort((a, b) => model.sizeOf(b) - model.sizeOf(a));
   return replicas.filter((_, rank) => rank % Math.ceil(replicas.length / SWAP_CANDIDATES) === 0);
 }
@@ -132,7 +138,7 @@ function changeFunction({ disks }: Broker, goal: DiskGoal): (source: Disk, targe
   const bounds = disks.map(goal.boundsOf);
   const changeAt = ({ index, load }: Disk, added: number): number => {
     const [lower, upper] = bounds[index - disks[0]!.index]!;
-    return outside(load + added, lower, upper) - outside(load, lower, upper);
+    return distanceFromBounds(load + added, lower, upper) - distanceFromBounds(load, lower, upper);
   };
   return (source, target, size) => changeAt(source, -size) + changeAt(target, size);
 }

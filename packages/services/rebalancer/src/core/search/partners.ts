@@ -1,20 +1,20 @@
 /** Selects the partner brokers with which a problem's broker could exchange load. The selection depends only on the state of the model. */
 import type { BrokerGoal, BrokerProblem } from '../goals/goal.ts';
-import type { Model } from '../model/model.ts';
-import type { Evenness } from './evenness.ts';
+import type { ClusterModel } from '../model/model.ts';
+import type { BalanceScorer } from './balance-scorer.ts';
 import type { Scope } from './scope.ts';
 
-export class Partners {
-  readonly #model: Model;
-  readonly #evenness: Evenness;
+export class PartnerSelector {
+  readonly #model: ClusterModel;
+  readonly #scorer: BalanceScorer;
   /** Each broker's sort key for the current problem. Lower is better. */
   readonly #keys: Float64Array;
   #eligible: number[] = [];
   #rack = 0;
 
-  constructor(model: Model, evenness: Evenness) {
+  constructor(model: ClusterModel, scorer: BalanceScorer) {
     this.#model = model;
-    this.#evenness = evenness;
+    this.#scorer = scorer;
     this.#keys = new Float64Array(model.brokers.length);
   }
 
@@ -24,18 +24,18 @@ export class Partners {
   }
 
   /** Ranks the possible partners: the most loaded first if the problem is a shortage, and the least loaded first if it is a surplus. */
-  rank({ band }: BrokerGoal, { broker, isShortage }: BrokerProblem, scope: Scope): void {
+  rank({ bounds }: BrokerGoal, { broker, isShortage }: BrokerProblem, scope: Scope): void {
     const model = this.#model;
     this.#rack = model.brokers[broker]!.rack;
     this.#eligible = [];
     if (isShortage && !model.brokers[broker]!.canReceive) return;
     for (const { index, isMember, canReceive } of model.brokers) {
       if (index === broker || !(isShortage ? isMember : canReceive) || !scope.connects(broker, index)) continue;
-      const pressure =
-        band === undefined
-          ? this.#evenness.pressureOn(index)
-          : model.load(index, band.resource) / Math.max(1, band.upper[index]!);
-      this.#keys[index] = isShortage ? -pressure : pressure;
+      const relativeLoad =
+        bounds === undefined
+          ? this.#scorer.relativeLoadOn(index)
+          : model.load(index, bounds.resource) / Math.max(1, bounds.upper[index]!);
+      this.#keys[index] = isShortage ? -relativeLoad : relativeLoad;
       this.#eligible.push(index);
     }
   }

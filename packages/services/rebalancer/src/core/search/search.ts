@@ -5,49 +5,49 @@
  */
 import type { Steps } from '@skarab/base';
 import type { BrokerGoal, BrokerProblem, DiskGoal, RankedGoal } from '../goals/goal.ts';
-import type { Model } from '../model/model.ts';
+import type { ClusterModel } from '../model/model.ts';
 import { Resource } from '../model/resources.ts';
 import { improveDisks } from './disk-search.ts';
-import { Evenness } from './evenness.ts';
-import { Finder } from './finder.ts';
+import { BalanceScorer } from './balance-scorer.ts';
+import { ActionFinder } from './action-finder.ts';
 import { EVERYTHING, type Scope } from './scope.ts';
 
 /** The goals of one search, and the movements that it may use. */
-export interface Agenda {
+export interface GoalPlan {
   /** The goals in priority order, hard goals first. */
   readonly goals: readonly RankedGoal[];
   /** Whether the search tries to improve a goal. A goal that is not optimized is still protected from being made worse by later goals. */
-  readonly isPursued: (goal: RankedGoal) => boolean;
+  readonly isOptimized: (goal: RankedGoal) => boolean;
   readonly scope: Scope;
 }
 
-const PLACES_PER_STEP = 64;
+const CHECKS_PER_STEP = 64;
 /** For a soft goal, an action must gain at least this fraction of an average replica's load, unless it fully solves the problem. */
-const WORTHWHILE = 0.25;
+const MIN_GAIN_FRACTION = 0.25;
 
-const isOfBrokers = (ranked: RankedGoal): ranked is RankedGoal<BrokerGoal> => ranked.goal.level === 'brokers';
-const isOfDisks = (ranked: RankedGoal): ranked is RankedGoal<DiskGoal> => ranked.goal.level === 'disks';
+const isBrokerGoal = (ranked: RankedGoal): ranked is RankedGoal<BrokerGoal> => ranked.goal.level === 'brokers';
+const isDiskGoal = (ranked: RankedGoal): ranked is RankedGoal<DiskGoal> => ranked.goal.level === 'disks';
 
-export function* search(model: Model, { goals, isPursued, scope }: Agenda): Steps<void> {
-  const ofBrokers = goals.filter(isOfBrokers);
-  const ofDisks = goals.filter(isOfDisks);
-  const bands = ofBrokers.flatMap(({ goal: { band } }) => (band?.isAroundMean ? [band] : []));
-  const finder = new Finder(model, new Evenness(model, bands));
+export function* search(model: ClusterModel, { goals, isOptimized, scope }: GoalPlan): Steps<void> {
+  const brokerGoals = goals.filter(isBrokerGoal);
+  const diskGoals = goals.filter(isDiskGoal);
+  const allBounds = brokerGoals.flatMap(({ goal: { bounds } }) => (bounds?.isAroundMean ? [bounds] : []));
+  const finder = new ActionFinder(model, new BalanceScorer(model, allBounds));
   for (let hasChanged = true; hasChanged; ) {
     hasChanged = false;
-    for (const ranked of ofBrokers.filter(isPursued))
-      if (yield* improve(model, finder, ranked, ofBrokers, scope)) hasChanged = true;
-    for (const [rank, ranked] of ofDisks.entries()) {
-      const guards = ofDisks.slice(0, rank).map(({ goal }) => goal);
-      if (isPursued(ranked) && (yield* improveDisks(model, ranked, guards))) hasChanged = true;
+    for (const ranked of brokerGoals.filter(isOptimized))
+      if (yield* improve(model, finder, ranked, brokerGoals, scope)) hasChanged = true;
+    for (const [rank, ranked] of diskGoals.entries()) {
+      const protectedGoals = diskGoals.slice(0, rank).map(({ goal }) => goal);
+      if (isOptimized(ranked) && (yield* improveDisks(model, ranked, protectedGoals))) hasChanged = true;
     }
   }
 }
 
 /** Works on each problem of a goal until it is solved or no action helps. Returns whether the model has changed. */
 function* improve(
-  model: Model,
-  finder: Finder,
+  model: ClusterModel,
+  finder: ActionFinder,
   ranked: RankedGoal<BrokerGoal>,
   all: readonly RankedGoal<BrokerGoal>[],
   softScope: Scope,
@@ -59,25 +59,25 @@ function* improve(
   const laterHard = all.slice(rank + 1).flatMap((other) => (other.isHard ? [other.goal] : []));
   const attempts = laterHard.length === 0 ? [earlier] : [[...earlier, ...laterHard], earlier];
   const scope = isHard ? EVERYTHING : softScope;
-  const worthwhile = isHard ? 0 : worthwhileGain(model, goal);
+  const minUsefulGain = isHard ? 0 : computeMinUsefulGain(model, goal);
   function* findAction(problem: BrokerProblem) {
-    const minGain = Math.max(1, Math.min(problem.amount(), worthwhile));
-    for (const guards of attempts) {
-      const action = yield* finder.find({ goal, problem, guards, scope, minGain, isThorough: isHard });
+    const minGain = Math.max(1, Math.min(problem.amount(), minUsefulGain));
+    for (const protectedGoals of attempts) {
+      const action = yield* finder.find({ goal, problem, protectedGoals, scope, minGain, isThorough: isHard });
       if (action !== undefined) return action;
     }
-    if (goal.band?.resource !== Resource.LEADERS) return undefined;
-    return yield* finder.findSlack({
+    if (goal.bounds?.resource !== Resource.LEADERS) return undefined;
+    return yield* finder.findBalancingSwap({
       goal,
       problem,
-      guards: all.map((other) => other.goal),
+      protectedGoals: all.map((other) => other.goal),
       scope,
       minGain,
       isThorough: false,
     });
   }
   let hasChanged = false;
-  for (let place = 0; place < goal.places; place++) {
+  for (let place = 0; place < goal.checkCount; place++) {
     for (const problem of goal.problemsAt(place)) {
       let reason: { goal: string; text: string } | undefined;
       while (problem.amount() > 0) {
@@ -88,14 +88,14 @@ function* improve(
         hasChanged = true;
       }
     }
-    if (place % PLACES_PER_STEP === 0) yield;
+    if (place % CHECKS_PER_STEP === 0) yield;
   }
   return hasChanged;
 }
 
-function worthwhileGain(model: Model, { band }: BrokerGoal): number {
-  if (band === undefined) return 0;
+function computeMinUsefulGain(model: ClusterModel, { bounds }: BrokerGoal): number {
+  if (bounds === undefined) return 0;
   const total = (resource: Resource): number =>
     model.brokers.reduce((sum, { index }) => sum + model.load(index, resource), 0);
-  return (WORTHWHILE * total(band.resource)) / Math.max(1, total(Resource.REPLICAS));
+  return (MIN_GAIN_FRACTION * total(bounds.resource)) / Math.max(1, total(Resource.REPLICAS));
 }

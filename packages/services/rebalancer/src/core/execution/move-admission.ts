@@ -3,8 +3,8 @@
  *
  * A disk's reported usage does not include the bytes that moves in flight have yet to copy. For example, a disk has 50 GiB free below its threshold, and a 40 GiB partition has copied 10 GiB to it so far. 30 GiB are then reserved, so another move of 25 GiB must wait, although 50 GiB look free.
  */
-import { bytesText } from '../amounts.ts';
-import { roomOn } from '../cluster/snapshot.ts';
+import { formatBytes } from '../format.ts';
+import { freeBytesOn } from '../cluster/snapshot.ts';
 import type { ExecutionSettings } from '../execution-settings.ts';
 import { diskKey } from '../proposal/order.ts';
 import { addedBy, type Move } from '../proposal/proposal.ts';
@@ -14,7 +14,7 @@ export interface ExecutionLimits extends ExecutionSettings {
   readonly diskCapacityThreshold: number;
 }
 
-export class Capacity {
+export class MoveAdmission {
   readonly #view: ClusterView;
   readonly #limits: ExecutionLimits;
   readonly #taken = new Map<string, number>();
@@ -29,7 +29,7 @@ export class Capacity {
 
   /** Counts a move in flight against the concurrency limits, and reserves the disk space that it still needs. */
   take(move: Move, isBetweenDisks: boolean): void {
-    for (const [place] of this.#placesOf(move, isBetweenDisks)) add(this.#taken, place, 1);
+    for (const [limitKey] of this.#limitsFor(move, isBetweenDisks)) add(this.#taken, limitKey, 1);
     for (const copy of move.copies) add(this.#reserved, diskKey(copy), this.#view.missingOn(move, copy));
   }
 
@@ -39,15 +39,15 @@ export class Capacity {
   }
 
   /** Describes a disk that is too full for the move even if no other move reserves space on it. Returns undefined if the move fits. */
-  lackOfRoom(move: Move): string | undefined {
+  findFullDisk(move: Move): string | undefined {
     const copy = this.#tooFull(move, () => 0);
-    const missing = copy && bytesText(this.#view.missingOn(move, copy));
+    const missing = copy && formatBytes(this.#view.missingOn(move, copy));
     return copy && `the disk ${copy.path} of broker ${copy.brokerId} has no room for ${missing}`;
   }
 
   /** Returns whether the move can start now. */
   admits(move: Move, isBetweenDisks: boolean): boolean {
-    if (this.#placesOf(move, isBetweenDisks).some(([place, most]) => (this.#taken.get(place) ?? 0) >= most))
+    if (this.#limitsFor(move, isBetweenDisks).some(([limitKey, most]) => (this.#taken.get(limitKey) ?? 0) >= most))
       return false;
     const claimed = (key: string): number => (this.#reserved.get(key) ?? 0) + (this.#promised.get(key) ?? 0);
     return this.#tooFull(move, claimed) === undefined;
@@ -56,12 +56,12 @@ export class Capacity {
   #tooFull(move: Move, claimed: (key: string) => number): Move['copies'][number] | undefined {
     return this.#view.misplaced(move).find((copy) => {
       const missing = this.#view.missingOn(move, copy);
-      const room = roomOn(this.#view.diskOf(copy)!, this.#limits.diskCapacityThreshold);
-      return missing > 0 && missing + claimed(diskKey(copy)) > room;
+      const freeBytes = freeBytesOn(this.#view.diskOf(copy)!, this.#limits.diskCapacityThreshold);
+      return missing > 0 && missing + claimed(diskKey(copy)) > freeBytes;
     });
   }
 
-  #placesOf(move: Move, isBetweenDisks: boolean): [string, number][] {
+  #limitsFor(move: Move, isBetweenDisks: boolean): [string, number][] {
     const { movesPerBroker, movesInCluster, diskMovesPerBroker, leaderMoves } = this.#limits;
     if (isBetweenDisks)
       return this.#view.misplaced(move).map(({ brokerId }) => [`disks ${brokerId}`, diskMovesPerBroker]);

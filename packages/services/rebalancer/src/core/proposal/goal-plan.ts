@@ -1,15 +1,15 @@
 /** Decides which goals an operation optimizes, in which order, and which movements they may use. */
 import type { Steps } from '@skarab/base';
 import type { GoalSettings } from '../goal-settings.ts';
-import { GOALS, goalNamed, type TopicMatcher } from '../goals/catalogue.ts';
+import { GOALS, resolveGoalName, type TopicMatcher } from '../goals/catalogue.ts';
 import { demotionGoal } from '../goals/demotion.ts';
 import { evacuationGoal } from '../goals/evacuation.ts';
 import type { RankedGoal } from '../goals/goal.ts';
-import type { Model } from '../model/model.ts';
+import type { ClusterModel } from '../model/model.ts';
 import { invalidRequest } from '../rebalance-error.ts';
 import { EVACUATION } from '../search/disk-search.ts';
-import { EVERYTHING, ONLY_LEADERS, ontoBrokers, whatMovesAnyway } from '../search/scope.ts';
-import type { Agenda } from '../search/search.ts';
+import { EVERYTHING, ONLY_LEADERS, ontoBrokers, onlyMovingReplicas } from '../search/scope.ts';
+import type { GoalPlan } from '../search/search.ts';
 import type { RebalanceRequest } from './request.ts';
 
 export const DEMOTION = 'DemotionGoal';
@@ -19,11 +19,14 @@ const DISK_DISTRIBUTION = 'IntraBrokerDiskUsageDistributionGoal';
 const ALWAYS_HARD = 'RackAwareGoal';
 
 /** Returns the operation's goals as `[name, isHard]` pairs, hard goals first. Errors: RebalanceError. */
-function namesOf({ operation, goals, skipsHardGoals }: RebalanceRequest, settings: GoalSettings): [string, boolean][] {
-  if (operation.kind === 'remove-disks') return diskNames(goals ?? []);
-  if (operation.kind === 'rebalance-disks') return diskNames(goals ?? [DISK_DISTRIBUTION]);
-  const hard = settings.hardGoals.map(goalNamed);
-  const named = (goals ?? settings.defaultGoals).map(goalNamed);
+function resolveGoalNames(
+  { operation, goals, skipsHardGoals }: RebalanceRequest,
+  settings: GoalSettings,
+): [string, boolean][] {
+  if (operation.kind === 'remove-disks') return resolveDiskGoalNames(goals ?? []);
+  if (operation.kind === 'rebalance-disks') return resolveDiskGoalNames(goals ?? [DISK_DISTRIBUTION]);
+  const hard = settings.hardGoals.map(resolveGoalName);
+  const named = (goals ?? settings.defaultGoals).map(resolveGoalName);
   const first = named.filter((name) => name === ALWAYS_HARD);
   const all = [...new Set([...first, ...(skipsHardGoals === true && goals !== undefined ? [] : hard), ...named])];
   return all
@@ -32,8 +35,8 @@ function namesOf({ operation, goals, skipsHardGoals }: RebalanceRequest, setting
 }
 
 /** Returns the `[name, isHard]` pairs for an intra-broker operation. Errors: RebalanceError if a goal is not an intra-broker goal. */
-function diskNames(goals: readonly string[]): [string, boolean][] {
-  const names = [...new Set([DISK_CAPACITY, ...goals.map(goalNamed)])];
+function resolveDiskGoalNames(goals: readonly string[]): [string, boolean][] {
+  const names = [...new Set([DISK_CAPACITY, ...goals.map(resolveGoalName)])];
   const other = names.find((name) => name !== DISK_CAPACITY && name !== DISK_DISTRIBUTION);
   if (other !== undefined)
     throw invalidRequest(
@@ -43,38 +46,38 @@ function diskNames(goals: readonly string[]): [string, boolean][] {
 }
 
 /** Errors: RebalanceError if a goal is unknown, or does not suit the operation. */
-export function* agendaOf(
-  model: Model,
+export function* buildGoalPlan(
+  model: ClusterModel,
   request: RebalanceRequest,
   settings: GoalSettings,
   matching: TopicMatcher,
-): Steps<Agenda> {
+): Steps<GoalPlan> {
   const { operation } = request;
   const goals: RankedGoal[] = [];
-  for (const [name, isHard] of namesOf(request, settings)) {
+  for (const [name, isHard] of resolveGoalNames(request, settings)) {
     goals.push({ name, isHard, goal: GOALS[name]!(model, settings, matching) });
     yield;
   }
-  const isPursued = (): boolean => true;
+  const isOptimized = (): boolean => true;
   switch (operation.kind) {
     case 'rebalance':
     case 'rebalance-disks':
     case 'remove-disks':
-      return { goals, isPursued, scope: EVERYTHING };
+      return { goals, isOptimized, scope: EVERYTHING };
     case 'add-brokers':
-      return { goals, isPursued: isOfBrokersOrHard, scope: ontoBrokers(model, operation.brokers) };
+      return { goals, isOptimized: isBrokerGoalOrHard, scope: ontoBrokers(model, operation.brokers) };
     case 'undo':
-      return { goals, isPursued: () => false, scope: EVERYTHING };
+      return { goals, isOptimized: () => false, scope: EVERYTHING };
     case 'demote-brokers': {
       const demotion = { name: DEMOTION, isHard: false, goal: demotionGoal(model, operation.brokers) };
       const ranked = goals.toSpliced(goals.findLastIndex(({ isHard }) => isHard) + 1, 0, demotion);
-      return { goals: ranked, isPursued: (goal) => goal === demotion, scope: ONLY_LEADERS };
+      return { goals: ranked, isOptimized: (goal) => goal === demotion, scope: ONLY_LEADERS };
     }
     default: {
       const evacuation = { name: EVACUATION, isHard: true, goal: yield* evacuationGoal(model) };
-      return { goals: [evacuation, ...goals], isPursued: isOfBrokersOrHard, scope: whatMovesAnyway(model) };
+      return { goals: [evacuation, ...goals], isOptimized: isBrokerGoalOrHard, scope: onlyMovingReplicas(model) };
     }
   }
 }
 
-const isOfBrokersOrHard = ({ isHard, goal }: RankedGoal): boolean => isHard || goal.level === 'brokers';
+const isBrokerGoalOrHard = ({ isHard, goal }: RankedGoal): boolean => isHard || goal.level === 'brokers';

@@ -69,7 +69,7 @@ test('names each right that the login lacks, and starts no execution without it'
 });
 
 test("does not start with Cruise Control's properties for security, or with a misspelled limit", async () => {
-  const refused = {
+  const rejected = {
     'webserver.security.enable=true': /use authentication.method/,
     'webserver.ssl.enable=true': /use listeners=https/,
     'two.step.verification.enabled=true': /lacks that feature/,
@@ -81,7 +81,7 @@ test("does not start with Cruise Control's properties for security, or with a mi
     'default.replication.throtle=1': /should be default.replication.throttle/,
     'hard.goal=RackAwareGoal': /should be hard.goals/,
   };
-  for (const [line, expected] of Object.entries(refused)) {
+  for (const [line, expected] of Object.entries(rejected)) {
     const launch = {
       file: new Map([line.split('=') as [string, string]]),
       port: 0,

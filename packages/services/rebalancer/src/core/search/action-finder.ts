@@ -5,19 +5,19 @@
  */
 import { getOrInsert, type Steps } from '@skarab/base';
 import type { BrokerGoal, BrokerProblem } from '../goals/goal.ts';
-import { Action, type Shift } from '../model/action.ts';
-import { type Model, NONE } from '../model/model.ts';
+import { Action, type MovementType } from '../model/action.ts';
+import { type ClusterModel, NONE } from '../model/model.ts';
 import { Resource } from '../model/resources.ts';
-import type { Evenness } from './evenness.ts';
-import { Partners } from './partners.ts';
+import type { BalanceScorer } from './balance-scorer.ts';
+import { PartnerSelector } from './partners.ts';
 import type { Scope } from './scope.ts';
 
 /** The problem that an action must reduce, and the constraints that it must respect. */
-export interface Task {
+export interface SearchTask {
   readonly goal: BrokerGoal;
   readonly problem: BrokerProblem;
   /** The goals that must not get worse. */
-  readonly guards: readonly BrokerGoal[];
+  readonly protectedGoals: readonly BrokerGoal[];
   readonly scope: Scope;
   /** The smallest reduction of the violation that justifies an action. */
   readonly minGain: number;
@@ -26,8 +26,8 @@ export interface Task {
 }
 
 /** A scan ends when it has found this many acceptable actions, or has found at least one and has tried `MAX_TRIES` candidates. */
-const ENOUGH = 48;
-const PATIENCE = 1024;
+const MAX_ACCEPTED = 48;
+const MAX_TRIES = 1024;
 const FEW_PARTNERS = 3;
 const MANY_PARTNERS = 16;
 const SWAP_PARTNERS = 6;
@@ -38,16 +38,16 @@ const HEAVIEST = 8;
 /** Scans step through a replica list by this prime, so that consecutive candidates come from different topics. */
 const STRIDE = 7919;
 /** The smallest gain in overall balance that justifies a leadership swap in `findBalancingSwap`. */
-const SLACK_GAIN = 0.005;
+const MIN_BALANCING_GAIN = 0.005;
 const CANDIDATES_PER_STEP = 2000;
 
-export class Finder {
-  readonly #model: Model;
-  readonly #evenness: Evenness;
-  readonly #partners: Partners;
+export class ActionFinder {
+  readonly #model: ClusterModel;
+  readonly #scorer: BalanceScorer;
+  readonly #partners: PartnerSelector;
   readonly #candidate: Action;
   readonly #best: Action;
-  #task!: Task;
+  #task!: SearchTask;
   #measure!: Pick<BrokerGoal, 'change'>;
   #bestScore = 0;
   #found = 0;
@@ -55,45 +55,45 @@ export class Finder {
   #work = 0;
   #cursor = 0;
 
-  constructor(model: Model, evenness: Evenness) {
+  constructor(model: ClusterModel, scorer: BalanceScorer) {
     this.#model = model;
-    this.#evenness = evenness;
-    this.#partners = new Partners(model, evenness);
+    this.#scorer = scorer;
+    this.#partners = new PartnerSelector(model, scorer);
     this.#candidate = new Action(model);
     this.#best = new Action(model);
   }
 
   /** Returns the best action found, or undefined. The returned object is overwritten by the next call. */
-  *find(task: Task): Steps<Action | undefined> {
+  *find(task: SearchTask): Steps<Action | undefined> {
     this.#begin(task, task.goal);
-    const { shifts, band } = task.goal;
-    const isSwapUseful = band !== undefined && band.resource !== Resource.REPLICAS;
-    if (shifts.includes('leader')) {
+    const { movementTypes, bounds } = task.goal;
+    const isSwapUseful = bounds !== undefined && bounds.resource !== Resource.REPLICAS;
+    if (movementTypes.includes('leader')) {
       yield* this.#scanLeaders();
-      if (this.#found === 0 && isSwapUseful && band.resource !== Resource.LEADERS) yield* this.#swapLeaders();
+      if (this.#found === 0 && isSwapUseful && bounds.resource !== Resource.LEADERS) yield* this.#swapLeaders();
     }
-    if (this.#found === 0 && shifts.includes('replica')) {
+    if (this.#found === 0 && movementTypes.includes('replica')) {
       const partners = this.#partners;
       partners.rank(task.goal, task.problem, task.scope);
       this.#work += this.#model.brokers.length / 4;
-      if (band !== undefined) yield* this.#scanReplicas(partners.best(FEW_PARTNERS), FIRST_ROWS);
+      if (bounds !== undefined) yield* this.#scanReplicas(partners.best(FEW_PARTNERS), FIRST_ROWS);
       if (this.#found === 0) yield* this.#scanReplicas(partners.best(MANY_PARTNERS));
       if (this.#found === 0 && task.isThorough) yield* this.#scanReplicas(partners.all);
       if (this.#found === 0 && isSwapUseful)
-        yield* this.#swapReplicas(partners.best(task.isThorough ? MANY_PARTNERS : SWAP_PARTNERS), band.resource);
+        yield* this.#swapReplicas(partners.best(task.isThorough ? MANY_PARTNERS : SWAP_PARTNERS), bounds.resource);
     }
     return this.#found === 0 ? undefined : this.#best;
   }
 
   /** Finds a leadership swap that does not reduce the problem, but moves the brokers' other loads toward the middle of their bounds. That makes room: a broker at the edge of one goal's bounds cannot give up a leader for another goal. The task must protect all goals, or the search might not terminate. */
-  *findSlack(task: Task): Steps<Action | undefined> {
-    const change = (action: Action): number => -this.#evenness.gainOf(action);
-    this.#begin({ ...task, minGain: SLACK_GAIN }, { change });
+  *findBalancingSwap(task: SearchTask): Steps<Action | undefined> {
+    const change = (action: Action): number => -this.#scorer.gainOf(action);
+    this.#begin({ ...task, minGain: MIN_BALANCING_GAIN }, { change });
     yield* this.#swapLeaders();
     return this.#found === 0 ? undefined : this.#best;
   }
 
-  #begin(task: Task, measure: Pick<BrokerGoal, 'change'>): void {
+  #begin(task: SearchTask, measure: Pick<BrokerGoal, 'change'>): void {
     this.#task = task;
     this.#measure = measure;
     this.#found = 0;
@@ -161,8 +161,8 @@ export class Finder {
     }
   }
 
-  *#swap(shift: Shift, own: readonly number[], partner: number, theirs: readonly number[]): Steps<void> {
-    for (const out of own) for (const back of theirs) this.#consider(shift, out, partner, back);
+  *#swap(movementType: MovementType, own: readonly number[], partner: number, theirs: readonly number[]): Steps<void> {
+    for (const out of own) for (const back of theirs) this.#consider(movementType, out, partner, back);
     if (this.#isStepOver()) yield;
   }
 
@@ -184,22 +184,22 @@ export class Finder {
     return heaviest.concat(spreadSample(replicas));
   }
 
-  #consider(shift: Shift, out: number, to: number, back: number): void {
-    const { guards, scope, minGain } = this.#task;
+  #consider(movementType: MovementType, out: number, to: number, back: number): void {
+    const { protectedGoals, scope, minGain } = this.#task;
     const action = this.#candidate;
     this.#tried++;
     this.#work++;
-    action.set(shift, out, to, back);
+    action.set(movementType, out, to, back);
     if (this.#measure.change(action) > -minGain || !scope.permits(action) || !action.isLegal) return;
-    for (const guard of guards) if (guard.change(action) > 0) return;
-    const score = this.#evenness.scoreOf(action);
+    for (const protectedGoal of protectedGoals) if (protectedGoal.change(action) > 0) return;
+    const score = this.#scorer.scoreOf(action);
     if (this.#found++ > 0 && score <= this.#bestScore) return;
     this.#bestScore = score;
-    this.#best.set(shift, out, to, back);
+    this.#best.set(movementType, out, to, back);
   }
 
   get #isSatisfied(): boolean {
-    return this.#found >= ENOUGH || (this.#found > 0 && this.#tried >= PATIENCE);
+    return this.#found >= MAX_ACCEPTED || (this.#found > 0 && this.#tried >= MAX_TRIES);
   }
 
   #isStepOver(): boolean {

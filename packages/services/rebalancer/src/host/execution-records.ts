@@ -1,6 +1,6 @@
 /** The records about executions that are stored in the state topic. */
 import { type Clock, StateError, TimeSlice } from '@skarab/base';
-import type { ExecutionLimits } from '../core/execution/capacity.ts';
+import type { ExecutionLimits } from '../core/execution/move-admission.ts';
 import type { ExecutionStatus } from '../core/execution/status.ts';
 import type { Proposal } from '../core/proposal/proposal.ts';
 import { type Lease, publishedStatus } from './lease.ts';
@@ -50,7 +50,7 @@ export async function saveStart(
   limits: ExecutionLimits,
 ): Promise<ExecutionRecord> {
   let parts = 0;
-  for (const part of partsOf(proposal)) await lease.put(`proposal/${status.id}/${parts++}`, part);
+  for (const part of serializeProposal(proposal)) await lease.put(`proposal/${status.id}/${parts++}`, part);
   const previous = latestExecution(lease.store);
   const { operation, namedBrokers, brokers } = proposal;
   const listed = (kind: string, before: readonly number[] | undefined, field: 'replicas' | 'leaders'): number[] => {
@@ -74,12 +74,14 @@ export async function saveStart(
     demotedBrokers: listed('demote-brokers', previous?.demotedBrokers, 'leaders'),
   };
   await lease.put(EXECUTION, record);
-  await lease.store.sweep((name) => name.startsWith('proposal/') && !name.startsWith(`proposal/${status.id}/`));
+  await lease.store.deleteObsolete(
+    (name) => name.startsWith('proposal/') && !name.startsWith(`proposal/${status.id}/`),
+  );
   return record;
 }
 
 /** Serializes a proposal as JSON lines, in chunks of `PART_LENGTH`. The first line is the proposal without its moves, and each further line is one move. */
-function* partsOf({ moves, ...head }: Proposal): Generator<string> {
+function* serializeProposal({ moves, ...head }: Proposal): Generator<string> {
   let text = `${JSON.stringify(head)}\n`;
   for (let next = 0; text !== ''; text = text.slice(PART_LENGTH)) {
     while (text.length <= PART_LENGTH && next < moves.length) text += `${JSON.stringify(moves[next++])}\n`;

@@ -2,23 +2,23 @@
 import type { Steps } from '@skarab/base';
 import { type ClusterSnapshot, NO_BROKER, type PartitionState } from '../cluster/snapshot.ts';
 import type { TopicMatcher } from '../goals/catalogue.ts';
-import type { Layout, Placement } from '../model/build-model.ts';
+import type { OptimizationOptions, Placement } from '../model/build-model.ts';
 import { invalidRequest, RebalanceError } from '../rebalance-error.ts';
 import { factorPlacements, undoPlacements } from './placements.ts';
 import type { DiskName, Operation, RebalanceRequest } from './request.ts';
 
-interface LayoutSettings {
+interface OptionSettings {
   readonly excludedTopics: string;
   readonly stateTopic: string;
 }
 
 /** Errors: RebalanceError if the request names an unknown broker, disk or topic, or contradicts itself. */
-export function* layoutOf(
+export function* buildOptimizationOptions(
   snapshot: ClusterSnapshot,
   request: RebalanceRequest,
-  settings: LayoutSettings,
+  settings: OptionSettings,
   matching: TopicMatcher,
-): Steps<Layout> {
+): Steps<OptimizationOptions> {
   const { operation, excludedBrokers = [], removedBrokers = [], demotedBrokers = [], destinations } = request;
   const named = 'brokers' in operation ? operation.brokers : [];
   const disks = operation.kind === 'remove-disks' ? operation.disks : [];
@@ -48,8 +48,8 @@ export function* layoutOf(
     isDiskLeaving: (id, path) => disks.some((disk) => disk.brokerId === id && isSamePath(disk.path, path)),
     excludedTopics: new Set([...matching(settings.excludedTopics), ...matching(request.excludedTopics ?? '')]),
     pinned: yield* skippedByDemotion(snapshot, operation),
-    resigning: new Set(operation.kind === 'demote-brokers' ? named : []),
-    placements: yield* placementsOf(snapshot, operation, leaving, settings.stateTopic, matching),
+    demoting: new Set(operation.kind === 'demote-brokers' ? named : []),
+    placements: yield* buildPlacements(snapshot, operation, leaving, settings.stateTopic, matching),
     movesOffline: operation.kind === 'fix-offline-replicas',
   };
 }
@@ -75,7 +75,7 @@ function leavingBrokers({ brokers }: ClusterSnapshot, operation: Operation): rea
   return operation.kind === 'fix-offline-replicas' ? brokers.filter(({ isAlive }) => !isAlive).map(({ id }) => id) : [];
 }
 
-function* placementsOf(
+function* buildPlacements(
   snapshot: ClusterSnapshot,
   operation: Operation,
   leaving: ReadonlySet<number>,

@@ -12,24 +12,24 @@ const DENIED = /^(CLUSTER|TOPIC)_AUTHORIZATION_FAILED$/;
 const allows = (operations: number, name: keyof typeof BITS): boolean => (operations & (1 << BITS[name])) !== 0;
 
 /** Checks the ACLs up front, so that an execution does not start work that it cannot finish. Errors: KafkaError. */
-export async function checkRights(context: HostContext, moves: readonly Move[]): Promise<void> {
-  const refuse = (what: string): never => {
+export async function checkAcls(context: HostContext, moves: readonly Move[]): Promise<void> {
+  const reject = (what: string): never => {
     throw new KafkaError('AUTHORIZATION_FAILED', `The login lacks ${what}. Nothing was moved.`);
   };
   const cluster = await context.call().describeCluster({ includeAuthorizedOperations: true });
   // The config permissions are only needed to set throttles, and only moves that copy data are throttled.
   const needed = moves.some(({ copies }) => copies.length > 0) ? OPERATIONS : (['Alter'] as const);
   const missing = needed.filter((name) => !allows(cluster.clusterAuthorizedOperations, name));
-  if (missing.length > 0) refuse(`${missing.join(', ')} on the cluster`);
+  if (missing.length > 0) reject(`${missing.join(', ')} on the cluster`);
   const throttled = new Set(moves.filter((move) => addedBy(move).length > 0).map(({ topic }) => topic));
   if (throttled.size === 0) return;
   for await (const { name, topicAuthorizedOperations } of describePages(context, []))
     if (throttled.has(name!) && !allows(topicAuthorizedOperations, 'AlterConfigs'))
-      refuse(`AlterConfigs on the topic ${name}, which its throttle needs`);
+      reject(`AlterConfigs on the topic ${name}, which its throttle needs`);
 }
 
 /** Returns a `catch` handler that rethrows its error. To an authorization error, it adds the ACLs that are needed: those for `stateTopic` if it is given, otherwise those for reading the cluster. */
-export function explained(stateTopic?: string): (error: unknown) => never {
+export function explainMissingAcls(stateTopic?: string): (error: unknown) => never {
   const needs =
     stateTopic === undefined
       ? 'Describe on the cluster, and Describe and DescribeConfigs on all topics'

@@ -14,59 +14,59 @@
  *
  * A capacity goal is the same with a lower bound of 0 and the broker's capacity as the upper bound.
  */
-import { bytesText, countText, rateText } from '../amounts.ts';
-import type { Action, Shift } from '../model/action.ts';
-import type { Model } from '../model/model.ts';
+import { formatBytes, formatCount, formatRate } from '../format.ts';
+import type { Action, MovementType } from '../model/action.ts';
+import type { ClusterModel } from '../model/model.ts';
 import { Resource, WHOLE_CPU } from '../model/resources.ts';
-import { type Band, type BrokerGoal, type BrokerProblem, NO_PROBLEMS, outside } from './goal.ts';
+import { type LoadBounds, type BrokerGoal, type BrokerProblem, NO_PROBLEMS, distanceFromBounds } from './goal.ts';
 
-interface Wording {
+interface ResourceFormat {
   readonly amount: (value: number) => string;
   readonly load: (value: number) => string;
 }
 
-const cpuText = (value: number): string => `${((value / WHOLE_CPU) * 100).toFixed(1)}%`;
+const formatCpu = (value: number): string => `${((value / WHOLE_CPU) * 100).toFixed(1)}%`;
 
-const WORDINGS: Readonly<Record<Resource, Wording>> = {
-  [Resource.REPLICAS]: { amount: String, load: (value) => `has ${countText(value, 'replica')}` },
-  [Resource.LEADERS]: { amount: String, load: (value) => `leads ${countText(value, 'partition')}` },
-  [Resource.DISK]: { amount: bytesText, load: (value) => `stores ${bytesText(value)}` },
-  [Resource.NETWORK_IN]: { amount: rateText, load: (value) => `receives ${rateText(value)}` },
-  [Resource.NETWORK_OUT]: { amount: rateText, load: (value) => `sends ${rateText(value)}` },
-  [Resource.CPU]: { amount: cpuText, load: (value) => `uses ${cpuText(value)} of its processor` },
-  [Resource.LEADER_BYTES_IN]: { amount: rateText, load: (value) => `receives ${rateText(value)} from producers` },
+const RESOURCE_FORMATS: Readonly<Record<Resource, ResourceFormat>> = {
+  [Resource.REPLICAS]: { amount: String, load: (value) => `has ${formatCount(value, 'replica')}` },
+  [Resource.LEADERS]: { amount: String, load: (value) => `leads ${formatCount(value, 'partition')}` },
+  [Resource.DISK]: { amount: formatBytes, load: (value) => `stores ${formatBytes(value)}` },
+  [Resource.NETWORK_IN]: { amount: formatRate, load: (value) => `receives ${formatRate(value)}` },
+  [Resource.NETWORK_OUT]: { amount: formatRate, load: (value) => `sends ${formatRate(value)}` },
+  [Resource.CPU]: { amount: formatCpu, load: (value) => `uses ${formatCpu(value)} of its processor` },
+  [Resource.LEADER_BYTES_IN]: { amount: formatRate, load: (value) => `receives ${formatRate(value)} from producers` },
   [Resource.POTENTIAL_OUT]: {
-    amount: rateText,
-    load: (value) => `would send ${rateText(value)} as the leader of all its partitions`,
+    amount: formatRate,
+    load: (value) => `would send ${formatRate(value)} as the leader of all its partitions`,
   },
 };
 
-function shiftsFor(resource: Resource): readonly Shift[] {
+function movementTypesFor(resource: Resource): readonly MovementType[] {
   if (resource === Resource.LEADER_BYTES_IN) return ['leader'];
   const followsLeader = resource === Resource.LEADERS || resource === Resource.NETWORK_OUT || resource === Resource.CPU;
   return followsLeader ? ['leader', 'replica'] : ['replica'];
 }
 
-export class BandGoal implements BrokerGoal {
+export class LoadBoundsGoal implements BrokerGoal {
   readonly level = 'brokers';
-  readonly band: Band;
-  readonly shifts: readonly Shift[];
+  readonly bounds: LoadBounds;
+  readonly movementTypes: readonly MovementType[];
   readonly advice: string;
   /** Two checks for each broker: first all brokers for a surplus, and then all for a shortage. A move that removes a surplus often fixes a shortage too. */
-  readonly places: number;
-  protected readonly model: Model;
+  readonly checkCount: number;
+  protected readonly model: ClusterModel;
 
-  constructor(model: Model, band: Band, advice: string) {
+  constructor(model: ClusterModel, bounds: LoadBounds, advice: string) {
     this.model = model;
-    this.band = band;
+    this.bounds = bounds;
     this.advice = advice;
-    this.shifts = shiftsFor(band.resource);
-    this.places = model.brokers.length * 2;
+    this.movementTypes = movementTypesFor(bounds.resource);
+    this.checkCount = model.brokers.length * 2;
   }
 
   problemsAt(place: number): readonly BrokerProblem[] {
     const { model } = this;
-    const { resource, lower, upper } = this.band;
+    const { resource, lower, upper } = this.bounds;
     const broker = place % model.brokers.length;
     const isShortage = place >= model.brokers.length;
     const bound = (isShortage ? lower : upper)[broker]!;
@@ -77,21 +77,24 @@ export class BandGoal implements BrokerGoal {
   }
 
   change(action: Action): number {
-    const flow = action.flow(this.band.resource);
+    const flow = action.flow(this.bounds.resource);
     return flow === 0 ? 0 : this.#changeAt(action.from, -flow) + this.#changeAt(action.to, flow);
   }
 
   protected describe(broker: number, isShortage: boolean, bound: number): string {
-    const { resource } = this.band;
-    const { amount, load } = WORDINGS[resource];
+    const { resource } = this.bounds;
+    const { amount, load } = RESOURCE_FORMATS[resource];
     const { id } = this.model.brokers[broker]!.state;
     const side = isShortage ? 'below' : 'above';
     return `broker ${id} ${load(this.model.load(broker, resource))}, ${side} the limit of ${amount(bound)}`;
   }
 
   #changeAt(broker: number, added: number): number {
-    const { resource, lower, upper } = this.band;
+    const { resource, lower, upper } = this.bounds;
     const load = this.model.load(broker, resource);
-    return outside(load + added, lower[broker]!, upper[broker]!) - outside(load, lower[broker]!, upper[broker]!);
+    return (
+      distanceFromBounds(load + added, lower[broker]!, upper[broker]!) -
+      distanceFromBounds(load, lower[broker]!, upper[broker]!)
+    );
   }
 }
