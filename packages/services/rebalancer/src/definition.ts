@@ -7,7 +7,7 @@ export const rebalancerService: ServiceDefinition = {
   traceName: 'kafka-rebalancer',
   defaultPort: 9090,
   help: {
-    summary: "watch a cluster's balance, and serve the API of Cruise Control",
+    summary: "watch a cluster's balance, and serve the Cruise Control API",
     description: [
       "Measures the load of a Kafka cluster, reports anomalies as metrics and by webhook, and serves Cruise Control's REST API below " +
         '/kafkacruisecontrol. It moves nothing unless a request says dryrun=false, or self.healing.enabled is set. It also continues an execution ' +

@@ -1,4 +1,4 @@
-/** A login that lacks rights at the brokers, and properties of Cruise Control that are meant to restrict access. */
+/** A principal that lacks ACLs, and Cruise Control properties that are meant to restrict access. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger, systemClock } from '@skarab/base';
@@ -12,7 +12,7 @@ import { ORIGIN, QUICK } from './test-cluster.ts';
 
 const LOGIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
 
-test('names each right that the login lacks, and starts no execution without it', async () => {
+test('names each permission that the principal lacks, and starts no execution without it', async () => {
   await using broker = await startBroker({
     topics: ['orders'],
     listeners: { LOGIN: {} },
@@ -41,7 +41,7 @@ test('names each right that the login lacks, and starts no execution without it'
     );
   };
   const propose = () => rebalancer.propose({ operation: { kind: 'rebalance' } });
-  await assert.rejects(propose(), /The login needs Describe on the cluster/);
+  await assert.rejects(propose(), /The principal needs Describe on the cluster/);
   await grant('kafka-cluster', 'DESCRIBE');
   await grant('*', 'DESCRIBE', 'DESCRIBE_CONFIGS');
   const proposal = await until(() => propose().catch(() => undefined), 'it may read');

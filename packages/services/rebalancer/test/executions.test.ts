@@ -124,7 +124,7 @@ test('the status says that an execution was left open, until a rebalancer contin
   assert.equal(await notes(), '');
 });
 
-test('sends no requests to a fenced broker, whose machine may not even refuse connections', async () => {
+test('sends no requests to a fenced broker, whose host may not even refuse connections', async () => {
   await using world = await unevenCluster();
   await world.cluster.stop(3);
   const { cluster, close } = world.kafka.open({}, false);
@@ -185,7 +185,7 @@ test('a target that dies has its moves cancelled, and the execution fails', asyn
   assert.deepEqual(await world.admin.listPartitionReassignments(), []);
 });
 
-test('a partition that another program reassigns is left to it, and the execution fails', async () => {
+test('a partition that another tool reassigns is left to it, and the execution fails', async () => {
   await using world = await unevenCluster({ ...TWO, brokers: 4 });
   await using rebalancer = new Rebalancer({ kafka: world.kafka, settings: { ...QUICK } });
   const running = await startSlowly(rebalancer, world);
@@ -194,11 +194,11 @@ test('a partition that another program reassigns is left to it, and the executio
   await letGo(world);
   const { state, progress, notes } = await running.ended;
   assert.deepEqual([state, progress.done], ['failed', 1]);
-  assert.match(notes.join(), /orders-0 was not moved: another program/);
+  assert.match(notes.join(), /orders-0 was not moved: another tool/);
   await until(() => world.states()[0]!.replicas.join() === '4,3,1', 'the other reassignment has ended');
 });
 
-test('proposes to empty a dead broker without any load figures, although its own topic is offline', async () => {
+test('proposes to empty a dead broker without any load metrics, although its own topic is offline', async () => {
   await using world = await unevenCluster();
   await world.admin.createTopics({
     name: '__skarab_rebalancer',

@@ -13,8 +13,8 @@ import { smallCluster, times } from '../src/testing/small-cluster.ts';
 const REBALANCE = { kind: 'rebalance' } as const;
 const inRacks = (racks: string) => [...racks].map((rack) => ({ rack }));
 /** `01 2` stands for a partition on the brokers 0 and 1, and one on broker 2. */
-const partitions = (options: string, topic = 't') =>
-  options.split(' ').map((ids) => ({ topic, replicas: [...ids].map(Number) }));
+const partitions = (layout: string, topic = 't') =>
+  layout.split(' ').map((ids) => ({ topic, replicas: [...ids].map(Number) }));
 const changes = ({ moves }: Proposal) => moves.map(({ partition, to }) => `${partition}:${to.join('')}`).sort();
 const find = (snapshot: ClusterSnapshot, settings = {}) =>
   finishNow(findAnomalies(inputsFor(snapshot, REBALANCE), resolveSettings(anomalySettings, settings)));
@@ -28,7 +28,7 @@ const withSilent = (snapshot: ClusterSnapshot, id: number): ClusterSnapshot => (
 });
 
 test('gives every broker its minimum of leaders where that is possible, and with 0 an equal share', () => {
-  const twice = (options: string) => [...partitions(options), ...partitions(options, 'u')];
+  const twice = (layout: string) => [...partitions(layout), ...partitions(layout, 'u')];
   const cases = [
     ['abb', partitions('01 02 12'), 1, 1],
     ['abb', partitions('02 01 02'), 1, 1],
@@ -51,8 +51,8 @@ test('gives every broker its minimum of leaders where that is possible, and with
 });
 
 test('RackAwareGoal moves one replica if a rack is free, and none if the racks differ', () => {
-  const propose = (racks: string, options: string) =>
-    proposeNow(smallCluster(inRacks(racks), partitions(options)), { operation: REBALANCE, goals: ['RackAwareGoal'] });
+  const propose = (racks: string, layout: string) =>
+    proposeNow(smallCluster(inRacks(racks), partitions(layout)), { operation: REBALANCE, goals: ['RackAwareGoal'] });
   assert.match(changes(propose('aab', '01')).join(), /^0:(02|21|12)$/);
   assert.deepEqual(changes(propose('abb', '02')), []);
   assert.throws(() => propose('aab', '012'), { code: 'IMPOSSIBLE' });

@@ -198,7 +198,7 @@ test('describes the cluster, and explains what is wrong with a request', async (
   assert.equal(world.replicasOn(3), 0);
 });
 
-test('needs a login if the properties say so, and lets only admin.users change the cluster', async (t) => {
+test('requires authentication if the properties say so, and lets only admin.users change the cluster', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'skarab-rebalancer-'));
   t.after(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, 'users'), 'alice: secret\nbob: secret\n');

@@ -11,13 +11,13 @@ import {
   clientProperties,
   type ExecutionStatus,
   engineSettings,
+  formatStatus,
   hasEnded,
   proposalLines,
   RebalanceError,
   type RebalanceRequest,
   Rebalancer,
   type RunningExecution,
-  formatStatus,
 } from '@skarab/rebalancer/engine';
 import { type Control, parseOverrides, type Values } from './rebalance-options.ts';
 

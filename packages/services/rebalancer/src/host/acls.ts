@@ -14,7 +14,7 @@ const allows = (operations: number, name: keyof typeof BITS): boolean => (operat
 /** Checks the ACLs up front, so that an execution does not start work that it cannot finish. Errors: KafkaError. */
 export async function checkAcls(context: HostContext, moves: readonly Move[]): Promise<void> {
   const reject = (what: string): never => {
-    throw new KafkaError('AUTHORIZATION_FAILED', `The login lacks ${what}. Nothing was moved.`);
+    throw new KafkaError('AUTHORIZATION_FAILED', `The principal lacks ${what}. Nothing was moved.`);
   };
   const cluster = await context.call().describeCluster({ includeAuthorizedOperations: true });
   // The config permissions are only needed to set throttles, and only moves that copy data are throttled.
@@ -36,6 +36,6 @@ export function explainMissingAcls(stateTopic?: string): (error: unknown) => nev
       : `Create, Read, Write and DescribeConfigs on the topic ${stateTopic}`;
   return (error) => {
     if (!(error instanceof KafkaError) || !DENIED.test(error.code)) throw error;
-    throw new KafkaError(error.code, `${error.message} The login needs ${needs}.`, { cause: error });
+    throw new KafkaError(error.code, `${error.message} The principal needs ${needs}.`, { cause: error });
   };
 }

@@ -10,8 +10,7 @@ export const CLIENT_PREFIX = 'client.';
 export function clientProperties(properties: ReadonlyMap<string, string>): Map<string, string> {
   const protocol = properties.get('security.protocol') ?? 'PLAINTEXT';
   if (protocol.trim().toUpperCase() !== 'PLAINTEXT' && !properties.has('client.security.protocol')) {
-    const text =
-      'security.protocol would have no effect. Give it and the other properties of the login the prefix client.';
+    const text = 'security.protocol would have no effect. Give it and the other security properties the prefix client.';
     throw new ConfigError('security.protocol', protocol, text, text);
   }
   const own = [...properties].filter(([name]) => name.startsWith(CLIENT_PREFIX) && name !== 'client.id');

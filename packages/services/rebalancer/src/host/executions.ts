@@ -1,13 +1,13 @@
 /** Starts, resumes and stops executions. A cluster has at most one execution at a time, no matter how many rebalancers run. */
 import { ConcurrencyLimit, StateError } from '@skarab/base';
 import { OnDemand } from '@skarab/service';
-import type { ExecutionLimits } from '../core/execution/move-admission.ts';
 import { Execution } from '../core/execution/execution.ts';
+import type { ExecutionLimits } from '../core/execution/move-admission.ts';
 import { type ExecutionStatus, hasEnded, type Origin } from '../core/execution/status.ts';
 import type { Proposal } from '../core/proposal/proposal.ts';
 import { RebalanceError } from '../core/rebalance-error.ts';
+import { checkAcls, explainMissingAcls } from './acls.ts';
 import type { HostContext } from './context.ts';
-import { Executor } from './executor.ts';
 import {
   type ExecutionRecord,
   latestExecution,
@@ -16,9 +16,9 @@ import {
   requestStop,
   saveStart,
 } from './execution-records.ts';
+import { Executor } from './executor.ts';
 import { busy, Lease, seemsAbandoned } from './lease.ts';
 import { readTopics } from './read-topics.ts';
-import { checkAcls, explainMissingAcls } from './acls.ts';
 import { StateStore } from './state-store.ts';
 import { createStateTopic } from './state-topic.ts';
 import { hasThrottlesToRestore, Throttles } from './throttles.ts';

@@ -8,12 +8,12 @@
  * Retriable errors are retried for up to `execution.stall.timeout.ms`. After the first non-retriable error, the executor cancels the moves in flight, and the execution ends as `failed`.
  */
 import { getOrInsert, KafkaError, sleep } from '@skarab/base';
-import { formatCount } from '../core/format.ts';
 import { deriveBrokerRates } from '../core/cluster/rates.ts';
 import type { ClusterSnapshot } from '../core/cluster/snapshot.ts';
 import { Execution, type Progress } from '../core/execution/execution.ts';
 import { type ExecutionStatus, timeLeftMs } from '../core/execution/status.ts';
 import { ThrottleRate } from '../core/execution/throttle.ts';
+import { formatCount } from '../core/format.ts';
 import type { Move, Proposal } from '../core/proposal/proposal.ts';
 import { finishInSlices, type HostContext } from './context.ts';
 import { type ExecutionRecord, isStopRequested, saveEnd } from './execution-records.ts';
@@ -65,7 +65,7 @@ export class Executor {
       await this.#retrying(() => this.#step(signal), signal).catch((error: unknown) => {
         if (!(error instanceof KafkaError) || error.retriable || this.#lease.isLost || this.#errors.length > 0)
           throw error;
-        this.#errors.push(`The execution was given up: ${error.message}`);
+        this.#errors.push(`The execution was aborted: ${error.message}`);
         execution.stop();
       });
       const isQuiet = before === JSON.stringify({ ...execution.progress, copiedBytes: 0 });

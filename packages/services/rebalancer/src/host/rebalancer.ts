@@ -26,11 +26,11 @@ import { type ProposalInputs, propose } from '../core/proposal/propose.ts';
 import type { RebalanceRequest } from '../core/proposal/request.ts';
 import { invalidRequest, RebalanceError } from '../core/rebalance-error.ts';
 import { compilePattern } from '../core/setting-types.ts';
+import { explainMissingAcls } from './acls.ts';
 import { finishInSlices, type HostContext } from './context.ts';
 import { Executions, type RunningExecution } from './executions.ts';
 import { loadSettings } from './load-settings.ts';
 import { readCluster } from './read-cluster.ts';
-import { explainMissingAcls } from './acls.ts';
 
 /** All settings of the rebalancer library, which leaves out those of the REST service and of anomaly detection. */
 export const engineSettings = { ...goalSettings, ...executionSettings, ...loadSettings };

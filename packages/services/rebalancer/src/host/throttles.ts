@@ -116,7 +116,7 @@ export class Throttles {
     const failures = await this.#restore(() => true);
     return failures.map(
       ([{ type, name }, { message }]) =>
-        `The throttles of ${type.toLowerCase()} ${name || 'defaults'} are not yet as they were: ${message.replace(/\.$/, '')}. The next rebalancer that can reach it restores them.`,
+        `The throttles of ${type.toLowerCase()} ${name || 'defaults'} have not been restored yet: ${message.replace(/\.$/, '')}. The next rebalancer that can reach it restores them.`,
     );
   }
 

@@ -3,11 +3,11 @@ import type { Steps } from '@skarab/base';
 import { HttpError } from '@skarab/http';
 import { ANY_OBJECT, asIs, type DeclaredRoute, type QueryOf } from '@skarab/http/api';
 import { type ClusterSnapshot, NO_TRAFFIC } from '../core/cluster/snapshot.ts';
-import { NO_RESTRICTIONS, buildModel } from '../core/model/build-model.ts';
+import { buildModel, NO_RESTRICTIONS } from '../core/model/build-model.ts';
 import type { ClusterModel } from '../core/model/model.ts';
 import { Resource, WHOLE_CPU } from '../core/model/resources.ts';
 import { brokerLines } from '../core/proposal/proposal-text.ts';
-import { loadOf, buildBrokerReport } from '../core/proposal/reports.ts';
+import { buildBrokerReport, loadOf } from '../core/proposal/reports.ts';
 import { finishInSlices } from '../host/context.ts';
 import { topicMatcher } from '../host/rebalancer.ts';
 import { buildClusterStateResponse } from './cluster-state.ts';
@@ -31,7 +31,7 @@ const PARTITIONS = {
   min_valid_partition_ratio: text('All partitions are used with any value.'),
   avg_load: flag('The load is a moving mean with either value.'),
   max_load: onlyIf(false, 'only the mean of the load is kept'),
-  entries: count('The most partitions to list.'),
+  entries: count('The maximum number of partitions to list.'),
   topic: TOPIC,
   partition: text('A partition, or a range such as 0-9.'),
   brokerid: ids('Only the partitions that these brokers lead are listed.'),

@@ -43,7 +43,7 @@ export function operationRoutes(rest: RestContext): DeclaredRoute[] {
   const onBrokers =
     (kind: 'add-brokers' | 'remove-brokers') =>
     ({ brokerid }: { readonly brokerid: number[] }): Operation => ({ kind, brokers: brokerid });
-  const logDirs = noted('Disks such as 1-/data/b. Commas separate them.', v.string());
+  const logDirs = noted('Disks such as 1-/data/b. Separate them with commas.', v.string());
   return [
     rest.route(
       'GET /proposals',
@@ -51,26 +51,26 @@ export function operationRoutes(rest: RestContext): DeclaredRoute[] {
       { ...TASK, query: { ...PROPOSAL, ...DISKS } },
       async (request, { query }) => asIs(await runTask(rest, request, query, () => rebalance(query))),
     ),
-    post('rebalance', 'Evens out the cluster', DISKS, rebalance),
+    post('rebalance', 'Rebalances the cluster', DISKS, rebalance),
     post(
       'add_broker',
-      'Fills new brokers',
+      'Moves replicas to new brokers',
       { brokerid: BROKERS, throttle_added_broker: THROTTLED },
       onBrokers('add-brokers'),
     ),
     post(
       'remove_broker',
-      'Empties brokers',
+      'Moves all replicas off brokers',
       { brokerid: BROKERS, throttle_removed_broker: THROTTLED },
       onBrokers('remove-brokers'),
     ),
-    post('demote_broker', 'Takes the leaders from brokers', { brokerid: BROKERS, ...DEMOTION }, (query) => ({
+    post('demote_broker', 'Moves leadership off brokers', { brokerid: BROKERS, ...DEMOTION }, (query) => ({
       kind: 'demote-brokers',
       brokers: query.brokerid,
       skipsUnderReplicated: query.skip_urp_demotion ?? true,
       skipsFollowers: query.exclude_follower_demotion ?? true,
     })),
-    post('remove_disks', 'Empties disks', { brokerid_and_logdirs: logDirs }, (query) => ({
+    post('remove_disks', 'Moves all replicas off disks', { brokerid_and_logdirs: logDirs }, (query) => ({
       kind: 'remove-disks',
       disks: query.brokerid_and_logdirs.split(',').map(diskName),
     })),
@@ -78,7 +78,7 @@ export function operationRoutes(rest: RestContext): DeclaredRoute[] {
       kind: 'fix-offline-replicas',
     })),
     post('topic_configuration', 'Changes the replication factor of topics', FACTOR, factorChange),
-    post('undo', 'Takes the latest execution back', {}, () => 'undo'),
+    post('undo', 'Reverses the latest execution', {}, () => 'undo'),
     stopRoute(rest),
   ];
 }
@@ -86,8 +86,8 @@ export function operationRoutes(rest: RestContext): DeclaredRoute[] {
 function stopRoute(rest: RestContext): DeclaredRoute {
   const query = {
     ...COMMON,
-    force_stop: flag('Moves in flight are taken back with either value.'),
-    stop_external_agent: flag('Reassignments of other programs go on with either value.'),
+    force_stop: flag('Moves in flight are cancelled with either value.'),
+    stop_external_agent: flag('Reassignments by other tools continue with either value.'),
   };
   return rest.route(
     'POST /stop_proposal_execution',

@@ -28,10 +28,10 @@ const IDS = describedAs(
 const optional = <Value>(note: string, schema: Schema<Value>) => v.optional(noted(note, schema));
 export const flag = (note: string) => optional(note, TRUTH);
 export const count = (note: string) => optional(note, NUMBER);
-export const words = (note: string) => optional(`${note} Commas separate them.`, WORDS);
-export const ids = (note: string) => optional(`${note} Commas separate their IDs.`, IDS);
+export const words = (note: string) => optional(`${note} Separate them with commas.`, WORDS);
+export const ids = (note: string) => optional(`${note} Separate their IDs with commas.`, IDS);
 export const text = (note: string) => optional(note, v.pipe(v.string(), v.maxLength(10_000)));
-export const BROKERS = noted('The brokers. Commas separate their IDs.', IDS);
+export const BROKERS = noted('The brokers. Separate their IDs with commas.', IDS);
 
 /** Defines a boolean Cruise Control parameter of which only one value is supported. */
 export const onlyIf = (value: boolean, why: string) =>
@@ -70,7 +70,7 @@ export const PROPOSAL = {
   excluded_topics: text('A regular expression for topics that stay as they are.'),
   excluded_brokers: ids('Brokers that stay as they are.'),
   destination_broker_ids: ids('The only brokers that may get replicas.'),
-  exclude_recently_removed_brokers: flag('Whether brokers that were emptied earlier get no replicas. Default: false.'),
+  exclude_recently_removed_brokers: flag('Whether brokers that were removed earlier get no replicas. Default: false.'),
   exclude_recently_demoted_brokers: flag('Whether brokers that were demoted earlier get no leaders. Default: false.'),
   kafka_assigner: onlyIf(false, 'that mode does not exist'),
 };
@@ -87,7 +87,7 @@ export const EXECUTION = {
     'How many leaders of one broker change at a time. It limits the whole cluster.',
   ),
   execution_progress_check_interval_ms: count('The longest time between two checks of the progress.'),
-  replication_throttle: count('The most bytes per second that a broker copies.'),
+  replication_throttle: count('The upper limit of the replication throttle, in bytes per second.'),
   replica_movement_strategies: words('Which partitions move first.'),
 };
 

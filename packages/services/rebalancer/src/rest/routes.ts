@@ -11,7 +11,7 @@ import { UserTasks } from './user-tasks.ts';
 
 const INFO = {
   title: 'Skarab rebalancer',
-  description: "Proposes and executes moves that even out a Kafka cluster. The endpoints are Cruise Control's.",
+  description: "Proposes and executes moves that rebalance a Kafka cluster. The endpoints are Cruise Control's.",
   error: v.object({ errorMessage: v.string(), stackTrace: v.string(), version: v.number() }),
 };
 

@@ -1,7 +1,7 @@
 /** The endpoints that describe the rebalancer itself: its state and its tasks. */
 import { HttpError } from '@skarab/http';
 import { ANY_OBJECT, asIs, type DeclaredRoute } from '@skarab/http/api';
-import { type ExecutionStatus, hasEnded, formatStatus } from '../core/execution/status.ts';
+import { type ExecutionStatus, formatStatus, hasEnded } from '../core/execution/status.ts';
 import { GOALS } from '../core/goals/catalogue.ts';
 import type { ExecutionRecord } from '../host/execution-records.ts';
 import { detectorState } from './detector-state.ts';
@@ -23,7 +23,7 @@ const TASKS = {
   client_ids: words('The users who have started them.'),
   endpoints: words('Their endpoints, such as rebalance.'),
   types: words('Some of Active, InExecution, Completed and CompletedWithError.'),
-  entries: count('The most tasks to list.'),
+  entries: count('The maximum number of tasks to list.'),
   fetch_completed_task: flag('Whether each task has its response. Default: false.'),
 };
 

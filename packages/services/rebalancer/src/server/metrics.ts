@@ -14,11 +14,15 @@ export function registerMetrics({ metrics, clock }: ServiceContext, rebalancer: 
       return status === undefined || hasEnded(status) ? 0 : read(status);
     });
   ofExecution('running', 'Whether any rebalancer of the cluster is executing.', () => 1);
-  ofExecution('moves', 'The moves of the execution.', ({ progress }) => progress.moves);
-  ofExecution('moves_done', 'The moves that were made.', ({ progress }) => progress.done);
-  ofExecution('bytes_left', 'What remains to be copied.', ({ progress }) => progress.bytes - progress.copiedBytes);
-  ofExecution('seconds_left', 'The estimated time until the end.', ({ leftMs }) => leftMs / 1000);
-  ofExecution('throttle_bytes_per_second', 'The current throttle.', ({ throttle }) => throttle);
+  ofExecution('moves', 'The number of moves in the current execution.', ({ progress }) => progress.moves);
+  ofExecution('moves_done', 'The number of completed moves.', ({ progress }) => progress.done);
+  ofExecution(
+    'bytes_left',
+    'The bytes that remain to be copied.',
+    ({ progress }) => progress.bytes - progress.copiedBytes,
+  );
+  ofExecution('seconds_left', 'The estimated time until the execution ends.', ({ leftMs }) => leftMs / 1000);
+  ofExecution('throttle_bytes_per_second', 'The current replication throttle.', ({ throttle }) => throttle);
   metrics.collected(`${PREFIX}executions_total`, 'Executions that this instance has ended.', 'counter', ['state'], () =>
     Object.entries(monitor.endedCounts).map(([state, count]) => [{ state }, count]),
   );

@@ -2,16 +2,16 @@
 import { KafkaError, sleep } from '@skarab/base';
 import type { SettingsOf } from '@skarab/config/settings';
 import type { ServiceContext } from '@skarab/service';
-import { AnomalyTracker, type Anomaly, keyOf } from '../core/anomalies/anomalies.ts';
+import { type Anomaly, AnomalyTracker, keyOf } from '../core/anomalies/anomalies.ts';
 import { type DetectedAnomaly, findAnomalies } from '../core/anomalies/find-anomalies.ts';
 import type { AnomalySettings } from '../core/anomaly-settings.ts';
 import type { ClusterSnapshot } from '../core/cluster/snapshot.ts';
-import { type ExecutionStatus, hasEnded, formatStatus } from '../core/execution/status.ts';
+import { type ExecutionStatus, formatStatus, hasEnded } from '../core/execution/status.ts';
 import { resolveGoalName } from '../core/goals/catalogue.ts';
 import type { RebalanceRequest } from '../core/proposal/request.ts';
 import { finishInSlices } from '../host/context.ts';
-import type { RunningExecution } from '../host/executions.ts';
 import type { ExecutionRecord } from '../host/execution-records.ts';
+import type { RunningExecution } from '../host/executions.ts';
 import type { Rebalancer } from '../host/rebalancer.ts';
 import type { rebalancerSettings } from './rebalancer-settings.ts';
 import { Webhook } from './webhook.ts';
@@ -58,7 +58,7 @@ export class Monitor {
     const { id, operation, origin } = status();
     logger.info({ id, operation, client: origin.client, reason: origin.reason }, 'Executing a proposal');
     const onEnded = (end: ExecutionStatus): void => {
-      this.endedCounts[end.state as keyof Monitor['endings']]++;
+      this.endedCounts[end.state as keyof Monitor['endedCounts']]++;
       logger[end.state === 'failed' ? 'error' : 'info']({ id, notes: end.notes }, formatStatus(end));
     };
     ended.then(onEnded, (error: unknown) => {

@@ -1,8 +1,8 @@
 /** Detects the anomalies in one cluster snapshot, each with the rebalance request that would fix it. */
 import { listed, type Steps } from '@skarab/base';
-import { formatCount, formatPercent } from '../format.ts';
 import type { AnomalySettings } from '../anomaly-settings.ts';
 import { type BrokerState, type ClusterSnapshot, freeBytesOn, targetReplicasOf } from '../cluster/snapshot.ts';
+import { formatCount, formatPercent } from '../format.ts';
 import { resolveGoalName } from '../goals/catalogue.ts';
 import { assessGoals, type ProposalInputs } from '../proposal/propose.ts';
 import type { RebalanceRequest } from '../proposal/request.ts';

@@ -105,7 +105,7 @@ test('takes stale metadata for a change by another program only if it lasts', ()
   step([{ replicas: [1] }, { replicas: [0] }], 6000);
   assert.deepEqual(
     [execution.progress.done, execution.notes],
-    [1, ['t-1 was not moved: another program has assigned it to 0.']],
+    [1, ['t-1 was not moved: another tool has assigned it to 0.']],
   );
 });
 

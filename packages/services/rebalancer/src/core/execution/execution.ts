@@ -13,7 +13,7 @@
 import type { Steps } from '@skarab/base';
 import type { ClusterSnapshot } from '../cluster/snapshot.ts';
 import { addedBy, type Move, nameOf, type ReplicaDisk } from '../proposal/proposal.ts';
-import { MoveAdmission, type ExecutionLimits } from './move-admission.ts';
+import { type ExecutionLimits, MoveAdmission } from './move-admission.ts';
 import { ClusterView, type MovePhase } from './phase.ts';
 
 /** The requests that the executor is to send next, once it has set the throttles. */
@@ -197,9 +197,9 @@ export class Execution {
     const moveState = this.#open.get(move)!;
     if (phase === 'done') this.#settle(move, 'done');
     else if (phase === 'deleted') this.#settle(move, 'obsolete', 'its topic was deleted');
-    else if (phase === 'taken-over') this.#settle(move, 'failed', 'another program is reassigning it');
+    else if (phase === 'taken-over') this.#settle(move, 'failed', 'another tool is reassigning it');
     else if (phase === 'changed' && nowMs - moveState.unexpectedSinceMs! >= STALE_METADATA_MS)
-      this.#settle(move, 'failed', `another program has assigned it to ${view.partitionOf(move)!.replicas.join(',')}`);
+      this.#settle(move, 'failed', `another tool has assigned it to ${view.partitionOf(move)!.replicas.join(',')}`);
     else if (phase === 'electing') this.#elect(move, context);
     else {
       this.#inFlight++;

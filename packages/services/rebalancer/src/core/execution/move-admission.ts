@@ -3,9 +3,10 @@
  *
  * A disk's reported usage does not include the bytes that moves in flight have yet to copy. For example, a disk has 50 GiB free below its threshold, and a 40 GiB partition has copied 10 GiB to it so far. 30 GiB are then reserved, so another move of 25 GiB must wait, although 50 GiB look free.
  */
-import { formatBytes } from '../format.ts';
+
 import { freeBytesOn } from '../cluster/snapshot.ts';
 import type { ExecutionSettings } from '../execution-settings.ts';
+import { formatBytes } from '../format.ts';
 import { diskKey } from '../proposal/order.ts';
 import { addedBy, type Move } from '../proposal/proposal.ts';
 import type { ClusterView } from './phase.ts';

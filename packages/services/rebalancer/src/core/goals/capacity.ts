@@ -4,8 +4,8 @@ import type { Action } from '../model/action.ts';
 import type { Broker } from '../model/brokers.ts';
 import { type ClusterModel, NONE } from '../model/model.ts';
 import { Resource } from '../model/resources.ts';
-import { LoadBoundsGoal } from './load-bounds.ts';
 import type { LoadBounds } from './goal.ts';
+import { LoadBoundsGoal } from './load-bounds.ts';
 
 function capacityBounds(model: ClusterModel, resource: Resource, limitOf: (broker: Broker) => number): LoadBounds {
   const upper = Float64Array.from(model.brokers, (broker) =>

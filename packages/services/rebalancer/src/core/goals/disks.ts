@@ -4,7 +4,7 @@ import type { GoalSettings } from '../goal-settings.ts';
 import type { Disk } from '../model/brokers.ts';
 import type { ClusterModel } from '../model/model.ts';
 import { boundsAround } from './distribution.ts';
-import { type DiskGoal, NO_PROBLEMS, distanceFromBounds } from './goal.ts';
+import { type DiskGoal, distanceFromBounds, NO_PROBLEMS } from './goal.ts';
 
 function diskGoal(model: ClusterModel, boundsOf: DiskGoal['boundsOf'], advice: string): DiskGoal {
   const amountOf = (disk: Disk): number => distanceFromBounds(disk.load, ...boundsOf(disk));

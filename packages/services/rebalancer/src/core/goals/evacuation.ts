@@ -1,8 +1,8 @@
 /** The goal that finds a broker for each replica that needs one: because its broker is being removed, its disk has failed, or a higher replication factor has added it. */
 import type { Steps } from '@skarab/base';
-import { formatCount } from '../format.ts';
 import { NO_BROKER } from '../cluster/snapshot.ts';
-import { ReplicaFlag, type ClusterModel } from '../model/model.ts';
+import { formatCount } from '../format.ts';
+import { type ClusterModel, ReplicaFlag } from '../model/model.ts';
 import { type BrokerGoal, NO_PROBLEMS } from './goal.ts';
 
 export function* evacuationGoal(model: ClusterModel): Steps<BrokerGoal> {

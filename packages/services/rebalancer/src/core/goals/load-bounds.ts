@@ -18,7 +18,7 @@ import { formatBytes, formatCount, formatRate } from '../format.ts';
 import type { Action, MovementType } from '../model/action.ts';
 import type { ClusterModel } from '../model/model.ts';
 import { Resource, WHOLE_CPU } from '../model/resources.ts';
-import { type LoadBounds, type BrokerGoal, type BrokerProblem, NO_PROBLEMS, distanceFromBounds } from './goal.ts';
+import { type BrokerGoal, type BrokerProblem, distanceFromBounds, type LoadBounds, NO_PROBLEMS } from './goal.ts';
 
 interface ResourceFormat {
   readonly amount: (value: number) => string;
@@ -33,7 +33,7 @@ const RESOURCE_FORMATS: Readonly<Record<Resource, ResourceFormat>> = {
   [Resource.DISK]: { amount: formatBytes, load: (value) => `stores ${formatBytes(value)}` },
   [Resource.NETWORK_IN]: { amount: formatRate, load: (value) => `receives ${formatRate(value)}` },
   [Resource.NETWORK_OUT]: { amount: formatRate, load: (value) => `sends ${formatRate(value)}` },
-  [Resource.CPU]: { amount: formatCpu, load: (value) => `uses ${formatCpu(value)} of its processor` },
+  [Resource.CPU]: { amount: formatCpu, load: (value) => `uses ${formatCpu(value)} of its CPU` },
   [Resource.LEADER_BYTES_IN]: { amount: formatRate, load: (value) => `receives ${formatRate(value)} from producers` },
   [Resource.POTENTIAL_OUT]: {
     amount: formatRate,

@@ -1,6 +1,6 @@
 /** Spreads the replicas of each partition over the racks. It measures a partition's rack collisions: the number of pairs of its replicas that share a rack. A replica that must leave its broker counts as being in no rack. */
 import type { Action } from '../model/action.ts';
-import { ReplicaFlag, type ClusterModel, NONE } from '../model/model.ts';
+import { type ClusterModel, NONE, ReplicaFlag } from '../model/model.ts';
 import { type BrokerGoal, type BrokerProblem, NO_PROBLEMS } from './goal.ts';
 
 export class RackGoal implements BrokerGoal {

@@ -2,8 +2,8 @@
 import { formatCount } from '../format.ts';
 import type { GoalSettings } from '../goal-settings.ts';
 import type { Action } from '../model/action.ts';
-import { ReplicaFlag, type ClusterModel, NONE } from '../model/model.ts';
-import { type BrokerGoal, type BrokerProblem, NO_PROBLEMS, distanceFromBounds } from './goal.ts';
+import { type ClusterModel, NONE, ReplicaFlag } from '../model/model.ts';
+import { type BrokerGoal, type BrokerProblem, distanceFromBounds, NO_PROBLEMS } from './goal.ts';
 
 export class TopicReplicaGoal implements BrokerGoal {
   readonly level = 'brokers';

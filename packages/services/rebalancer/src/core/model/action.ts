@@ -1,5 +1,5 @@
 /** A candidate movement between two brokers. The search reuses one mutable object for millions of candidates, to avoid allocations. */
-import { ReplicaFlag, type ClusterModel, NONE, type Reason } from './model.ts';
+import { type ClusterModel, NONE, type Reason, ReplicaFlag } from './model.ts';
 import { RESOURCES, type Resource, ROWS, Row } from './resources.ts';
 
 /** What moves from one broker to the other: a whole replica, or only the leadership of its partition. */

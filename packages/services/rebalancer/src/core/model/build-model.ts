@@ -2,17 +2,17 @@
 import type { Steps } from '@skarab/base';
 import {
   type ClusterSnapshot,
+  freeBytesOn,
   logOn,
   NO_BROKER,
   type PartitionState,
-  freeBytesOn,
   sizeOf,
   type TopicState,
   targetReplicasOf,
 } from '../cluster/snapshot.ts';
 import type { GoalSettings } from '../goal-settings.ts';
 import { type Broker, type BrokerRoles, buildBrokers, diskWithMostFreeSpace } from './brokers.ts';
-import { ReplicaFlag, ClusterModel, NONE } from './model.ts';
+import { ClusterModel, NONE, ReplicaFlag } from './model.ts';
 import { estimateCpuCapacity, RESOURCES, ROWS, writeWeights } from './resources.ts';
 
 /** The replicas and leader with which a partition enters the search, if the operation changes them in advance. */

@@ -8,7 +8,7 @@ import type { RankedGoal } from '../goals/goal.ts';
 import type { ClusterModel } from '../model/model.ts';
 import { invalidRequest } from '../rebalance-error.ts';
 import { EVACUATION } from '../search/disk-search.ts';
-import { EVERYTHING, ONLY_LEADERS, ontoBrokers, onlyMovingReplicas } from '../search/scope.ts';
+import { EVERYTHING, ONLY_LEADERS, onlyMovingReplicas, ontoBrokers } from '../search/scope.ts';
 import type { GoalPlan } from '../search/search.ts';
 import type { RebalanceRequest } from './request.ts';
 

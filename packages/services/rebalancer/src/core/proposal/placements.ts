@@ -1,6 +1,5 @@
 /** The operations that change replica lists before the search starts: changing the replication factor, and undoing an execution. */
 import type { Steps } from '@skarab/base';
-import { formatCount } from '../format.ts';
 import {
   type BrokerState,
   type ClusterSnapshot,
@@ -9,6 +8,7 @@ import {
   type PartitionState,
   type TopicState,
 } from '../cluster/snapshot.ts';
+import { formatCount } from '../format.ts';
 import type { Placement } from '../model/build-model.ts';
 import { impossible, invalidRequest } from '../rebalance-error.ts';
 import { EVACUATION } from '../search/disk-search.ts';

@@ -1,8 +1,8 @@
 /** Turns a snapshot and a request into a proposal. */
 import type { Steps } from '@skarab/base';
-import { formatBytes, formatCount } from '../format.ts';
 import { type ClusterSnapshot, NO_BROKER } from '../cluster/snapshot.ts';
 import type { ExecutionSettings } from '../execution-settings.ts';
+import { formatBytes, formatCount } from '../format.ts';
 import type { GoalSettings } from '../goal-settings.ts';
 import type { TopicMatcher } from '../goals/catalogue.ts';
 import { buildModel, type OptimizationOptions } from '../model/build-model.ts';
@@ -11,11 +11,11 @@ import { impossible } from '../rebalance-error.ts';
 import { EVACUATION, evacuateDisks } from '../search/disk-search.ts';
 import { search } from '../search/search.ts';
 import { buildGoalPlan, DEMOTION } from './goal-plan.ts';
-import { buildOptimizationOptions } from './optimization-options.ts';
 import { computeMoves } from './moves.ts';
+import { buildOptimizationOptions } from './optimization-options.ts';
 import { orderMoves } from './order.ts';
 import { type BrokerLoad, type GoalReport, type GoalState, nameOf, type Proposal } from './proposal.ts';
-import { loadOf, loadSourceOf, buildBrokerReport, evaluateGoal, computeTotals, collectWarnings } from './reports.ts';
+import { buildBrokerReport, collectWarnings, computeTotals, evaluateGoal, loadOf, loadSourceOf } from './reports.ts';
 import type { Operation, RebalanceRequest } from './request.ts';
 
 /** Everything that a proposal depends on. */
@@ -96,8 +96,8 @@ function* checkEmpty({ brokers, topics }: ClusterSnapshot, leaving: ReadonlySet<
       yield;
     }
     reject(moving, 'partitions that are already being reassigned', 'Try again when that has ended.');
-    const advice = 'Let the login describe all topics, and try again.';
-    reject(unknownReplicas, 'topics that are new, deleted, or hidden from this login', advice);
+    const advice = "Allow the rebalancer's principal to describe all topics, and try again.";
+    reject(unknownReplicas, 'topics that are new, deleted, or hidden by ACLs', advice);
   }
 }
 

@@ -1,8 +1,8 @@
 /** Computes the goal states, broker loads, totals and warnings that a proposal reports. */
 import { listed, type Steps } from '@skarab/base';
-import { formatCount } from '../format.ts';
 import { type ClusterSnapshot, isEstimated, NO_BROKER } from '../cluster/snapshot.ts';
 import type { ExecutionSettings } from '../execution-settings.ts';
+import { formatCount } from '../format.ts';
 import type { Goal, Problem } from '../goals/goal.ts';
 import type { Broker } from '../model/brokers.ts';
 import type { ClusterModel } from '../model/model.ts';
@@ -101,7 +101,7 @@ export function* collectWarnings(model: ClusterModel): Steps<string[]> {
       warnings.push(`Broker ${id} has not described its disks, so it gets no replicas.`);
     if (unknownReplicas > 0)
       warnings.push(
-        `Broker ${id} has ${formatCount(unknownReplicas, 'replica')} of topics that are new, deleted, or hidden from this login. They are left out.`,
+        `Broker ${id} has ${formatCount(unknownReplicas, 'replica')} of topics that are new, deleted, or hidden by ACLs. They are left out.`,
       );
   }
   const offline: string[] = [];

@@ -1,7 +1,7 @@
 /** Scores the actions that the goals accept, so that the search can pick the best. An action scores high if it improves all distribution goals at once, because fewer bytes then have to be copied in total. */
 import type { LoadBounds } from '../goals/goal.ts';
 import type { Action } from '../model/action.ts';
-import { ReplicaFlag, type ClusterModel, NONE } from '../model/model.ts';
+import { type ClusterModel, NONE, ReplicaFlag } from '../model/model.ts';
 import type { Resource } from '../model/resources.ts';
 
 interface Axis {

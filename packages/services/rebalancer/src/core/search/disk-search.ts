@@ -2,7 +2,7 @@
 import type { Steps } from '@skarab/base';
 import { type DiskGoal, distanceFromBounds, type RankedGoal } from '../goals/goal.ts';
 import { type Broker, type Disk, diskWithMostFreeSpace } from '../model/brokers.ts';
-import { ReplicaFlag, type ClusterModel, NONE } from '../model/model.ts';
+import { type ClusterModel, NONE, ReplicaFlag } from '../model/model.ts';
 import { impossible } from '../rebalance-error.ts';
 
 export const EVACUATION = 'EvacuationGoal';

@@ -1,6 +1,6 @@
 /** Restricts which actions the soft goals may use in an operation. Hard goals may use any legal action. */
 import type { Action } from '../model/action.ts';
-import { ReplicaFlag, type ClusterModel, NONE } from '../model/model.ts';
+import { type ClusterModel, NONE, ReplicaFlag } from '../model/model.ts';
 
 export interface Scope {
   permits(action: Action): boolean;

@@ -7,9 +7,9 @@ import type { Steps } from '@skarab/base';
 import type { BrokerGoal, BrokerProblem, DiskGoal, RankedGoal } from '../goals/goal.ts';
 import type { ClusterModel } from '../model/model.ts';
 import { Resource } from '../model/resources.ts';
-import { improveDisks } from './disk-search.ts';
-import { BalanceScorer } from './balance-scorer.ts';
 import { ActionFinder } from './action-finder.ts';
+import { BalanceScorer } from './balance-scorer.ts';
+import { improveDisks } from './disk-search.ts';
 import { EVERYTHING, type Scope } from './scope.ts';
 
 /** The goals of one search, and the movements that it may use. */
