@@ -1,0 +1,46 @@
+/** Wraps Markdown, and the comments of source files, at 120 columns. Biome formats only code. */
+import { blankLiterals } from '../check/source-text.ts';
+import { MAX_COLUMNS, wrapProse } from './prose.ts';
+
+const LONG_LINE = new RegExp(`^.{${MAX_COLUMNS + 1},}$`, 'm');
+/** Generated files, fixtures and third-party files. A recording is valid only for the exact text of its Java program. */
+const EXEMPT = /(^|\/)(generated|testdata|recordings|crds|compose|licences)\/|\.java$/;
+const DOCSTRING = /^( *)\/\*\*((?:(?!\*\/)[\s\S])*)\*\/$/gm;
+/** Consecutive comment lines with the same indentation. Those for tools, and shebangs, must stay as they are. */
+const lineComments = (marker: string): RegExp =>
+  new RegExp(`^([ \\t]*)${marker} (?!biome-|@ts-|#).*(?:\\n\\1${marker} (?!biome-|@ts-|#).*)*`, 'gm');
+
+/** Returns the text of a file with its prose wrapped. */
+export function wrapFile(path: string, text: string): string {
+  if (EXEMPT.test(path) || !LONG_LINE.test(text)) return text;
+  if (path.endsWith('.md')) return wrapProse(text.split('\n'), MAX_COLUMNS).join('\n');
+  if (/\.(ya?ml|sh|bash|service|py)$/.test(path) || /^#!.*sh\n/.test(text)) return wrapLineComments(text, '#');
+  if (/\.(go|proto)$/.test(path)) return wrapLineComments(text, '//');
+  if (!/\.(tsx?|[cm]?js)$/.test(path)) return text;
+
+  const wrapped = wrapLineComments(text, '//', blankLiterals(text, true));
+  const code = blankLiterals(wrapped, true);
+  return wrapped.replace(DOCSTRING, (comment, indentation: string, body: string, position: number) =>
+    LONG_LINE.test(comment) && isComment(code, position, comment) ? wrapDocstring(indentation, body) : comment,
+  );
+}
+
+/** What looks like a comment may be part of a template literal. `code` is the text with its comments blanked. */
+const isComment = (code: string, position: number, comment: string): boolean =>
+  code.slice(position, position + comment.length).trim() === '';
+
+function wrapLineComments(text: string, marker: string, code = ''): string {
+  return text.replace(lineComments(marker), (comment, indentation: string, position: number) => {
+    if (!isComment(code, position, comment)) return comment;
+    const prefix = `${indentation}${marker} `;
+    const lines = comment.split('\n').map((line) => line.slice(prefix.length));
+    return prefix + wrapProse(lines, MAX_COLUMNS - prefix.length).join(`\n${prefix}`);
+  });
+}
+
+function wrapDocstring(indentation: string, body: string): string {
+  const prefix = `${indentation} * `;
+  const lines = body.replaceAll(/\n *\* ?/g, '\n').trim().split('\n');
+  const wrapped = wrapProse(lines, MAX_COLUMNS - prefix.length).map((line) => (prefix + line).trimEnd());
+  return [`${indentation}/**`, ...wrapped, `${indentation} */`].join('\n');
+}
