@@ -1,6 +1,15 @@
 /**
  * Computes where a follower must truncate its log, given where an epoch ends in its leader's log.
  *
+ * After a leader change, a follower may have records that the new leader never got. Its high watermark cannot tell which, because it lags: truncating to it could delete acknowledged records. Leader epochs can, because two logs with the same epoch at an offset are identical up to that offset.
+ *
+ * ```
+ *  offset     0 ……… 10 ……… 15 ……… 18
+ *  leader     epoch 1 │ epoch 2 ………………│
+ *  follower   epoch 1 ………………│
+ * ```
+ * The follower fetches from offset 15 with its last epoch, 1. The leader responds that epoch 1 ends at offset 10. The follower removes offsets 10 to 14, and fetches the leader's records instead.
+ *
  * Source: kafka.server.AbstractFetcherThread.getOffsetTruncationState; KIP-101, KIP-279.
  */
 import type { EpochEndOffset } from '@skarab/log';

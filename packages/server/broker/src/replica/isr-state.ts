@@ -1,6 +1,8 @@
 /**
  * The in-sync replicas of a partition as its leader sees them: the ISR committed by the controller, and the pending change.
  *
+ * Only the controller can change the ISR, and it may elect any member as the next leader. Suppose that leader 1 proposes to add replica 3 to the ISR [1, 2], and that the response is lost. The controller may already have [1, 2, 3]. If the leader acknowledged offset 100 while replica 3 is at 90, an election of replica 3 would lose ten acknowledged records.
+ *
  * The high watermark follows the maximal ISR: a joining replica belongs to it as soon as it is proposed, a leaving replica until the controller has
  * committed the change. So the high watermark never exceeds the log end of any ISR member, whether or not the controller accepts the change.
  * Shape: immutable values. Source: org.apache.kafka.server.partition.PartitionState; KIP-497.

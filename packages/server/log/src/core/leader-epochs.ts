@@ -1,6 +1,8 @@
 /**
  * The start offset of each leader epoch, with which replicas find the point where their logs diverge.
  *
+ * Two replicas can have different records at the same offset, but never at the same offset and leader epoch. Suppose that a log ends at offset 50, and has the entries (epoch 0, offset 0), (3, 20) and (4, 45). Epoch 3 then ends at 45. A follower whose last epoch is 2 learns that this log has nothing of that epoch, and that epoch 0, the latest before it, ends at 20.
+ *
  * Entries are sorted by epoch and by start offset. The owner is notified of every change and updates `leader-epoch-checkpoint`.
  * Source: org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache.
  */

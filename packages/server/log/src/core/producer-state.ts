@@ -1,6 +1,8 @@
 /**
  * The producers known to a partition, and the transactions that hold back its last stable offset.
  *
+ * A `read_committed` consumer must not see a record before it is known whether its transaction commits. Suppose that producer A begins a transaction at offset 10, and producer B writes offsets 11 to 14 and commits. The last stable offset stays at 10, so even B's records are invisible. A then writes its marker at offset 16. Once the high watermark has reached 17, no failover can lose that marker, and the last stable offset moves to 17.
+ *
  * ```
  *  first record ──► ongoing ──marker──► unreplicated ──high watermark passes the marker──► removed
  *                      └────────────────────┴── both are unstable: `read_committed` consumers stop at the first of them

@@ -1,6 +1,13 @@
 /**
  * Deletes old segments: those before the log start offset, in excess of `retention.bytes`, or older than `retention.ms`.
  *
+ * Retention can only delete whole segments, and must never leave a gap. So it goes through them from the oldest, and stops at the first that must stay. Suppose that `retention.bytes` is 250 MB, and the log has 340 MB:
+ *
+ * ```
+ *  0.log (100 MB)    100.log (100 MB)    200.log (100 MB)    300.log (40 MB)
+ * ```
+ * The excess is 90 MB, which is less than the first segment, so nothing is deleted. At 350 MB, `0.log` is deleted and the log start offset becomes 100, provided that the high watermark has reached 100.
+ *
  * Never deletes records above the high watermark, nor an empty last segment. A log that copies to remote storage applies `local.retention.*`
  * instead, deletes only segments whose copies the store has just confirmed, and keeps its log start offset.
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog (deleteOldSegments).

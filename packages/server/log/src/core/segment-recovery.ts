@@ -1,6 +1,8 @@
 /**
  * Recovers a segment after an unclean shutdown: validates every batch, rebuilds the indexes, and truncates at the first invalid batch.
  *
+ * A power loss can leave any part of the data that was not synced: half a batch, zeros, or index entries that point past the end. Suppose that a segment has batches at the positions 0, 4096 and 8192, and that the checksum of the third is wrong. The segment is truncated to 8192 bytes, and its indexes are rebuilt from the first two batches. A follower then fetches the rest from its leader.
+ *
  * Source: org.apache.kafka.storage.internals.log.LogSegment (recover).
  */
 

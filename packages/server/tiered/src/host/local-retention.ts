@@ -1,6 +1,8 @@
 /**
  * Lets a replica delete the local segments that retention has found due, once the store has shown that it has their records.
  *
+ * Suppose that the segment with the offsets 0 to 999 was copied on Monday, and that a lifecycle rule of the bucket deleted the object on Tuesday. If local retention deleted the segment on Wednesday because the metadata lists its copy, those records would be lost.
+ *
  * The metadata only says that a copy was once finished. Since then the store may have lost it, and the leader that made it
  * may have lacked records that this replica has. So each replica checks every copy from which those offsets could be read,
  * right before the deletion. The evidence is not kept.

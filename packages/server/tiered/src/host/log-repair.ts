@@ -1,6 +1,8 @@
 /**
  * Reconciles a log with remote storage where the two disagree. Each step waits for evidence, and reports its absence.
  *
+ * A broker's disk can be older than the object store. Suppose that it is restored from a backup in which a log ends at offset 700, while the store has segments up to offset 2000. If the log accepted records, it would give them the offsets 700 and higher a second time. It must continue at offset 2000 instead.
+ *
  * - An empty leader continues after its remote segments, or at offset 0 once the store has shown that there are none.
  * - So does a sole replica whose disk has returned with old data, if its remote segments continue its log. If the
  *   metadata is as old, only a listing of the store shows them, and the replica waits until the metadata is rebuilt.

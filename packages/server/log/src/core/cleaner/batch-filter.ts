@@ -1,6 +1,8 @@
 /**
  * Decides for each batch whether compaction keeps it as it is, rewrites it with fewer records, empties it, or drops it.
  *
+ * Compaction must not remove what a consumer or a producer still depends on. Suppose that key K has a value at offset 5 and a tombstone at offset 9. The first cleaning removes offset 5, but keeps the tombstone: a consumer that has already read the value must still learn of its deletion. A cleaning that runs at least `delete.retention.ms` later removes the tombstone too.
+ *
  * ```
  *  data     of an aborted transaction? ── yes ─► all records are removed
  *              └── no ─► a record is retained if it is the last of its key, and has a value or is a tombstone before its delete horizon

@@ -1,6 +1,8 @@
 /**
  * Tracks transactions while compaction reads through a log: which data was aborted, and which markers are still needed.
  *
+ * Suppose that key K has a committed value at offset 3, and a value at offset 7 in a transaction whose abort marker is at offset 8. If compaction kept the last value of K, it would delete the only one that `read_committed` consumers can see. So offset 7 is removed, and offset 3 stays. If the marker were removed before offset 7, consumers could not tell that this record was aborted.
+ *
  * Data of aborted transactions is removed immediately. A marker is needed as long as data of its transaction precedes it. The entries of retained
  * abort markers are added to the new `.txnindex`.
  * Source: org.apache.kafka.storage.internals.log.CleanedTransactionMetadata.

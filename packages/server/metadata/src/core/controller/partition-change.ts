@@ -1,6 +1,8 @@
 /**
  * Builds the record that changes a partition's leader, ISR, eligible replicas, assignment and directories.
  *
+ * The new leader must have every acknowledged record. Suppose that the replicas are [1, 2, 3], `min.insync.replicas` is 2, and the ISR shrinks from [1, 2] to [1]. The high watermark stops, so replica 2 still has all that was acknowledged, and it becomes an eligible leader replica (ELR). If broker 1 then fails, replica 2 is elected. Replica 3, which left the ISR earlier, is elected only by an unclean election.
+ *
  * The caller specifies targets. This file completes a finished reassignment, elects a leader if necessary, maintains the eligible replicas,
  * and determines whether the leader epoch changes. The order of these steps is Kafka's.
  * Source: org.apache.kafka.controller.PartitionChangeBuilder; KIP-455, KIP-704, KIP-858, KIP-966.

@@ -1,6 +1,8 @@
 /**
  * Leader: tracks the progress of every replica and derives the high watermark from it.
  *
+ * Suppose that the three voters have flushed this leader's log up to the offsets 12, 9 and 7. A majority has everything below 9, so 9 would be the high watermark. But if this leader's epoch starts at offset 10, the high watermark does not move yet: the third voter may have other records of a later epoch than those at 7 and 8, win an election, and overwrite them. Once a second voter has offset 10, that is impossible.
+ *
  * The leader's own log counts only up to its flushed offset: a record is committed once a majority of the voters has it on disk. The high
  * watermark doesn't advance until it covers a record of this epoch; otherwise a later leader could lose records that seemed committed. A leader
  * resigns when a majority stops fetching (check-quorum).
