@@ -4,7 +4,7 @@ import type { OnDefault } from './core/json/json-writer.ts';
 
 const MAX_WARNINGS = 100;
 /** No warning for this field: every streamed Debezium record deliberately leaves `source.snapshot` to its default. */
-const MEANT_AS_DEFAULT = 'snapshot';
+const SILENT_FIELD = 'snapshot';
 
 /** Returns a function that warns once for each field. `advice` says how to keep the nulls. */
 export function defaultWarning(
@@ -13,7 +13,7 @@ export function defaultWarning(
 ): OnDefault {
   const warned = new Set<string | undefined>();
   return (field) => {
-    if (field === MEANT_AS_DEFAULT || warned.has(field) || warned.size >= MAX_WARNINGS) return;
+    if (field === SILENT_FIELD || warned.has(field) || warned.size >= MAX_WARNINGS) return;
     warned.add(field);
     logger.warn({ field }, `A null was replaced with the default of its schema. ${advice}`);
   };

@@ -76,11 +76,11 @@ const OWN_OPTIONS: readonly (keyof ConnectServerOptions)[] = [
 /** The body size limit is large, because one inter-worker request carries the configurations of all tasks of a connector. */
 const MAX_BODY_BYTES = 16 << 20;
 const STOP_TIMEOUT_MS = 5000;
-const CUT_OFF =
+const COORDINATOR_LOST =
   'Worker was unable to handle this request and may be unable to handle other requests. It cannot reach its group in Kafka.';
 const STARTING = 'Worker is still starting up.';
 /** The JVM's messages for errors that occur before a handler runs, by status. */
-const TEXTS: Readonly<Record<number, string>> = {
+const STATUS_MESSAGES: Readonly<Record<number, string>> = {
   404: 'HTTP 404 Not Found',
   405: 'HTTP 405 Method Not Allowed',
   415: 'HTTP 415 Unsupported Media Type',
@@ -121,14 +121,14 @@ const schemeOf = ({ certificates }: HttpSecurity = {}): string => (certificates 
 function allowlistsFor({ connectors = [], ...options }: ConnectServerOptions): WorkerOptions {
   // Check ownership, or another local user could redirect the allowed directory with a symbolic link in a shared location.
   for (const path of options.fileDirectories ?? []) checkOwnership(path, { claim: true });
-  const isOfFiles = ({ config }: InitialConnector): boolean => isFileConnector(config['connector.class'] ?? '');
-  const named = connectors.flatMap((connector) => resourcesIn(connector.config, isOfFiles(connector)));
+  const usesFileConnector = ({ config }: InitialConnector): boolean => isFileConnector(config['connector.class'] ?? '');
+  const named = connectors.flatMap((connector) => resourcesIn(connector.config, usesFileConnector(connector)));
   const extended = (name: 'fileDirectories' | 'allowedOauthUrls'): string[] => [
     ...(options[name] ?? []),
     ...named.filter(({ list }) => list === name).map(({ value }) => value),
   ];
   return {
-    hasFileConnectors: options.hasFileConnectors ?? (connectors.some(isOfFiles) || undefined),
+    hasFileConnectors: options.hasFileConnectors ?? (connectors.some(usesFileConnector) || undefined),
     fileDirectories: extended('fileDirectories'),
     ownPaths: named
       .filter(({ list }) => list === 'allowedPaths')
@@ -156,16 +156,16 @@ class ConnectLogic implements ServiceLogic {
     this.#options = options;
     this.#context = context;
     this.#outgoing = certificates === undefined ? {} : { certificates };
-    this.api = this.#apiOf(options);
+    this.api = this.#createApi(options);
   }
 
-  #apiOf({ http, isAdmin }: Pick<Listener, 'http' | 'isAdmin'>): ServiceLogic['api'] {
+  #createApi({ http, isAdmin }: Pick<Listener, 'http' | 'isAdmin'>): ServiceLogic['api'] {
     const { clock, logger, healthRoutes } = this.#context;
     const { servesLoggers = true } = this.#options;
     const security = { ...this.#outgoing, ...http };
-    const parts = { worker: () => this.worker(), scheme: schemeOf(http), security, clock, logger };
-    const renderError = ({ status, message }: HttpError) => errorResponse(status, TEXTS[status] ?? message);
-    if (isAdmin) return { routes: loggerRoutes(parts), renderError };
+    const dependencies = { worker: () => this.worker(), scheme: schemeOf(http), security, clock, logger };
+    const renderError = ({ status, message }: HttpError) => errorResponse(status, STATUS_MESSAGES[status] ?? message);
+    if (isAdmin) return { routes: loggerRoutes(dependencies), renderError };
     const health: Route = {
       method: 'GET',
       path: '/health',
@@ -173,12 +173,12 @@ class ConnectLogic implements ServiceLogic {
       handle: () => this.#health(),
     };
     const described = [
-      ...pluginRoutes(parts),
+      ...pluginRoutes(dependencies),
       health,
-      ...configRoutes(parts),
-      ...stateRoutes(parts),
-      ...offsetRoutes(parts),
-      ...(servesLoggers ? loggerRoutes(parts) : []),
+      ...configRoutes(dependencies),
+      ...stateRoutes(dependencies),
+      ...offsetRoutes(dependencies),
+      ...(servesLoggers ? loggerRoutes(dependencies) : []),
     ];
     const about = { title: 'Skarab Connect', description: 'The REST API of Kafka Connect.', error: ERROR };
     return {
@@ -201,8 +201,8 @@ class ConnectLogic implements ServiceLogic {
     const options = this.#options;
     const { address, metrics, fail, logger } = this.#context;
     const { scheme, host, port } = address();
-    const authority = `${host.includes(':') ? `[${host}]` : host}:${options.advertisedPort ?? port}`;
-    const url = `${options.advertisedScheme ?? scheme}://${authority}/`;
+    const hostAndPort = `${host.includes(':') ? `[${host}]` : host}:${options.advertisedPort ?? port}`;
+    const url = `${options.advertisedScheme ?? scheme}://${hostAndPort}/`;
     if (isOnLoopback(options) && !isLoopback(host))
       logger.warn(
         { host },
@@ -239,7 +239,7 @@ class ConnectLogic implements ServiceLogic {
     const { host, port, http, isAdmin } = listener;
     const { clock, logger, metrics, healthRoutes } = this.#context;
     const { tracing, keepsProcessAlive } = this.#options;
-    const api = this.#apiOf(listener);
+    const api = this.#createApi(listener);
     const routes = [...(isAdmin ? [] : healthRoutes), ...api.routes];
     const server = new HttpServer({
       ...api,
@@ -262,7 +262,7 @@ class ConnectLogic implements ServiceLogic {
   #health(): HttpResponse {
     if (!this.#isOpen) return json(503, { status: 'starting', message: STARTING });
     if (this.#failure !== undefined) return json(500, { status: 'unhealthy', message: this.#failure.message });
-    if (this.worker().isCutOff) return json(500, { status: 'unhealthy', message: CUT_OFF });
+    if (this.worker().hasLostCoordinator) return json(500, { status: 'unhealthy', message: COORDINATOR_LOST });
     return json(200, { status: 'healthy', message: 'Worker has completed startup and is ready to handle requests.' });
   }
 }

@@ -30,11 +30,11 @@ import { WorkerGroup } from './herder/worker-group.ts';
 import { addWorkerMetrics } from './herder/worker-metrics.ts';
 import type { LeaderPort } from './herder/worker-request.ts';
 import { clientErrors } from './job/client-errors.ts';
-import type { Surroundings } from './job/surroundings.ts';
+import type { WorkerContext } from './job/worker-context.ts';
 import { confinedProviders } from './plugins/allowlist.ts';
 import { builtInPlugins } from './plugins/built-in-plugins.ts';
 import { PluginHosts } from './plugins/plugin-hosts.ts';
-import { pluginsIn } from './plugins/plugin-path.ts';
+import { discoverPlugins } from './plugins/plugin-path.ts';
 import { httpLeaderPort } from './rest/worker-routes.ts';
 import { ConfigCipher } from './store/config-cipher.ts';
 import { WorkerStores } from './store/worker-stores.ts';
@@ -105,9 +105,9 @@ export class ConnectWorker implements AsyncDisposable {
   readonly #joined = Promise.withResolvers<void>();
   #closing: Promise<void> | undefined;
 
-  private constructor(options: ConnectWorkerOptions, { settings, stores, hosts, failed, root }: Foundation) {
+  private constructor(options: ConnectWorkerOptions, { settings, stores, hosts, failed, root }: WorkerResources) {
     const { kafka, url, leaderPort = httpLeaderPort(), metrics, metricLabels = {} } = options;
-    const { clock, random, logger } = hosts.surroundings;
+    const { clock, random, logger } = hosts.workerContext;
     const onRebalanced = (): void => this.#onRebalanced(options);
     const settle = (): Promise<void> => this.#supervisor.settle();
     const membership =
@@ -115,24 +115,24 @@ export class ConnectWorker implements AsyncDisposable {
         ? new WorkerGroup({ kafka, clock, logger, settings, stores, url, settle, onRebalanced })
         : standaloneMembership(stores.config);
     const workerId = options.workerId ?? url.replace(/^\w+:\/\/|\/$/g, '');
-    const parts = { kafka, clock, random, logger, settings, workerId, stores, hosts, membership };
+    const dependencies = { kafka, clock, random, logger, settings, workerId, stores, hosts, membership };
     this.failed = failed;
     this.clusterId = stores.clusterId;
     this.loggers = new Loggers(root.levels, clock);
     this.#stores = stores;
     this.#membership = membership;
-    this.#leader = new Leader(parts);
-    const linkParts = { ...parts, requests: new LeaderRequests(parts, this.#leader, leaderPort) };
-    this.#supervisor = new Supervisor(linkParts);
-    this.herder = new Herder(linkParts, this.#leader, this.#supervisor);
-    if (metrics !== undefined) addWorkerMetrics(metrics, metricLabels, parts, this.#supervisor);
+    this.#leader = new Leader(dependencies);
+    const linkDependencies = { ...dependencies, requests: new LeaderRequests(dependencies, this.#leader, leaderPort) };
+    this.#supervisor = new Supervisor(linkDependencies);
+    this.herder = new Herder(linkDependencies, this.#leader, this.#supervisor);
+    if (metrics !== undefined) addWorkerMetrics(metrics, metricLabels, dependencies, this.#supervisor);
     this.#listen();
     if (options.offsetFile !== undefined) onRebalanced();
   }
 
   /** Starts a worker, and resolves when it has joined its group. Errors: ConfigError, AdminError, StateError; the reason of the signal. */
   static async start(options: ConnectWorkerOptions): Promise<ConnectWorker> {
-    const worker = new ConnectWorker(options, await openFoundation(options));
+    const worker = new ConnectWorker(options, await openResources(options));
     const { signal } = options;
     const onAbort = (): void => worker.#joined.reject(signal?.reason);
     signal?.addEventListener('abort', onAbort);
@@ -149,8 +149,8 @@ export class ConnectWorker implements AsyncDisposable {
   }
 
   /** Whether the worker has had no contact with its group coordinator for `session.timeout.ms`. It then stops all its work, and rejoins when it can. */
-  get isCutOff(): boolean {
-    return this.#membership.isCutOff;
+  get hasLostCoordinator(): boolean {
+    return this.#membership.hasLostCoordinator;
   }
 
   /** Sends the next heartbeat early. Call it when another worker did not respond, so that this one learns about a new leader sooner. @internal */
@@ -182,7 +182,7 @@ export class ConnectWorker implements AsyncDisposable {
       if (this.#closing === undefined) this.#membership.onConfigChanged();
     };
     this.#stores.listener = {
-      onStatus: (job) => this.#supervisor.defendStatus(job),
+      onStatus: (job) => this.#supervisor.repairStatus(job),
       onConfig: (command) => {
         if (command?.kind === 'restart') this.#supervisor.restartAll(command.connector, command);
         const level = command?.kind === 'logLevel' ? levelNamed(command.level) : undefined;
@@ -197,7 +197,7 @@ export class ConnectWorker implements AsyncDisposable {
     if (this.#closing !== undefined) return;
     this.#stores.statuses.table.onGeneration(this.#membership.generation);
     this.#supervisor.reconcile();
-    for (const { job } of this.#supervisor.jobs()) this.#supervisor.defendStatus(job);
+    for (const { job } of this.#supervisor.jobs()) this.#supervisor.repairStatus(job);
     this.#leader.onRebalanced();
     this.#joined.resolve();
     onRebalanced?.(this.herder);
@@ -205,7 +205,7 @@ export class ConnectWorker implements AsyncDisposable {
 }
 
 /** The settings, stores and plugins that a worker opens before it joins its group. */
-interface Foundation {
+interface WorkerResources {
   readonly settings: WorkerSettings;
   readonly stores: WorkerStores;
   readonly hosts: PluginHosts;
@@ -213,7 +213,7 @@ interface Foundation {
   readonly root: LevelledLogger;
 }
 
-async function openFoundation(options: ConnectWorkerOptions): Promise<Foundation> {
+async function openResources(options: ConnectWorkerOptions): Promise<WorkerResources> {
   const { kafka, properties = {}, offsetFile, clock = systemClock, random = systemRandom } = options;
   const { clients = { clock: options.clock, random: options.random }, providers = kafkaProviders(process.env) } =
     options;
@@ -232,7 +232,7 @@ async function openFoundation(options: ConnectWorkerOptions): Promise<Foundation
       settings.pluginPath.some((entry) => /connect-file|filestream/i.test(entry)));
   const plugins = new PluginCatalogue([
     ...builtInPlugins(options.plugins).filter(({ className }) => hasFileConnectors || !isFileConnector(className)),
-    ...(await pluginsIn(settings.pluginPath, clock, logger)),
+    ...(await discoverPlugins(settings.pluginPath, clock, logger)),
   ]);
   for (const role of CONVERTER_ROLES) {
     const { setting, className, type } = converterUse(role, {}, profile);
@@ -241,16 +241,16 @@ async function openFoundation(options: ConnectWorkerOptions): Promise<Foundation
     if (!hasVersion(version, required))
       throw new ConfigError(`${setting}.plugin.version`, required, `the plugin has the version ${version}`);
   }
-  const surroundings = { plugins, clock, random, logger, kafka, clients } satisfies Surroundings;
+  const workerContext = { plugins, clock, random, logger, kafka, clients } satisfies WorkerContext;
   const hosts = new PluginHosts(
-    surroundings,
+    workerContext,
     profile,
     configuredProviders(new Map(Object.entries(properties)), confinedProviders(providers, settings)),
   );
   const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   failed.catch(() => {});
   const cipher = cluster && new ConfigCipher(settings.secretKeys, hosts.secrets, random);
-  const stores = new WorkerStores({ ...surroundings, cipher, settings, properties, offsetFile, fail });
+  const stores = new WorkerStores({ ...workerContext, cipher, settings, properties, offsetFile, fail });
   await stores.open().catch(async (error: unknown) => {
     await stores.close();
     throw error;
@@ -271,10 +271,10 @@ function checkProfile({ properties, cluster }: WorkerProfile, settings: WorkerSe
       taskSettings.overrideAllowlist.kafkaName,
       `it needs ${taskSettings.overridePolicy.kafkaName}=Allowlist`,
     );
-  const [refused] = CLIENT_KINDS.flatMap((kind) =>
+  const [rejected] = CLIENT_KINDS.flatMap((kind) =>
     clientErrors(kind, `${kind}.`, withoutPrefix(properties, `${kind}.`)),
   );
-  if (refused !== undefined) throw refused;
+  if (rejected !== undefined) throw rejected;
   for (const name of ['configTopic', 'offsetTopic', 'statusTopic'] as const) {
     const reason = reasonInvalidTopicName(settings[name]);
     if (reason !== null) throw new ConfigError(clusterSettings[name].kafkaName, settings[name], reason);

@@ -11,20 +11,26 @@ import { withoutNulls } from './rest/connector-routes.ts';
 
 /** Reads a connector file, which may be Java properties, a JSON configuration, or the JSON body of `POST /connectors`. Errors: ConfigError. */
 export function readConnectorFile(path: string): InitialConnector {
-  const refusal = ({ message }: { message: string }): Error =>
+  const fileError = ({ message }: { message: string }): Error =>
     new ConfigError(path, null, '', `Connector configuration at '${path}' ${message}`);
   let content: unknown;
   try {
     const text = readFileSync(path, 'utf8');
     content = text.trimStart().startsWith('{') ? parseConfigJson(text) : Object.fromEntries(parseProperties(text));
   } catch (error) {
-    throw refusal({ message: error instanceof SyntaxError ? 'is not valid JSON' : `cannot be read: ${codeOf(error)}` });
+    throw fileError({
+      message: error instanceof SyntaxError ? 'is not valid JSON' : `cannot be read: ${codeOf(error)}`,
+    });
   }
-  const refuse = ({ message }: { message: string }): Error => refusal({ message: `is invalid: ${message}` });
+  const invalidError = ({ message }: { message: string }): Error => fileError({ message: `is invalid: ${message}` });
   const isRequest = typeof (content as { config?: unknown }).config === 'object';
-  const request = check(NEW_CONNECTOR, isRequest ? content : { config: check(GIVEN_CONFIG, content, refuse) }, refuse);
+  const request = check(
+    NEW_CONNECTOR,
+    isRequest ? content : { config: check(GIVEN_CONFIG, content, invalidError) },
+    invalidError,
+  );
   const name = request.name ?? request.config['name'];
-  if (name == null) throw refusal({ message: "is missing the mandatory 'name' configuration" });
+  if (name == null) throw fileError({ message: "is missing the mandatory 'name' configuration" });
   return {
     name,
     config: withoutNulls(request.config),

@@ -6,7 +6,7 @@ export type { Herder, PutOptions } from './herder/herder.ts';
 export type { ConnectorOffset } from './herder/offset-admin.ts';
 export type { LeaderPort, WorkerRequest } from './herder/worker-request.ts';
 export { httpLeaderPort, workerRoutes } from './rest/worker-routes.ts';
-export { httpPropertiesOf, workerOptionsOf } from './worker-properties.ts';
+export { parseWorkerOptions, toHttpProperties } from './worker-properties.ts';
 
 // Only the command line and the replicator use the following exports.
 

@@ -15,18 +15,19 @@ import { addressSettings, clusterSettings, taskSettings } from './worker-setting
 
 type Properties = ReadonlyMap<string, string>;
 
-const OF_CLIENT = /^(?:producer|consumer|admin)\./;
+const CLIENT_PREFIX = /^(?:producer|consumer|admin)\./;
 const PASSED_ON =
   /^((key|value|header)\.converter\.|(config|offset|status)\.storage\.|(admin\.)?listeners\.https\.ssl\.|config\.providers(\.|$))/;
 /** Client properties that are accepted but have no effect: Java classes, JMX, and socket buffer sizes, which Node.js leaves to the kernel. */
-const OF_JVM = /(interceptor\.classes|(send|receive)\.buffer\.bytes|metric\.reporters)$|(^|\.)metrics\./;
+const JVM_ONLY_PROPERTY = /(interceptor\.classes|(send|receive)\.buffer\.bytes|metric\.reporters)$|(^|\.)metrics\./;
 const HTTPS = 'listeners.https.';
 const BASIC_AUTH = 'org.apache.kafka.connect.rest.basic.auth.extension.BasicAuthSecurityRestExtension';
 
 const catalogue = new PropertyCatalogue({
   variablePrefix: 'CONNECT_',
   tables: [taskSettings, clusterSettings, addressSettings],
-  isPassedOn: (name) => PASSED_ON.test(name) || (isClientProperty(name.replace(OF_CLIENT, '')) && !OF_JVM.test(name)),
+  isPassedOn: (name) =>
+    PASSED_ON.test(name) || (isClientProperty(name.replace(CLIENT_PREFIX, '')) && !JVM_ONLY_PROPERTY.test(name)),
 });
 
 /** Trims the values of known settings, as the JVM does. A trailing space in `group.id` would otherwise create a second group on the same topics. */
@@ -34,7 +35,7 @@ const trimmed = (properties: Properties): Properties =>
   new Map([...properties].map(([name, value]) => [name, catalogue.has(name) ? value.trim() : value]));
 
 /** Converts the properties of Kafka's worker into the options of a `ConnectWorker`, for programs that embed one. Errors: ConfigError. */
-export function workerOptionsOf(
+export function parseWorkerOptions(
   untrimmed: Properties,
   clients: ServiceEnvironment['clients'] = {},
 ): WorkerOptions & { readonly kafka: Kafka } {
@@ -48,7 +49,7 @@ export function workerOptionsOf(
 }
 
 /** Translates the JVM's REST server properties into Skarab's HTTP properties. Properties under `tlsPrefix` replace `ssl.*`. Errors: ConfigError. */
-export function httpPropertiesOf(given: Properties, tlsPrefix = HTTPS): Map<string, string> {
+export function toHttpProperties(given: Properties, tlsPrefix = HTTPS): Map<string, string> {
   const { extensions } = readSettings(addressSettings, given);
   const prefixed = [...given].filter(([name]) => name.startsWith(tlsPrefix));
   // If any prefixed TLS property is set, the unprefixed `ssl.*` properties apply only to Kafka connections.
@@ -61,16 +62,16 @@ export function httpPropertiesOf(given: Properties, tlsPrefix = HTTPS): Map<stri
   }
   const listener = properties.get('listeners')?.trim();
   if (listener !== undefined) properties.set('listeners', listener.replace('://:', '://0.0.0.0:'));
-  const foreign = extensions.find((name) => name !== BASIC_AUTH);
-  if (foreign !== undefined)
-    throw withoutEffect('rest.extension.classes', `Java classes cannot be loaded, such as ${foreign}`);
+  const unsupported = extensions.find((name) => name !== BASIC_AUTH);
+  if (unsupported !== undefined)
+    throw withoutEffect('rest.extension.classes', `Java classes cannot be loaded, such as ${unsupported}`);
   if (extensions.length > 0)
     properties.set('authentication.method', 'BASIC').set('authentication.realm', 'KafkaConnect');
   return properties;
 }
 
 /** Returns the options of all listeners, with the advertised one first. Errors: ConfigError. */
-function listenersOf(given: Properties, environment: ServiceEnvironment) {
+function parseListeners(given: Properties, environment: ServiceEnvironment) {
   const settings = readSettings(addressSettings, given);
   const headers = responseHeaders(settings.responseHeaders);
   const urlsIn = (name: string): string[] =>
@@ -81,7 +82,7 @@ function listenersOf(given: Properties, environment: ServiceEnvironment) {
   const [urls, adminUrls] = [urlsIn('listeners'), urlsIn('admin.listeners')];
   const isSecure = (url = ''): boolean => /^https/i.test(url);
   const optionsOf = (url: string | undefined, isAdmin = false) => {
-    const properties = httpPropertiesOf(
+    const properties = toHttpProperties(
       url === undefined ? given : new Map([...given, ['listeners', url]]),
       isAdmin ? `admin.${HTTPS}` : HTTPS,
     );
@@ -105,7 +106,7 @@ function listenersOf(given: Properties, environment: ServiceEnvironment) {
 }
 
 /** Builds the server options from worker properties. The worker is standalone if connector files are given, or if there is an offsets file and no `group.id`. */
-function serverOptionsOf(
+function parseServerOptions(
   unresolved: Properties,
   environment: ServiceEnvironment,
   isStandalone?: boolean,
@@ -117,17 +118,17 @@ function serverOptionsOf(
     given,
   );
   const { operands = [] } = environment;
-  const isAlone = isStandalone ?? (operands.length > 0 || (offsetFile !== undefined && !given.has('group.id')));
+  const runsStandalone = isStandalone ?? (operands.length > 0 || (offsetFile !== undefined && !given.has('group.id')));
   const { kafkaName } = addressSettings.offsetFile;
-  if (isAlone && offsetFile === undefined)
+  if (runsStandalone && offsetFile === undefined)
     throw new ConfigError(
       kafkaName,
       null,
       '',
       `Missing required configuration "${kafkaName}" which has no default value.`,
     );
-  const common = listenersOf(given, environment);
-  const worker = workerOptionsOf(given, environment.clients);
+  const common = parseListeners(given, environment);
+  const worker = parseWorkerOptions(given, environment.clients);
   if (common.http.authentication !== undefined && worker.protocol !== 'sessioned')
     throw new ConfigError(
       'connect.protocol',
@@ -146,14 +147,14 @@ function serverOptionsOf(
     servesLoggers: adminListeners === undefined,
     clients: environment.clients,
     providers,
-    ...(isAlone && { offsetFile, connectors: operands.map(readConnectorFile) }),
+    ...(runsStandalone && { offsetFile, connectors: operands.map(readConnectorFile) }),
   };
 }
 
 /** How programs start this service from properties. @internal */
 export const serviceCode: ServiceCode<ConnectServerOptions> = {
   catalogue,
-  optionsOf: serverOptionsOf,
+  optionsOf: parseServerOptions,
   start: (options) => ConnectServer.start(options),
 };
 
@@ -163,7 +164,7 @@ export function scriptCode(isStandalone: boolean): ServiceCode<ConnectServerOpti
     const meant = properties.keys().find((name) => name === 'rest.host.name' || misspelledName(name, ['listeners']));
     if (meant !== undefined && !properties.has('listeners') && !/^\s*0\.0\.0\.0\s*$/.test(properties.get(meant)!))
       throw withoutEffect(meant, 'the worker listens on all interfaces unless listeners is set');
-    return serverOptionsOf(new Map([['listeners', 'http://:8083'], ...properties]), environment, isStandalone);
+    return parseServerOptions(new Map([['listeners', 'http://:8083'], ...properties]), environment, isStandalone);
   };
   return { ...serviceCode, optionsOf };
 }

@@ -4,30 +4,30 @@ import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
 import { HIDDEN } from '@skarab/config';
 import { assign, type Member, type Plan } from '../src/core/assignor.ts';
-import { configRecords, type TextRecord } from '../src/core/config-records.ts';
+import { configRecords, type StringRecord } from '../src/core/config-records.ts';
 import { ConfigState, needsTasks } from '../src/core/config-state.ts';
 import { type Job, keyOf } from '../src/core/job.ts';
 import { decodeOffsetFile, encodeOffsetFile } from '../src/core/offset-file-format.ts';
 import { hasVersion } from '../src/core/plugin-catalogue.ts';
-import { failureOf, RestartPolicy } from '../src/core/restart-policy.ts';
+import { captureFailure, RestartPolicy } from '../src/core/restart-policy.ts';
 import { hiding } from '../src/core/secrets.ts';
 import { SourceProgress } from '../src/core/source-progress.ts';
 import { type JobState, StatusTable, statusRecord } from '../src/core/status-table.ts';
 import { changeRecords, lookUp } from '../src/core/stored-offsets.ts';
 
-function replay(records: readonly TextRecord[]): ConfigState {
+function replay(records: readonly StringRecord[]): ConfigState {
   const state = new ConfigState();
   for (const [offset, [key, value]] of records.entries()) state.apply(key, value, offset);
   return state;
 }
 
-const generation = (name: string, count: number): TextRecord[] => [
+const generation = (name: string, count: number): StringRecord[] => [
   ...Array.from({ length: count }, (_, task) => configRecords.task('a-1', task, { name })),
   configRecords.commit('a-1', count),
 ];
 
 test('every prefix of a config topic, however far it is compacted, has the tasks of its last commit or none', () => {
-  const connector = (name: string): TextRecord => configRecords.connector('a-1', { name });
+  const connector = (name: string): StringRecord => configRecords.connector('a-1', { name });
   const history = [
     connector('x'),
     ...generation('x', 3),
@@ -125,9 +125,9 @@ test('no job has two owners, and two rounds balance the workers after any change
     const configured: Job[] = Array.from({ length: random.int(14) }, (_, task) => ({ connector: 'c', task }));
     for (let round = 0; round < 2; round++) {
       previous = assign({ members, configured, previous, maxDelayMs: 0, nowMs: step });
-      const held = previous.shares.flatMap(({ member, added }) => [...member.jobs, ...added]).map(keyOf);
+      const held = previous.assignments.flatMap(({ member, added }) => [...member.jobs, ...added]).map(keyOf);
       assert.equal(new Set(held).size, held.length);
-      members = previous.shares.map(({ member, kept, added }) => ({ ...member, jobs: [...kept, ...added] }));
+      members = previous.assignments.map(({ member, kept, added }) => ({ ...member, jobs: [...kept, ...added] }));
     }
     const loads = members.map(({ jobs }) => jobs.length);
     assert.equal(
@@ -144,18 +144,18 @@ test('the jobs of a worker that has left wait for the delay, whereas new jobs do
   const round = (previous: Plan | undefined, nowMs: number, configured: Job[], ...members: Member[]): Plan =>
     assign({ members, configured, previous, maxDelayMs: 100, nowMs });
   const waiting = round(round(undefined, 0, [x, y], member('a', x), member('b', y)), 10, [x, y, z], member('a', x));
-  assert.deepEqual([waiting.shares[0]!.added, waiting.waitsUntilMs], [[z], 110]);
-  assert.deepEqual(round(waiting, 109, [x, y, z], member('a', x, z)).shares[0]!.added, []);
-  assert.deepEqual(round(waiting, 110, [x, y, z], member('a', x, z)).shares[0]!.added, [y]);
-  const { shares } = round(undefined, 0, [x], member('a', x), member('b', x));
+  assert.deepEqual([waiting.assignments[0]!.added, waiting.waitsUntilMs], [[z], 110]);
+  assert.deepEqual(round(waiting, 109, [x, y, z], member('a', x, z)).assignments[0]!.added, []);
+  assert.deepEqual(round(waiting, 110, [x, y, z], member('a', x, z)).assignments[0]!.added, [y]);
+  const { assignments } = round(undefined, 0, [x], member('a', x), member('b', x));
   assert.deepEqual(
-    shares.map(({ revoked }) => revoked),
+    assignments.map(({ revoked }) => revoked),
     [[x], [x]],
   );
 });
 
 test('the back-off doubles, begins again after a long run, and applies to other errors only if asked', () => {
-  const failure = failureOf(new Error('x'), String);
+  const failure = captureFailure(new Error('x'), String);
   const policy = new RestartPolicy({ initialMs: 10, maxMs: 30 }, true);
   assert.deepEqual(
     [0, 0, 0, 31].map((ranMs) => policy.onFailure(failure, ranMs).delayMs),
@@ -167,7 +167,7 @@ test('the back-off doubles, begins again after a long run, and applies to other 
 });
 
 test('a fenced task restarts by itself, but not for ever', () => {
-  const fenced = failureOf(Object.assign(new Error('x'), { code: 'PRODUCER_FENCED' }), String);
+  const fenced = captureFailure(Object.assign(new Error('x'), { code: 'PRODUCER_FENCED' }), String);
   const policy = new RestartPolicy({ initialMs: 10, maxMs: 30 }, false);
   const restarts = (ranMs: number): boolean => policy.onFailure(fenced, ranMs).delayMs !== undefined;
   assert.equal(Array.from({ length: 20 }, () => restarts(60_000)).lastIndexOf(true), 9);
@@ -188,7 +188,7 @@ test('an offset is found and changed whatever the order of its fields', () => {
 });
 
 test('an offsets file keeps its records, and one that is incomplete is refused', () => {
-  const records: TextRecord[] = [
+  const records: StringRecord[] = [
     ['["ä",{}]', '{"n":1}'],
     ['["b",{}]', null],
   ];

@@ -6,7 +6,7 @@ import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { workerOptionsOf } from '@skarab/connect';
+import { parseWorkerOptions } from '@skarab/connect';
 import { DataError, RetriableError } from '@skarab/connector';
 import { startBroker } from '@skarab/testing';
 import { until } from '../../../../tests/harness/eventually.ts';
@@ -187,7 +187,7 @@ test('a regular expression that would backtrack for years fails only its task', 
 });
 
 test('drops the spaces after the value of a property, as the JVM does', () => {
-  const { groupId, configTopic } = workerOptionsOf(
+  const { groupId, configTopic } = parseWorkerOptions(
     new Map(Object.entries({ 'group.id': 'g ', 'config.storage.topic': 'c\t' })),
   );
   assert.deepEqual([groupId, configTopic], ['g', 'c']);

@@ -10,7 +10,7 @@ after(() => broker.close());
 const startServer = serversOf(broker);
 
 /** Those of DistributedConfig, StandaloneConfig, WorkerConfig and RestServerConfig in Kafka 4.3.1, and some of each family of security properties. */
-const OF_JVM =
+const JVM_ONLY_PROPERTY =
   `group.id session.timeout.ms rebalance.timeout.ms heartbeat.interval.ms exactly.once.source.support metadata.max.age.ms client.id
   send.buffer.bytes receive.buffer.bytes reconnect.backoff.ms reconnect.backoff.max.ms socket.connection.setup.timeout.ms
   socket.connection.setup.timeout.max.ms retry.backoff.ms retry.backoff.max.ms request.timeout.ms connections.max.idle.ms security.protocol
@@ -27,7 +27,7 @@ const OF_JVM =
   sasl.kerberos.service.name sasl.login.refresh.buffer.seconds sasl.oauthbearer.token.endpoint.url`.split(/\s+/);
 
 test("reports only those of the JVM's properties as without effect that the manual lists", () => {
-  assert.deepEqual(serviceCode.catalogue.ignoredIn(new Map(OF_JVM.map((name) => [name, '']))), [
+  assert.deepEqual(serviceCode.catalogue.ignoredIn(new Map(JVM_ONLY_PROPERTY.map((name) => [name, '']))), [
     'send.buffer.bytes',
     'receive.buffer.bytes',
     'worker.unsync.backoff.ms',

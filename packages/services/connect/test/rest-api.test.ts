@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ConnectServer, workerOptionsOf } from '@skarab/connect';
+import { ConnectServer, parseWorkerOptions } from '@skarab/connect';
 import { startBroker } from '@skarab/testing';
 import { ConnectClient } from '../../../../tests/harness/connect/connect-client.ts';
 import { startWorkerProcess, workerProperties } from '../../../../tests/harness/connect/worker-process.ts';
@@ -16,7 +16,10 @@ test('responds to every call of the REST API as the JVM does', { timeout: 300_00
   });
   await using broker = await startBroker();
   const properties = { ...workerProperties(broker.bootstrapServers), 'offset.flush.interval.ms': '50' };
-  await using server = await ConnectServer.start({ ...workerOptionsOf(new Map(Object.entries(properties))), port: 0 });
+  await using server = await ConnectServer.start({
+    ...parseWorkerOptions(new Map(Object.entries(properties))),
+    port: 0,
+  });
   const responses = JSON.stringify(await runScript(new ConnectClient(server.url), broker));
   // Our plugins have the version of their package.
   assert.deepEqual(

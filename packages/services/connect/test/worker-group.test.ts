@@ -12,12 +12,12 @@ import type { WorkerStores } from '../src/store/worker-stores.ts';
 import { clusterSettings, taskSettings } from '../src/worker-settings.ts';
 
 class CutOffGroup extends WorkerGroup {
-  override get isCutOff(): boolean {
-    return isCutOff;
+  override get hasLostCoordinator(): boolean {
+    return hasLostCoordinator;
   }
 }
 
-let isCutOff = false;
+let hasLostCoordinator = false;
 
 test('a worker that gives up its jobs while its JoinGroup request claims them joins again', async () => {
   await using broker = await startBroker();
@@ -45,9 +45,9 @@ test('a worker that gives up its jobs while its JoinGroup request claims them jo
   await until(() => jobCounts.length === 1);
 
   whileJoining = () => {
-    isCutOff = true;
+    hasLostCoordinator = true;
     clock.advance(settings.heartbeatIntervalMs);
-    isCutOff = false;
+    hasLostCoordinator = false;
   };
   config.offset = config.jobsOffset = 1;
   group.onConfigChanged();

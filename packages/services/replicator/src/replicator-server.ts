@@ -1,6 +1,6 @@
 /** Adds an HTTP server to the replicator, for metrics, health checks and the internal REST API between its processes. */
 import { ConfigError } from '@skarab/base';
-import { ConnectError, httpLeaderPort, httpPropertiesOf, workerOptionsOf, workerRoutes } from '@skarab/connect';
+import { ConnectError, httpLeaderPort, parseWorkerOptions, toHttpProperties, workerRoutes } from '@skarab/connect';
 import type { Properties } from '@skarab/connector';
 import { type HttpEnvironment, type HttpRequest, parseHttpProperties, withoutEffect } from '@skarab/http';
 import { Service, type ServiceContext, type ServiceLogic, type ServiceOptions } from '@skarab/service';
@@ -33,9 +33,9 @@ class ReplicatorServer extends Service {
         /bearer/i.test(file['authentication.method'] ?? '')) ||
       (name.startsWith('ssl.') && /^\s*https/i.test(listeners));
     const own = new Map([...Object.entries(file).filter(([name]) => isOwn(name)), ['listeners', listeners]]);
-    const { host, port, ...http } = parseHttpProperties(httpPropertiesOf(own), options);
+    const { host, port, ...http } = parseHttpProperties(toHttpProperties(own), options);
     const { kafka } = mapFlows(options, (flow, resolved) =>
-      workerOptionsOf(new Map(Object.entries(workerProperties(resolved, flow)))),
+      parseWorkerOptions(new Map(Object.entries(workerProperties(resolved, flow)))),
     )[0]!;
     const { clock, logger, random } = options;
     const service = { kafka, host, port, advertisedHost, http, clock, logger, random, ...options.address };

@@ -17,8 +17,8 @@ import {
   type Herder,
   knownToClients,
   type LeaderPort,
+  parseWorkerOptions,
   serviceCode,
-  workerOptionsOf,
 } from '@skarab/connect';
 import { clientProperties, sourceSettings } from '@skarab/connect-mirror/flow';
 import { type Properties, readSettings } from '@skarab/connector';
@@ -65,7 +65,7 @@ interface FlowPlan {
   readonly config: Properties;
   /** The client properties for the source cluster, or undefined if the flow only emits heartbeats. */
   readonly source: Properties | undefined;
-  readonly worker: ReturnType<typeof workerOptionsOf>;
+  readonly worker: ReturnType<typeof parseWorkerOptions>;
 }
 
 /** How much longer startup waits for any target cluster, after the first connection attempts have failed. */
@@ -117,7 +117,7 @@ export class Replicator implements AsyncDisposable {
         flow,
         config: connectorProperties(withPlaceholders(unresolved), flow, file),
         source: isEnabled(file, flow) ? clientProperties(resolved, 'source', 'admin', 'start') : undefined,
-        worker: { ...workerOptionsOf(new Map(Object.entries(properties)), clientsOf(options)), plugins },
+        worker: { ...parseWorkerOptions(new Map(Object.entries(properties)), clientsOf(options)), plugins },
       };
     });
     try {

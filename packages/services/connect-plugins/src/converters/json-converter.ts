@@ -10,7 +10,7 @@ import {
 } from '@skarab/connector';
 import { asBuffer } from '../core/data/values.ts';
 import { JsonCursor } from '../core/json/json-cursor.ts';
-import { cursorOf, EnvelopeReader, envelopeWriter } from '../core/json/json-envelopes.ts';
+import { createCursor, EnvelopeReader, envelopeWriter } from '../core/json/json-envelopes.ts';
 import { JsonReader } from '../core/json/json-reader.ts';
 import { parseSchema } from '../core/json/json-schema.ts';
 import { JsonWriter } from '../core/json/json-writer.ts';
@@ -66,9 +66,9 @@ function create({ settings: values, logger }: PluginContext<typeof settings>): H
     decode(topic, given) {
       if (given === null) return { value: null };
       const bytes = asBuffer(given);
-      if (!hasSchemas) return { value: bytes.every(isSpace) ? null : reader.read(undefined, cursorOf(bytes)) };
+      if (!hasSchemas) return { value: bytes.every(isSpace) ? null : reader.read(undefined, createCursor(bytes)) };
       if (configured === undefined) return envelopes.read(topic, bytes);
-      return { schema: configured, value: reader.read(configured, cursorOf(bytes)) };
+      return { schema: configured, value: reader.read(configured, createCursor(bytes)) };
     },
   };
 }

@@ -108,7 +108,7 @@ async function* batches(context: Context): AsyncIterable<SourceRecord[]> {
 
 const isPosition = (value: unknown): value is number => Number.isSafeInteger(value);
 
-function problemOf({ sourcePartition, sourceOffset }: SourceOffsetChange): string | undefined {
+function validateOffsetChange({ sourcePartition, sourceOffset }: SourceOffsetChange): string | undefined {
   if (sourceOffset === null) return undefined;
   const { position } = sourceOffset;
   if (position === undefined) return "Offset objects should either be null or contain the key 'position'";
@@ -126,7 +126,7 @@ export const fileSource = defineSource({
   isExactlyOnce: ({ file }) => Boolean(file),
   alterOffsets({ settings: { file } }, changes) {
     const problem = file
-      ? changes.map(problemOf).find(Boolean)
+      ? changes.map(validateOffsetChange).find(Boolean)
       : "Offsets cannot be modified if the 'file' configuration is unspecified. This is because stdin is used for input and offsets are not tracked.";
     if (problem !== undefined) throw new PermanentError(problem);
     return true;

@@ -21,7 +21,7 @@ interface Token {
 }
 
 /** A token is renewed after this fraction of its lifetime. */
-const RENEWAL_SHARE = 0.8;
+const RENEWAL_FRACTION = 0.8;
 const PRINTABLE = /^[!-~]+$/;
 
 /** Requests a token, and keeps it until it is about to expire. */
@@ -67,20 +67,20 @@ export class AccessTokens {
       throw new RetriableError(`${provider} responded with the status ${status}`);
     if (!response.ok)
       throw new Error(`${provider} responded with the status ${status}. Check the client's ID, secret and scope.`);
-    const { [property]: text, token_type: type, expires_in: lifetime } = propertiesOf(response.text());
+    const { [property]: text, token_type: type, expires_in: lifetime } = parseResponse(response.text());
     if (typeof text !== 'string' || !PRINTABLE.test(text))
       throw new Error(`${provider} has sent no token in the property ${property}`);
     const lifetimeMs = Number(lifetime) > 0 ? 1000 * Number(lifetime) : Number.POSITIVE_INFINITY;
     return {
       type: typeof type === 'string' ? type : 'Bearer',
       text,
-      renewAtMs: this.#clock.monotonicMs() + RENEWAL_SHARE * lifetimeMs,
+      renewAtMs: this.#clock.monotonicMs() + RENEWAL_FRACTION * lifetimeMs,
     };
   }
 }
 
 /** Parses the token response, and returns {} for invalid JSON. A `SyntaxError` must not escape, because its message could quote the token. */
-function propertiesOf(text: string): Readonly<Record<string, unknown>> {
+function parseResponse(text: string): Readonly<Record<string, unknown>> {
   try {
     return JSON.parse(text) ?? {};
   } catch {

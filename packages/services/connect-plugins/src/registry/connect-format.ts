@@ -38,23 +38,23 @@ export function symbolsOf({ parameters = {} }: Schema, name: string): [symbol: s
   );
 }
 
-const [MAX_PARTS, MAX_NESTING] = [100_000, 100];
+const [MAX_NODES, MAX_NESTING] = [100_000, 100];
 
 /** Guards the conversion of a registry schema to a Connect schema, which must be a tree. It rejects recursive schemas, and schemas that would expand to too many nodes. */
-export class Unfolding {
+export class SchemaExpansionGuard {
   readonly #path = new Set<unknown>();
-  #parts = 0;
+  #nodeCount = 0;
 
   /** Runs `expand` for one node of the registry schema, and checks for recursion and size. Errors: `DataError`. */
-  within<Result>(part: unknown, unfold: () => Result): Result {
-    if (this.#path.has(part)) throw new DataError('The schema contains itself, which the converter does not support');
-    if (++this.#parts > MAX_PARTS || this.#path.size >= MAX_NESTING)
-      throw new DataError(`The schema has more than ${MAX_PARTS} parts, or more than ${MAX_NESTING} levels`);
-    this.#path.add(part);
+  within<Result>(node: unknown, expand: () => Result): Result {
+    if (this.#path.has(node)) throw new DataError('The schema contains itself, which the converter does not support');
+    if (++this.#nodeCount > MAX_NODES || this.#path.size >= MAX_NESTING)
+      throw new DataError(`The schema has more than ${MAX_NODES} parts, or more than ${MAX_NESTING} levels`);
+    this.#path.add(node);
     try {
-      return unfold();
+      return expand();
     } finally {
-      this.#path.delete(part);
+      this.#path.delete(node);
     }
   }
 }

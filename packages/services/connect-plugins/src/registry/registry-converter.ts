@@ -22,7 +22,7 @@ import { SubjectVersions } from './subject-versions.ts';
 
 const TOKEN_LIMITS = { timeoutMs: 10_000, maxResponseBytes: 1 << 20 };
 
-function authOf({ settings, clock }: RegistryContext, tls: TlsFiles) {
+function createAuth({ settings, clock }: RegistryContext, tls: TlsFiles) {
   const userInfo = settings['basic.auth.user.info'] ?? settings['schema.registry.basic.auth.user.info'];
   if (settings['basic.auth.credentials.source'] === 'USER_INFO' && userInfo) {
     const [username = '', ...rest] = userInfo.split(':');
@@ -39,7 +39,7 @@ function authOf({ settings, clock }: RegistryContext, tls: TlsFiles) {
   return { token: async () => (await tokens.current()).text };
 }
 
-async function serdeOptionsOf(context: RegistryContext, isKey: boolean): Promise<SerdeOptions> {
+async function createSerdeOptions(context: RegistryContext, isKey: boolean): Promise<SerdeOptions> {
   const { settings, properties } = context;
   const tls = await loadTls('schema.registry.', settings);
   const [cluster, pool] = [settings['bearer.auth.logical.cluster'], settings['bearer.auth.identity.pool.id']];
@@ -50,7 +50,7 @@ async function serdeOptionsOf(context: RegistryContext, isKey: boolean): Promise
   ];
   const registry = new SchemaRegistry({
     url: settings['schema.registry.url'],
-    auth: authOf(context, tls),
+    auth: createAuth(context, tls),
     tls,
     headers: {
       ...withoutPrefix(properties, 'request.header.'),
@@ -103,12 +103,12 @@ export async function openConverter(
   isKey: boolean,
   format: ConnectFormat,
 ): Promise<Converter> {
-  const options = await serdeOptionsOf(context, isKey);
+  const options = await createSerdeOptions(context, isKey);
   const checked = (parsed: ParsedSchema): ParsedSchema => {
     if (parsed.type === format.type) return parsed;
     throw new DataError(`The schema has the type ${parsed.type}, but the converter is for ${format.type}`);
   };
-  const serdeOf = (schema: Schema | undefined, text: string | undefined): SchemaSerde<unknown, Data> =>
+  const createSerde = (schema: Schema | undefined, text: string | undefined): SchemaSerde<unknown, Data> =>
     new SchemaSerde(
       options,
       {
@@ -118,10 +118,10 @@ export async function openConverter(
       },
       { hasIndexes: format.type === 'PROTOBUF' },
     );
-  const writers = perSchema((schema: Schema) => serdeOf(schema, format.schemaText(schema)));
+  const writers = perSchema((schema: Schema) => createSerde(schema, format.schemaText(schema)));
   const schemalessText = format.schemaText(undefined);
   const takesSchemaless = schemalessText !== undefined || options.useLatest || options.schemaId !== undefined;
-  const [schemaless, readers] = [serdeOf(undefined, schemalessText), serdeOf(undefined, undefined)];
+  const [schemaless, readers] = [createSerde(undefined, schemalessText), createSerde(undefined, undefined)];
   const [versions, idHeader] = [new SubjectVersions(options, isKey), schemaHeader(isKey)];
   return {
     encode: (topic, { schema, value }) =>

@@ -2,7 +2,7 @@
 import { ConfigError, type PluginContext, type Properties, type SettingsOf, setting } from '@skarab/connector';
 import { tlsSettings } from '../http/tls-settings.ts';
 
-const login = { default: null, group: 'Login' } as const;
+const authentication = { default: null, group: 'Login' } as const;
 const flag = (documentation: string, value = false) => setting.boolean(documentation, { default: value });
 
 /** The subject name strategies. AssociatedNameStrategy, Confluent's newest default, is treated like TopicNameStrategy, which is its fallback. */
@@ -57,22 +57,25 @@ const common = {
   'basic.auth.credentials.source': setting.choice(
     'Whether user and password are in the address, or in `basic.auth.user.info`.',
     ['URL', 'USER_INFO'],
-    { ...login, default: 'URL' },
+    { ...authentication, default: 'URL' },
   ),
-  'basic.auth.user.info': setting.password('The user and the password, with a colon between them.', login),
-  'schema.registry.basic.auth.user.info': setting.password('The former name of `basic.auth.user.info`.', login),
+  'basic.auth.user.info': setting.password('The user and the password, with a colon between them.', authentication),
+  'schema.registry.basic.auth.user.info': setting.password(
+    'The former name of `basic.auth.user.info`.',
+    authentication,
+  ),
   'bearer.auth.credentials.source': setting.choice(
     'Whether the token is `bearer.auth.token`, or comes from an OAuth provider.',
     ['STATIC_TOKEN', 'OAUTHBEARER'],
-    { ...login, default: 'STATIC_TOKEN' },
+    { ...authentication, default: 'STATIC_TOKEN' },
   ),
-  'bearer.auth.token': setting.password('The bearer token.', login),
-  'bearer.auth.issuer.endpoint.url': setting.string("The provider's token endpoint.", login),
-  'bearer.auth.client.id': setting.string('The ID of this client at the provider.', login),
-  'bearer.auth.client.secret': setting.password('The secret of this client at the provider.', login),
-  'bearer.auth.scope': setting.string('The scope of the requested token.', login),
-  'bearer.auth.logical.cluster': setting.string('The registry within a hosted service.', login),
-  'bearer.auth.identity.pool.id': setting.string('The identity pool within a hosted service.', login),
+  'bearer.auth.token': setting.password('The bearer token.', authentication),
+  'bearer.auth.issuer.endpoint.url': setting.string("The provider's token endpoint.", authentication),
+  'bearer.auth.client.id': setting.string('The ID of this client at the provider.', authentication),
+  'bearer.auth.client.secret': setting.password('The secret of this client at the provider.', authentication),
+  'bearer.auth.scope': setting.string('The scope of the requested token.', authentication),
+  'bearer.auth.logical.cluster': setting.string('The registry within a hosted service.', authentication),
+  'bearer.auth.identity.pool.id': setting.string('The identity pool within a hosted service.', authentication),
   ...tlsSettings('schema.registry.'),
 };
 

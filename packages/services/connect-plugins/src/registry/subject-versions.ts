@@ -1,15 +1,15 @@
 /** Gives a Connect schema that has no version its version number in the registry subject. Sinks compare versions to follow schema evolution. */
 import { type Data, perSchema, type Schema } from '@skarab/connector';
 import { RegistryError, type SerdeOptions, SUBJECT_NAMES } from '@skarab/serde/format';
-import { RecentlyUsed } from '../core/data/recently-used.ts';
+import { LruCache } from '../core/data/lru-cache.ts';
 import { asBuffer } from '../core/data/values.ts';
 
-const REMEMBERED_TOPICS = 10_000;
+const TOPIC_CACHE_SIZE = 10_000;
 
 export class SubjectVersions {
   readonly #options: SerdeOptions;
   readonly #isKey: boolean;
-  readonly #byTopic = perSchema(() => new RecentlyUsed<string, Schema>(REMEMBERED_TOPICS));
+  readonly #byTopic = perSchema(() => new LruCache<string, Schema>(TOPIC_CACHE_SIZE));
 
   constructor(options: SerdeOptions, isKey: boolean) {
     this.#options = options;

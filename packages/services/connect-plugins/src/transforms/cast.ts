@@ -4,13 +4,13 @@ import { CAST_TYPES, type CastType, cast, castSchemaless } from '../core/data/ca
 import { fieldOf } from '../core/data/values.ts';
 import { type Change, keyAndValue } from './key-and-value.ts';
 import {
-  basicsOf,
   type Column,
   copier,
-  layoutOf,
+  createLayout,
   nullSetting,
   rebuilder,
   requireObject,
+  schemaMetadataOf,
   withEntries,
 } from './structs.ts';
 
@@ -20,7 +20,7 @@ const partsOf = (entry: string): string[] => entry.split(':').map((part) => part
 const typeOf = (entry: string): CastType | undefined =>
   CAST_TYPES.find((type) => type === partsOf(entry).at(-1)!.toLowerCase());
 
-function problemOf(spec: readonly string[]): string | undefined {
+function validateSpec(spec: readonly string[]): string | undefined {
   if (spec.length === 0) return 'Must specify at least one field to cast.';
   const invalid = spec.find((entry) => partsOf(entry).length > 2 || typeOf(entry) === undefined);
   if (invalid !== undefined)
@@ -37,7 +37,7 @@ function castSchema(schema: Schema, type: CastType): Schema {
 function wholeCast(type: CastType): Change {
   // Drop the name of a logical type. The JVM keeps it, and its converters then reject the cast value.
   const schemas = perSchema((schema: Schema) => ({
-    ...(schema.name?.startsWith('org.apache.kafka.connect.data.') ? {} : basicsOf(schema)),
+    ...(schema.name?.startsWith('org.apache.kafka.connect.data.') ? {} : schemaMetadataOf(schema)),
     ...castSchema(schema, type),
   }));
   return (data) => {
@@ -62,7 +62,7 @@ export const castTransforms = keyAndValue(
   {
     spec: setting.list(
       `Pairs such as \`age:int32,price:float64\`, or one type for the whole key or value. The types are ${CAST_TYPES.join(', ')}.`,
-      { check: problemOf },
+      { check: validateSpec },
     ),
     ...nullSetting,
   },
@@ -72,9 +72,9 @@ export const castTransforms = keyAndValue(
     const types = new Map(spec.map((entry) => [partsOf(entry)[0]!, typeOf(entry)!]));
     const copy = copier(context);
     const rebuild = rebuilder(PURPOSE, (schema) =>
-      layoutOf(
+      createLayout(
         schema.fields.map((field) => castColumn(copy(field), types.get(field.name))),
-        { ...basicsOf(schema), optional: schema.optional },
+        { ...schemaMetadataOf(schema), optional: schema.optional },
       ),
     );
     return (data, record) => {

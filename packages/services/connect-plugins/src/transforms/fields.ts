@@ -3,7 +3,7 @@ import { ConfigError, DataError, defineTransform, perSchema, type Schema, settin
 import { type Entry, hashedFields } from '../core/data/hash-order.ts';
 import { fieldOf } from '../core/data/values.ts';
 import { keyAndValue, namesSetting, PACKAGE } from './key-and-value.ts';
-import { basicsOf, copier, layoutOf, nullSetting, rebuilder, requireObject } from './structs.ts';
+import { copier, createLayout, nullSetting, rebuilder, requireObject, schemaMetadataOf } from './structs.ts';
 
 function renameProblem(renames: readonly string[]): string | undefined {
   const invalid = renames.find((rename) => !/^[^:]*:[^:]+$/.test(rename));
@@ -29,9 +29,9 @@ export const replaceField = keyAndValue(
     const copy = copier(context);
     const rebuild = rebuilder('field replacement', (schema) => {
       const kept = schema.fields.filter(({ name }) => isKept(name));
-      return layoutOf(
+      return createLayout(
         kept.map((field) => ({ ...copy(field), name: renamed(field.name) })),
-        basicsOf(schema),
+        schemaMetadataOf(schema),
       );
     });
     return (data, record) => {
@@ -57,7 +57,7 @@ export const valueToKey = defineTransform({
         if (field === undefined) throw new DataError(`Field does not exist: ${name}`);
         return copy(field);
       });
-      return layoutOf(columns, {});
+      return createLayout(columns, {});
     });
     return (record) => {
       if (record.valueSchema !== undefined) {
@@ -92,7 +92,7 @@ export const setSchemaMetadata = keyAndValue(
       (schema: Schema): Schema => ({ ...schema, name: name ?? schema.name, version: version ?? schema.version }),
     );
     const copy = copier(context);
-    const rebuild = rebuilder('updating schema metadata', (schema) => layoutOf(schema.fields.map(copy), {}));
+    const rebuild = rebuilder('updating schema metadata', (schema) => createLayout(schema.fields.map(copy), {}));
     return ({ schema, value }, record) => {
       if (schema === undefined && value === null) return { value };
       if (schema === undefined) throw new DataError('Schema required for [updating schema metadata]');

@@ -4,13 +4,13 @@ import { parseHeaderText } from '../core/data/header-text.ts';
 import { fieldOf } from '../core/data/values.ts';
 import { keyAndValue, namesSetting, PACKAGE } from './key-and-value.ts';
 import {
-  basicsOf,
   copier,
-  layoutOf,
+  createLayout,
   nullSetting,
   rebuilder,
   requireObject,
   requireStruct,
+  schemaMetadataOf,
   structSchema,
   withEntries,
 } from './structs.ts';
@@ -54,7 +54,7 @@ export const headerFrom = keyAndValue(
       );
     const [purpose, copy] = [`header ${operation}`, copier(context)];
     const rest = rebuilder(purpose, (schema) =>
-      layoutOf(schema.fields.filter(({ name }) => !fields.includes(name)).map(copy), basicsOf(schema)),
+      createLayout(schema.fields.filter(({ name }) => !fields.includes(name)).map(copy), schemaMetadataOf(schema)),
     );
     const columnsOf = perSchema((schema: StructSchema) =>
       fields.map((name) => {

@@ -10,7 +10,15 @@ import {
 } from '@skarab/connector';
 import type { Entry } from '../core/data/hash-order.ts';
 import { keyAndValue } from './key-and-value.ts';
-import { basicsOf, copier, layoutOf, nullSetting, rebuilder, requireObject, withEntries } from './structs.ts';
+import {
+  copier,
+  createLayout,
+  nullSetting,
+  rebuilder,
+  requireObject,
+  schemaMetadataOf,
+  withEntries,
+} from './structs.ts';
 
 const PURPOSE = 'field insertion';
 
@@ -19,7 +27,7 @@ const fieldSetting = (content: string) =>
     default: null,
   });
 
-function offsetOf(record: ConnectRecord): number {
+function requireOffset(record: ConnectRecord): number {
   const { origin } = record as Partial<SinkRecord>;
   if (origin === undefined)
     throw new DataError(`Only SinkRecord supported for [${PURPOSE}]: a record of a source has no offset yet`);
@@ -42,7 +50,7 @@ export const insertField = keyAndValue(
     const sources: [spec: string | null, Schema, (record: ConnectRecord) => string | number | undefined][] = [
       [settings['topic.field'], schemaOf.string(), (record) => record.topic],
       [settings['partition.field'], schemaOf.int32(), (record) => record.partition],
-      [settings['offset.field'], schemaOf.int64(), offsetOf],
+      [settings['offset.field'], schemaOf.int64(), requireOffset],
       [settings['timestamp.field'], schemaOf.timestamp(), (record) => record.timestamp],
       [settings['static.field'], schemaOf.string(), () => settings['static.value']!],
     ];
@@ -64,7 +72,7 @@ export const insertField = keyAndValue(
     }));
     const copy = copier(context);
     const rebuild = rebuilder(PURPOSE, (schema) =>
-      layoutOf([...schema.fields.map(copy), ...columns], basicsOf(schema)),
+      createLayout([...schema.fields.map(copy), ...columns], schemaMetadataOf(schema)),
     );
     return (data, record) => {
       if (data.value === null) return data;

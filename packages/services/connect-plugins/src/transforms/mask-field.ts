@@ -3,7 +3,7 @@ import { type Data, DataError, Decimal, setting, WholeFloat } from '@skarab/conn
 import { type CastType, cast, castSchemaless } from '../core/data/cast.ts';
 import { fieldOf, isFields, kindOf, scaleOf, timeMsOf } from '../core/data/values.ts';
 import { keyAndValue, namesSetting, nonEmpty } from './key-and-value.ts';
-import { type Column, copier, layoutOf, nullSetting, rebuilder, requireObject, withEntries } from './structs.ts';
+import { type Column, copier, createLayout, nullSetting, rebuilder, requireObject, withEntries } from './structs.ts';
 
 const PURPOSE = 'mask fields';
 
@@ -59,7 +59,10 @@ export const maskField = keyAndValue(
         ? (struct, record) => masked({ schema, value: read(struct, record) }, replacement)
         : read,
     });
-    const rebuild = rebuilder(PURPOSE, (schema) => ({ ...layoutOf(schema.fields.map(copy).map(mask), {}), schema }));
+    const rebuild = rebuilder(PURPOSE, (schema) => ({
+      ...createLayout(schema.fields.map(copy).map(mask), {}),
+      schema,
+    }));
     return ({ schema, value }, record) => {
       if (schema !== undefined) return rebuild(schema, value, record);
       const object = requireObject(value, PURPOSE);

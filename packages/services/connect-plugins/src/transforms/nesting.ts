@@ -13,36 +13,36 @@ import { type Fields, fieldOf, isFields, setField } from '../core/data/values.ts
 import { defaultWarning } from '../default-warning.ts';
 import { keyAndValue } from './key-and-value.ts';
 import {
-  basicsOf,
   type Column,
   checked,
   copier,
-  layoutOf,
+  createLayout,
   nullSetting,
   rebuilder,
   requireObject,
   requireStruct,
+  schemaMetadataOf,
   structSchema,
 } from './structs.ts';
 
 /** Matches one segment of a V2 field path: either a name without dots, or a name in backticks. Inside backticks, a backslash escapes a backtick that precedes a dot. */
-const STEP = /(?:`(.*?)(?<!\\)`|((?!`)[^.]*))(\.|$)/sy;
+const SEGMENT = /(?:`(.*?)(?<!\\)`|((?!`)[^.]*))(\.|$)/sy;
 
-function stepsOf(path: string): string[] {
-  const steps: string[] = [];
-  STEP.lastIndex = 0;
-  for (let match = STEP.exec(path); match !== null; match = STEP.exec(path)) {
-    steps.push(match[2] ?? match[1]!.replaceAll('\\`.', '`.'));
-    if (match[3] === '') return steps;
+function parseFieldPath(path: string): string[] {
+  const segments: string[] = [];
+  SEGMENT.lastIndex = 0;
+  for (let match = SEGMENT.exec(path); match !== null; match = SEGMENT.exec(path)) {
+    segments.push(match[2] ?? match[1]!.replaceAll('\\`.', '`.'));
+    if (match[3] === '') return segments;
   }
   throw new ConfigError('field', path, 'Incomplete backtick pair in path');
 }
 
-function fieldsAlong(schema: Schema, steps: readonly string[]): Field[] {
+function resolveFieldPath(schema: Schema, segments: readonly string[]): Field[] {
   let parent = schema;
-  return steps.map((step) => {
-    const field = structSchema(parent, 'field extraction').fields.find(({ name }) => name === step);
-    if (field === undefined) throw new DataError(`Unknown field: ${steps.join('.')}`);
+  return segments.map((segment) => {
+    const field = structSchema(parent, 'field extraction').fields.find(({ name }) => name === segment);
+    if (field === undefined) throw new DataError(`Unknown field: ${segments.join('.')}`);
     parent = field.schema;
     return field;
   });
@@ -61,14 +61,15 @@ export const extractField = keyAndValue(
   },
   (context) => {
     const { field, 'field.syntax.version': syntax } = context.settings;
-    const steps = syntax === 'V1' ? [field] : stepsOf(field);
+    const segments = syntax === 'V1' ? [field] : parseFieldPath(field);
     const copy = copier(context);
-    const paths = perSchema((schema: Schema) => fieldsAlong(schema, steps).map(copy));
+    const paths = perSchema((schema: Schema) => resolveFieldPath(schema, segments).map(copy));
     return ({ schema, value }, record) => {
       if (schema === undefined)
         return {
-          value: steps.reduce(
-            (part: unknown, step) => (part === null ? null : fieldOf(requireObject(part, 'field extraction'), step)),
+          value: segments.reduce(
+            (part: unknown, segment) =>
+              part === null ? null : fieldOf(requireObject(part, 'field extraction'), segment),
             value,
           ),
         };
@@ -152,7 +153,7 @@ export const flatten = keyAndValue(
         defaultValue: schema.defaultValue as Fields,
         find: (struct: Fields) => struct,
       };
-      return layoutOf(flatColumns(schema, root, join, warn), basicsOf(schema));
+      return createLayout(flatColumns(schema, root, join, warn), schemaMetadataOf(schema));
     });
     return (data, record) => {
       if (data.value === null) return data;

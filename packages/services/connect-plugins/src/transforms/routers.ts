@@ -2,11 +2,11 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the placeholders are those of the settings.
 import { dateFormat } from '@skarab/base/dates';
 import { ConfigError, DataError, defineTransform, setting } from '@skarab/connector';
-import { RecentlyUsed } from '../core/data/recently-used.ts';
+import { LruCache } from '../core/data/lru-cache.ts';
 import { PACKAGE } from './key-and-value.ts';
 import { datePatternProblem } from './timestamp-converter.ts';
 
-const REMEMBERED_TOPICS = 1000;
+const TOPIC_CACHE_SIZE = 1000;
 
 export const regexRouter = defineTransform({
   className: `${PACKAGE}.RegexRouter`,
@@ -20,7 +20,7 @@ export const regexRouter = defineTransform({
     } catch (error) {
       throw new ConfigError('replacement', replacement, (error as Error).message);
     }
-    const names = new RecentlyUsed<string, string>(REMEMBERED_TOPICS);
+    const names = new LruCache<string, string>(TOPIC_CACHE_SIZE);
     return (record) => {
       let topic = names.get(record.topic);
       if (topic === undefined) {

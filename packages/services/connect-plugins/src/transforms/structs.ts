@@ -46,7 +46,7 @@ export function copier({
 }
 
 /** Returns the metadata that a transformed schema keeps: name, version, doc and parameters. As on the JVM, `optional` and the default are dropped. */
-export function basicsOf({ name, version, doc, parameters }: Schema): SchemaDetails {
+export function schemaMetadataOf({ name, version, doc, parameters }: Schema): SchemaDetails {
   return Object.fromEntries(
     Object.entries({ name, version, doc, parameters }).filter(([, part]) => part !== undefined),
   );
@@ -59,7 +59,7 @@ export interface Layout {
 }
 
 /** Creates the schema and builder for a list of output fields. Errors: `DataError` if two fields have the same name. `build` throws one if a required field is null. */
-export function layoutOf(columns: readonly Column[], details: SchemaDetails): Layout {
+export function createLayout(columns: readonly Column[], details: SchemaDetails): Layout {
   const names = new Set<string>();
   for (const { name } of columns) {
     if (names.has(name)) throw new DataError(`Cannot create field because of field name duplication ${name}`);

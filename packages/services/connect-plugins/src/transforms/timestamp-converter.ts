@@ -16,13 +16,13 @@ import { castSchemaless } from '../core/data/cast.ts';
 import { DAY_MS, fieldOf, kindOf, timeMsOf } from '../core/data/values.ts';
 import { keyAndValue } from './key-and-value.ts';
 import {
-  basicsOf,
   type Column,
   copier,
-  layoutOf,
+  createLayout,
   nullSetting,
   requireObject,
   requireStruct,
+  schemaMetadataOf,
   structSchema,
   withEntries,
 } from './structs.ts';
@@ -133,7 +133,7 @@ export const timestampConverter = keyAndValue('TimestampConverter', settings, (c
   });
   const layouts = perSchema((schema: StructSchema) => {
     const columns = schema.fields.map(copy).map((column) => (column.name === field ? converted(column) : column));
-    return layoutOf(columns, { ...basicsOf(schema), optional: schema.optional });
+    return createLayout(columns, { ...schemaMetadataOf(schema), optional: schema.optional });
   });
   return ({ schema, value }, record) => {
     if (schema === undefined) {

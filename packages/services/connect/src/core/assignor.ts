@@ -13,7 +13,7 @@ export interface Member {
   readonly jobs: readonly Job[];
 }
 
-export interface Share {
+export interface MemberAssignment {
   readonly member: Member;
   readonly kept: Job[];
   readonly added: Job[];
@@ -21,14 +21,14 @@ export interface Share {
 }
 
 export interface Plan {
-  readonly shares: readonly Share[];
+  readonly assignments: readonly MemberAssignment[];
   /** The URL of each job's owner, by job key. Jobs that are reserved for a departed worker are included. */
   readonly owners: ReadonlyMap<string, string>;
   /** When the reservation for departed workers expires (`scheduled.rebalance.max.delay.ms`), or undefined if no job is reserved. */
   readonly waitsUntilMs: number | undefined;
 }
 
-export interface Round {
+export interface AssignmentInput {
   readonly members: readonly Member[];
   readonly configured: readonly Job[];
   /** The previous generation's plan, if this worker was the leader then. */
@@ -38,7 +38,7 @@ export interface Round {
 }
 
 /** Computes the next assignment. For the eager protocol, pass members without jobs, and no previous plan. */
-export function assign({ members, configured, previous, maxDelayMs, nowMs }: Round): Plan {
+export function assign({ members, configured, previous, maxDelayMs, nowMs }: AssignmentInput): Plan {
   const claims = Map.groupBy(
     members.flatMap(({ jobs }) => jobs),
     keyOf,
@@ -46,9 +46,9 @@ export function assign({ members, configured, previous, maxDelayMs, nowMs }: Rou
   const existing = new Set(configured.map(keyOf));
   // Revoke a job that two workers both report as theirs, because each copy may have interfered with the other.
   const mayKeep = (job: Job): boolean => existing.has(keyOf(job)) && claims.get(keyOf(job))!.length === 1;
-  const shares = members
+  const assignments = members
     .toSorted((a, b) => (a.url < b.url ? -1 : 1))
-    .map((member): Share => {
+    .map((member): MemberAssignment => {
       return {
         member,
         kept: member.jobs.filter(mayKeep),
@@ -69,23 +69,23 @@ export function assign({ members, configured, previous, maxDelayMs, nowMs }: Rou
   const isWaiting = owners.size > 0;
 
   for (const isOfKind of [isTask, (job: Job) => !isTask(job)]) {
-    if (!isWaiting) revokeSurplus(shares, isOfKind, configured.filter(isOfKind).length);
-    spread(shares, isOfKind, free.filter(isOfKind));
+    if (!isWaiting) revokeSurplus(assignments, isOfKind, configured.filter(isOfKind).length);
+    spread(assignments, isOfKind, free.filter(isOfKind));
   }
-  for (const { member, kept, added } of shares)
+  for (const { member, kept, added } of assignments)
     for (const job of [...kept, ...added]) owners.set(keyOf(job), member.url);
-  return { shares, owners, waitsUntilMs: isWaiting ? endMs : undefined };
+  return { assignments, owners, waitsUntilMs: isWaiting ? endMs : undefined };
 }
 
 /** Revokes jobs from members that have more than an even share. The most loaded members keep the remainder, so that as few jobs as possible move. */
-function revokeSurplus(shares: readonly Share[], isOfKind: (job: Job) => boolean, total: number): void {
-  const loads = shares.map((share) => ({ share, jobs: share.kept.filter(isOfKind) }));
+function revokeSurplus(assignments: readonly MemberAssignment[], isOfKind: (job: Job) => boolean, total: number): void {
+  const loads = assignments.map((assignment) => ({ assignment, jobs: assignment.kept.filter(isOfKind) }));
   loads.sort((a, b) => b.jobs.length - a.jobs.length);
-  for (const [rank, { share, jobs }] of loads.entries()) {
-    const quota = Math.floor(total / shares.length) + (rank < total % shares.length ? 1 : 0);
+  for (const [rank, { assignment, jobs }] of loads.entries()) {
+    const quota = Math.floor(total / assignments.length) + (rank < total % assignments.length ? 1 : 0);
     for (const job of evenlyPicked(jobs, jobs.length - quota)) {
-      share.kept.splice(share.kept.indexOf(job), 1);
-      share.revoked.push(job);
+      assignment.kept.splice(assignment.kept.indexOf(job), 1);
+      assignment.revoked.push(job);
     }
   }
 }
@@ -96,11 +96,11 @@ function evenlyPicked(jobs: readonly Job[], count: number): Job[] {
 }
 
 /** Assigns each job to the member with the fewest jobs of that kind (connectors or tasks). */
-function spread(shares: readonly Share[], isOfKind: (job: Job) => boolean, jobs: readonly Job[]): void {
-  const loads = shares.map((share) => ({ share, count: share.kept.filter(isOfKind).length }));
+function spread(assignments: readonly MemberAssignment[], isOfKind: (job: Job) => boolean, jobs: readonly Job[]): void {
+  const loads = assignments.map((assignment) => ({ assignment, count: assignment.kept.filter(isOfKind).length }));
   for (const job of jobs) {
     const least = loads.reduce((best, load) => (load.count < best.count ? load : best));
-    least.share.added.push(job);
+    least.assignment.added.push(job);
     least.count++;
   }
 }

@@ -12,7 +12,7 @@ export type ClientKind = (typeof CLIENT_KINDS)[number];
 
 const PRINCIPAL = ['security.protocol', 'sasl.mechanism', 'sasl.jaas.config'];
 /** Worker properties that configure the worker group. They are not passed to clients, which have properties with the same names. */
-const OF_GROUP = ['group.id', 'session.timeout.ms', 'heartbeat.interval.ms', 'transactional.id'];
+const GROUP_PROPERTIES = ['group.id', 'session.timeout.ms', 'heartbeat.interval.ms', 'transactional.id'];
 const CREDENTIAL = /^(sasl\.(jaas\.config|oauthbearer\.)|ssl\.(keystore|key)\.)/;
 export const MAX_INT = 0x7fffffff;
 
@@ -29,7 +29,9 @@ export function knownToClients(properties: Properties): Properties {
 
 /** Returns the properties for the worker's own connections. */
 export function ownClientProperties(worker: Properties): Properties {
-  return knownToClients(Object.fromEntries(Object.entries(worker).filter(([name]) => !OF_GROUP.includes(name))));
+  return knownToClients(
+    Object.fromEntries(Object.entries(worker).filter(([name]) => !GROUP_PROPERTIES.includes(name))),
+  );
 }
 
 /** Returns why a connector may not override a property, or undefined if it may. */
@@ -58,7 +60,7 @@ export function clientProperties(
   const ofWorker: Properties = { ...inherited, ...defaults, ...withoutPrefix(properties, `${kind}.`) };
   const isOwn = mayGetCredentials(overrides['bootstrap.servers'], worker);
   const kept = Object.entries(ofWorker).filter(([name]) => isOwn || !CREDENTIAL.test(name));
-  return checkedLogin(knownToClients({ ...Object.fromEntries(kept), ...overrides }), worker);
+  return checkCredentials(knownToClients({ ...Object.fromEntries(kept), ...overrides }), worker);
 }
 
 /**
@@ -66,7 +68,7 @@ export function clientProperties(
  *
  * @throws ConfigError if it would authenticate to unlisted brokers with the process's JAAS file or Kerberos ticket cache.
  */
-export function checkedLogin(client: Properties, worker: WorkerProfile): Properties {
+export function checkCredentials(client: Properties, worker: WorkerProfile): Properties {
   const usesSasl = /^\s*SASL/i.test(client['security.protocol'] ?? '');
   const jaas = client['sasl.jaas.config'];
   if (!usesSasl || mayGetCredentials(client['bootstrap.servers'], worker)) return client;

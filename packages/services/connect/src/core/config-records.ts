@@ -2,7 +2,7 @@
 import type { Properties } from '@skarab/connector';
 
 /** A record of one of the worker's internal topics. A null value is a tombstone. */
-export type TextRecord = readonly [key: string, value: string | null];
+export type StringRecord = readonly [key: string, value: string | null];
 
 /** The state that the user has requested for a connector. */
 export type TargetState = 'STARTED' | 'PAUSED' | 'STOPPED';
@@ -21,11 +21,11 @@ export interface RestartScope {
   readonly onlyFailed: boolean;
 }
 
-const record = (key: string, value: object): TextRecord => [key, JSON.stringify(value)];
+const record = (key: string, value: object): StringRecord => [key, JSON.stringify(value)];
 
 export const configRecords = {
   connector: (name: string, properties: Properties) => record(`connector-${name}`, { properties }),
-  deletion: (name: string): TextRecord[] => [
+  deletion: (name: string): StringRecord[] => [
     [`connector-${name}`, null],
     [`target-state-${name}`, null],
   ],

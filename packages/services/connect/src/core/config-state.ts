@@ -76,8 +76,8 @@ export class ConfigState {
     const fields = value === null ? undefined : parseFields(value);
     this.offset = offset + 1;
     const [, kind = key, name = ''] = KEY.exec(key) ?? [];
-    if (kind === 'connector') this.#setConfig(name, fields && propertiesOf(fields));
-    else if (kind === 'target-state') this.#setTarget(name, fields && targetOf(fields));
+    if (kind === 'connector') this.#setConfig(name, fields && requireProperties(fields));
+    else if (kind === 'target-state') this.#setTarget(name, fields && parseTargetState(fields));
     else if (fields !== undefined) return this.#applyFields(kind, name, fields);
     return undefined;
   }
@@ -87,15 +87,15 @@ export class ConfigState {
       const [includeTasks, onlyFailed] = [fields['include-tasks'] === true, fields['only-failed'] === true];
       return { kind: 'restart', connector: name, includeTasks, onlyFailed };
     }
-    if (kind === 'logger-cluster') return { kind: 'logLevel', namespace: name, level: textOf(fields, 'level') };
-    if (kind === 'task') this.#addTask(parseTask(name), propertiesOf(fields));
-    else if (kind === 'commit') this.#commit(name, countOf(fields, 'tasks'));
+    if (kind === 'logger-cluster') return { kind: 'logLevel', namespace: name, level: requireString(fields, 'level') };
+    if (kind === 'task') this.#addTask(parseTask(name), requireProperties(fields));
+    else if (kind === 'commit') this.#commit(name, requireCount(fields, 'tasks'));
     else if (kind === 'tasks-fencing') {
-      this.#fencedCounts.set(name, countOf(fields, 'task-count'));
+      this.#fencedCounts.set(name, requireCount(fields, 'task-count'));
       this.#change(name, { needsFencing: false });
     } else if (kind === 'session-key') {
-      const createdMs = countOf(fields, 'creation-timestamp');
-      this.sessionKey = { key: textOf(fields, 'key'), algorithm: textOf(fields, 'algorithm'), createdMs };
+      const createdMs = requireCount(fields, 'creation-timestamp');
+      this.sessionKey = { key: requireString(fields, 'key'), algorithm: requireString(fields, 'algorithm'), createdMs };
     }
     return undefined;
   }
@@ -164,28 +164,28 @@ export function parseFields(text: string): Fields {
 }
 
 /** Returns the `properties` of a connector or task record. Errors: CorruptDataError. */
-export function propertiesOf({ properties }: Fields): Properties {
+export function requireProperties({ properties }: Fields): Properties {
   if (typeof properties !== 'object' || properties === null) throw new CorruptDataError('the value has no properties');
-  return textsOf(properties);
+  return stringProperties(properties);
 }
 
 /** Keeps only the properties with string values, which is all that the config topic stores. */
-export const textsOf = (properties: object): Properties =>
+export const stringProperties = (properties: object): Properties =>
   Object.fromEntries(Object.entries(properties).filter(([, value]) => typeof value === 'string'));
 
-function targetOf(fields: Fields): TargetState {
+function parseTargetState(fields: Fields): TargetState {
   const target = fields['state.v2'] ?? fields['state'];
   if (!TARGETS.includes(target)) throw new CorruptDataError('the target state is unknown');
   return target as TargetState;
 }
 
-function countOf(fields: Fields, name: string): number {
+function requireCount(fields: Fields, name: string): number {
   const value = fields[name];
   if (!Number.isInteger(value) || Number(value) < 0) throw new CorruptDataError(`${name} is not a count`);
   return value as number;
 }
 
-function textOf(fields: Fields, name: string): string {
+function requireString(fields: Fields, name: string): string {
   const value = fields[name];
   if (typeof value !== 'string') throw new CorruptDataError(`${name} is not a text`);
   return value;

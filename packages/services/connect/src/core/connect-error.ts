@@ -36,7 +36,7 @@ export const isRetriable = (error: unknown): boolean => (error as Partial<KafkaE
 export const codeOf = (error: unknown): string | undefined => (error as Partial<KafkaError> | null)?.code;
 
 /** Returns a `catch` handler for topic creation. If the cluster has too few brokers, it rethrows with a message that names the replication factor setting to lower. */
-export const namingReplicas =
+export const explainReplicationFactorError =
   (setting: string) =>
   (error: unknown): never => {
     if (codeOf(error) !== 'INVALID_REPLICATION_FACTOR') throw error;

@@ -221,7 +221,7 @@ export function pluginUses(config: Properties, worker: WorkerProfile): PluginUse
 }
 
 /** Returns the alias of the predicate that a transform refers to. Errors: ConfigError if `predicates` does not list it. */
-export function predicateOf(alias: string, config: Properties): string | undefined {
+export function requirePredicateAlias(alias: string, config: Properties): string | undefined {
   const name = `transforms.${alias}.predicate`;
   const predicate = config[name]?.trim();
   if (predicate === undefined || aliasesIn('predicates', config).includes(predicate)) return predicate;

@@ -6,7 +6,7 @@ import { CONVERTER_ROLES } from './connector-config.ts';
 
 const FILTER = /(black|white)list$|(^|\.)(exclude|include)d?([._]lists?)?$/i;
 /** Matches settings that are not for the connector plugin itself, but for its transforms, converters, clients or the worker. */
-const OF_OTHERS =
+const NON_CONNECTOR_SETTING =
   /^(transforms|predicates|topic\.creation|(key|value|header)\.converter)\.|(^|\.)(producer|consumer|admin|cluster)\./;
 const OVERRIDE = /^(?:producer|consumer|admin)\.override\./;
 
@@ -22,7 +22,7 @@ export function ignoredSettings(config: Properties, worker: Properties): string[
 export function ignoredFilters(given: Properties, declared: readonly string[]): [name: string, message: string][] {
   const filters = declared.filter((name) => FILTER.test(name));
   return Object.entries(given).flatMap(([name, value]) => {
-    if (declared.includes(name) || value.trim() === '' || OF_OTHERS.test(name)) return [];
+    if (declared.includes(name) || value.trim() === '' || NON_CONNECTOR_SETTING.test(name)) return [];
     if (!FILTER.test(name) && nearest(name, filters, 2) === undefined) return [];
     const advice = filters.length === 0 ? 'Remove it' : `Use one of ${filters.join(', ')}`;
     return [[name, `${name} would have no effect, and more would be copied than it seems. ${advice}.`]];

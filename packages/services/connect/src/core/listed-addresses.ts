@@ -2,7 +2,7 @@
 
 const BARE_ADDRESS = /^([\w.-]+|\[[\da-f:.]+\])(:\d+)?$/i;
 /** Matches an encoded path traversal such as `..%2f`, which a server may decode before it resolves the path. */
-const HIDDEN_PARENT = /(\.|%2e){2}(%2f|%5c|;)|(%2f|%5c)(\.|%2e){2}/i;
+const ENCODED_TRAVERSAL = /(\.|%2e){2}(%2f|%5c|;)|(%2f|%5c)(\.|%2e){2}/i;
 
 /** Whether an allowlist entry explicitly covers the address. `*` does not count, so it never grants an address the worker's credentials. */
 export const isListed = (address: string, entries: readonly string[]): boolean =>
@@ -21,6 +21,6 @@ function isBelow(url: URL | null, entry: string): boolean {
   if (url.protocol === 'tcp:') return url.hostname === allowed.hostname && ['', allowed.port].includes(url.port);
   const isInside = `${url.pathname}/`.startsWith(allowed.pathname.replace(/\/?$/, '/'));
   return (
-    url.protocol === allowed.protocol && url.host === allowed.host && isInside && !HIDDEN_PARENT.test(url.pathname)
+    url.protocol === allowed.protocol && url.host === allowed.host && isInside && !ENCODED_TRAVERSAL.test(url.pathname)
   );
 }

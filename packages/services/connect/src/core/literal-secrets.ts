@@ -20,7 +20,7 @@ export class LiteralSecrets {
   }
 
   /** Returns a predicate that says whether a setting of this connector or its tasks is secret, judging by its name, its PASSWORD type, or credentials in a URL. */
-  testFor(config: Properties): (name: string, value: string) => boolean {
+  secretPredicate(config: Properties): (name: string, value: string) => boolean {
     const passwordsOf = (plugin: PluginDescription | undefined, prefix: string): string[] =>
       Object.entries(plugin?.settings ?? {}).flatMap(([name, { type }]) => (type === 'PASSWORD' ? prefix + name : []));
     const passwords = new Set([
@@ -36,7 +36,7 @@ export class LiteralSecrets {
 
   /** Returns the names of the settings that hold literal secrets. With `task`, it also finds secrets that the connector has copied to other settings of that task. */
   namesIn(config: Properties, task = config): string[] {
-    const isSecret = this.testFor(config);
+    const isSecret = this.secretPredicate(config);
     const moved = task === config ? [] : this.namesIn(config).map((name) => config[name]!);
     const isMoved = (name: string, value: string): boolean =>
       name !== 'task.class' &&
@@ -48,7 +48,7 @@ export class LiteralSecrets {
   }
 
   /** Returns a connector or task configuration with its literal secrets masked, unless `connector.secrets.show` is set. */
-  shown(config: Properties, task = config): Properties {
+  redactSecrets(config: Properties, task = config): Properties {
     if (this.#worker.settings.showsSecrets) return task;
     return { ...task, ...Object.fromEntries(this.namesIn(config, task).map((name) => [name, HIDDEN])) };
   }
@@ -57,24 +57,24 @@ export class LiteralSecrets {
    * Replaces each `[hidden]` in `given` with the connector's stored value for that setting.
    * Errors: ConnectError 400 if there is no stored secret, or if the request changes the plugin or an address, which could send the secret elsewhere.
    */
-  restored(given: Properties, stored: Properties | undefined): Properties {
-    const [kept, isSecret] = [new Set(stored && this.namesIn(stored)), this.testFor(given)];
+  restoreSecrets(given: Properties, stored: Properties | undefined): Properties {
+    const [kept, isSecret] = [new Set(stored && this.namesIn(stored)), this.secretPredicate(given)];
     // In a setting that is not a secret, `[hidden]` may be meant literally, for example as MaskField's replacement.
     const mayBeSecret = (name: string): boolean =>
       kept.has(name) || isSecret(name, HIDDEN) || isAddressName(name) || isSecretSetting(name, ':');
     const masked = Object.keys(given).filter((name) => given[name] === HIDDEN && mayBeSecret(name));
     if (masked.length === 0) return given;
-    const refusal = (names: readonly string[], reason: string): ConnectError =>
+    const maskError = (names: readonly string[], reason: string): ConnectError =>
       new ConnectError(400, `Send the value of ${names.join(', ')}. ${HIDDEN} keeps a stored secret, but ${reason}.`);
     const missing = masked.filter((name) => !kept.has(name));
-    if (stored === undefined || missing.length > 0) throw refusal(missing, 'this connector has none there');
+    if (stored === undefined || missing.length > 0) throw maskError(missing, 'this connector has none there');
     const config = { ...given, ...Object.fromEntries(masked.map((name) => [name, stored[name]!])) };
     const changed = Object.keys({ ...stored, ...config }).find((name) =>
       name === 'connector.class'
         ? this.#connectorOf(stored) !== this.#connectorOf(config)
         : isAddressName(name) && stored[name] !== config[name],
     );
-    if (changed !== undefined) throw refusal(masked, `not while ${changed} changes`);
+    if (changed !== undefined) throw maskError(masked, `not while ${changed} changes`);
     return config;
   }
 

@@ -1,7 +1,7 @@
 /** The offsets file of a standalone worker: a `HashMap<byte[], byte[]>` in Java's serialization. Source: FileOffsetBackingStore. */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
-import type { TextRecord } from './config-records.ts';
+import type { StringRecord } from './config-records.ts';
 
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(' ', ''), 'hex');
 
@@ -29,7 +29,7 @@ function int32(value: number): Buffer {
   return bytes;
 }
 
-export function encodeOffsetFile(records: readonly TextRecord[]): Buffer {
+export function encodeOffsetFile(records: readonly StringRecord[]): Buffer {
   let buckets = 16;
   while (records.length > buckets * 0.75) buckets *= 2;
   const threshold = records.length === 0 ? 0 : buckets * 0.75;
@@ -49,7 +49,7 @@ export function encodeOffsetFile(records: readonly TextRecord[]): Buffer {
 }
 
 /** Parses an offsets file. An empty file has no offsets. Errors: CorruptDataError. */
-export function decodeOffsetFile(file: Buffer): TextRecord[] {
+export function decodeOffsetFile(file: Buffer): StringRecord[] {
   if (file.length === 0) return [];
   let position = 0;
   const corrupt = (): never => {
@@ -69,7 +69,7 @@ export function decodeOffsetFile(file: Buffer): TextRecord[] {
   if (!skips(MAP_START)) corrupt();
   take(4);
   if (!skips(COUNTS)) corrupt();
-  const records: TextRecord[] = [];
+  const records: StringRecord[] = [];
   for (let left = take(8).readInt32BE(4); left > 0; left--) records.push([text() ?? corrupt(), text()]);
   return skips(MAP_END) ? records : corrupt();
 }

@@ -86,7 +86,7 @@ export class PluginCatalogue {
 }
 
 /** Returns a plugin's code. Errors: ConfigError if it cannot be loaded in this thread. */
-export function codeOfPlugin<Kind extends Plugin>({ plugin, className }: CatalogueEntry): Kind {
+export function requirePluginCode<Kind extends Plugin>({ plugin, className }: CatalogueEntry): Kind {
   if (plugin !== undefined) return plugin as Kind;
   const text = `${className} was passed as an option of the worker, and so it cannot work with plugins from plugin.path`;
   throw new ConfigError('plugin.path', null, text, text);

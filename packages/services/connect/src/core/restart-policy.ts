@@ -23,10 +23,10 @@ const FENCED = /^(PRODUCER_FENCED|INVALID_PRODUCER_EPOCH|INVALID_TXN_STATE|INVAL
 /** The limit on automatic restarts after fencing, so that a task whose transactions always time out does not restart forever. */
 const MAX_FENCES = 10;
 /** A run this long must have committed transactions, so it resets the count of fencing errors. */
-const PROVEN_MS = 3_600_000;
+const HEALTHY_RUN_MS = 3_600_000;
 
 /** Classifies an error, and captures its stack trace with secrets redacted. */
-export function failureOf(error: unknown, hide: (text: string) => string): Failure {
+export function captureFailure(error: unknown, hide: (text: string) => string): Failure {
   return { kind: kindOf(error), trace: hide(stackOf(error)).slice(0, MAX_TRACE_LENGTH) };
 }
 
@@ -52,9 +52,9 @@ export class RestartPolicy {
 
   /** Decides whether and when to restart after a failure. `ranMs` is how long the job had run; a run longer than the maximum backoff resets the backoff. */
   onFailure({ kind }: Failure, ranMs: number): Recovery {
-    if (ranMs > PROVEN_MS) this.#fences = 0;
-    const isPassing = kind === 'retriable' || (kind === 'fenced' && ++this.#fences <= MAX_FENCES);
-    if (kind === 'permanent' || !(isPassing || this.#restartsFailed)) return { state: 'FAILED', delayMs: undefined };
+    if (ranMs > HEALTHY_RUN_MS) this.#fences = 0;
+    const isTransient = kind === 'retriable' || (kind === 'fenced' && ++this.#fences <= MAX_FENCES);
+    if (kind === 'permanent' || !(isTransient || this.#restartsFailed)) return { state: 'FAILED', delayMs: undefined };
     if (ranMs > this.#backoff.maxMs) this.#failures = 0;
     return { state: kind === 'retriable' ? 'RUNNING' : 'FAILED', delayMs: backoffMs(this.#backoff, this.#failures++) };
   }

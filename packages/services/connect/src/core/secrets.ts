@@ -43,10 +43,10 @@ export function addPasswords(
 
 /** Returns a function that redacts secrets in a string. It also matches their trimmed and JSON-escaped forms. */
 export function hiding(secrets: Secrets): (text: string) => string {
-  const spellings = [...secrets].flatMap(([value, mask]) =>
-    [value, value.trim(), JSON.stringify(value).slice(1, -1)].map((spelling) => [spelling, mask] as const),
+  const variants = [...secrets].flatMap(([value, mask]) =>
+    [value, value.trim(), JSON.stringify(value).slice(1, -1)].map((variant) => [variant, mask] as const),
   );
-  return replacing(new Map(spellings), aroundSecret);
+  return replacing(new Map(variants), aroundSecret);
 }
 
 /** Splits a string at each occurrence of a secret. A secret that is a plain word matches only as a whole word, because `[hidden]ql` would reveal that the password is `postgres`. */

@@ -31,11 +31,11 @@ export class SinkProgress {
   }
 
   /** Call this when the consumer seeks to another offset. */
-  onSeek(place: PartitionOffset): void {
-    const [progress] = this.#chosen([place]);
+  onSeek(target: PartitionOffset): void {
+    const [progress] = this.#chosen([target]);
     if (progress === undefined) return;
-    progress.position = place.offset;
-    progress.safe = place.offset;
+    progress.position = target.offset;
+    progress.safe = target.offset;
   }
 
   /** Call this when `put` has accepted the records from `firstOffset` to `lastOffset`, or when they were filtered out or skipped. */
@@ -65,10 +65,10 @@ export class SinkProgress {
   }
 
   onCommitted(offsets: readonly PartitionOffset[]): void {
-    for (const place of offsets)
-      for (const progress of this.#chosen([place])) {
-        progress.committed = place.offset;
-        progress.safe = place.offset;
+    for (const target of offsets)
+      for (const progress of this.#chosen([target])) {
+        progress.committed = target.offset;
+        progress.safe = target.offset;
       }
   }
 

@@ -14,48 +14,49 @@ import { getOrInsert } from '@skarab/base';
 import { type SourceKey, type SourcePosition, stringifyJson } from '@skarab/connector';
 
 /** A record, or an offset without a record, in the queue of its source partition. */
-export interface Ticket {
-  readonly lane: Lane;
+export interface SubmittedRecord {
+  readonly queue: PartitionQueue;
   readonly offset: SourceKey | undefined;
   isDone: boolean;
-  next: Ticket | undefined;
+  next: SubmittedRecord | undefined;
 }
 
-interface Lane {
+interface PartitionQueue {
   readonly partition: SourceKey;
   /** The head and tail of a linked list that starts at the oldest unacknowledged record. */
-  first: Ticket | undefined;
-  last: Ticket | undefined;
+  first: SubmittedRecord | undefined;
+  last: SubmittedRecord | undefined;
   /** The latest offset that is safe to store, or undefined if it has already been stored. */
   ready: SourceKey | undefined;
 }
 
 export class SourceProgress {
-  readonly #lanes = new Map<string, Lane>();
+  readonly #queues = new Map<string, PartitionQueue>();
   /** The most recently used queue. Consecutive records usually share a source partition, so this avoids serializing its key. */
-  #recent: Lane | undefined;
+  #recent: PartitionQueue | undefined;
 
   /** Registers a record of a source partition, in the order of the source. */
-  add(partition: SourceKey, offset: SourceKey | undefined): Ticket {
-    const lane = this.#laneOf(partition);
-    const ticket: Ticket = { lane, offset, isDone: false, next: undefined };
-    if (lane.last === undefined) lane.first = ticket;
-    else lane.last.next = ticket;
-    lane.last = ticket;
-    return ticket;
+  add(partition: SourceKey, offset: SourceKey | undefined): SubmittedRecord {
+    const queue = this.#queueOf(partition);
+    const submitted: SubmittedRecord = { queue, offset, isDone: false, next: undefined };
+    if (queue.last === undefined) queue.first = submitted;
+    else queue.last.next = submitted;
+    queue.last = submitted;
+    return submitted;
   }
 
   /** Call this when Kafka has acknowledged the record, or when it was dropped on purpose. */
-  done(ticket: Ticket): void {
-    const { lane } = ticket;
-    ticket.isDone = true;
-    for (; lane.first?.isDone === true; lane.first = lane.first.next) lane.ready = lane.first.offset ?? lane.ready;
-    if (lane.first === undefined) lane.last = undefined;
+  done(submitted: SubmittedRecord): void {
+    const { queue } = submitted;
+    submitted.isDone = true;
+    for (; queue.first?.isDone === true; queue.first = queue.first.next)
+      queue.ready = queue.first.offset ?? queue.ready;
+    if (queue.first === undefined) queue.last = undefined;
   }
 
   /** Returns the offsets that are safe to store and have advanced since they were last stored. */
   ready(): SourcePosition[] {
-    return [...this.#lanes.values()].flatMap(({ partition, ready }) =>
+    return [...this.#queues.values()].flatMap(({ partition, ready }) =>
       ready === undefined ? [] : [{ sourcePartition: partition, sourceOffset: ready }],
     );
   }
@@ -65,19 +66,19 @@ export class SourceProgress {
     this.#recent = undefined;
     for (const { sourcePartition, sourceOffset } of positions) {
       const key = stringifyJson(sourcePartition);
-      const lane = this.#lanes.get(key)!;
-      if (lane.ready !== sourceOffset) continue;
-      lane.ready = undefined;
-      if (lane.first === undefined) this.#lanes.delete(key);
+      const queue = this.#queues.get(key)!;
+      if (queue.ready !== sourceOffset) continue;
+      queue.ready = undefined;
+      if (queue.first === undefined) this.#queues.delete(key);
     }
   }
 
-  #laneOf(partition: SourceKey): Lane {
+  #queueOf(partition: SourceKey): PartitionQueue {
     const recent = this.#recent;
     if (recent !== undefined && (recent.partition === partition || areEqual(recent.partition, partition)))
       return recent;
-    const create = (): Lane => ({ partition, first: undefined, last: undefined, ready: undefined });
-    this.#recent = getOrInsert(this.#lanes, stringifyJson(partition), create);
+    const create = (): PartitionQueue => ({ partition, first: undefined, last: undefined, ready: undefined });
+    this.#recent = getOrInsert(this.#queues, stringifyJson(partition), create);
     return this.#recent;
   }
 }

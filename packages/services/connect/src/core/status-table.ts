@@ -1,6 +1,6 @@
 /** The statuses of connectors and tasks, and their active topics, as replayed from the status topic. Source: KafkaStatusBackingStore. */
 import { CorruptDataError, getOrInsert } from '@skarab/base';
-import type { TextRecord } from './config-records.ts';
+import type { StringRecord } from './config-records.ts';
 import { parseFields } from './config-state.ts';
 import { connectorJob, isTask, type Job, keyOf, parseTask } from './job.ts';
 
@@ -27,7 +27,7 @@ interface Entry {
 const KEY = /^status-(connector|task|topic)-(.+)$/s;
 const TOPIC_KEY = /^([^:]+):connector-(.+)$/s;
 
-export function statusRecord(job: Job, status: Status | undefined): TextRecord {
+export function statusRecord(job: Job, status: Status | undefined): StringRecord {
   const key = isTask(job) ? `status-task-${job.connector}-${job.task}` : `status-connector-${job.connector}`;
   if (status === undefined) return [key, null];
   const { state, trace = null, workerId, generation, version = null } = status;
@@ -35,7 +35,7 @@ export function statusRecord(job: Job, status: Status | undefined): TextRecord {
 }
 
 /** Builds a topic tracking record. Without `use`, it is a tombstone that says that the connector no longer uses the topic. */
-export function topicRecord(connector: string, topic: string, use?: { task: number; nowMs: number }): TextRecord {
+export function topicRecord(connector: string, topic: string, use?: { task: number; nowMs: number }): StringRecord {
   const value = use && { topic: { name: topic, connector, task: use.task, discoverTimestamp: use.nowMs } };
   return [`status-topic-${topic}:connector-${connector}`, value === undefined ? null : JSON.stringify(value)];
 }

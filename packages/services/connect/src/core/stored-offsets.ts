@@ -8,7 +8,7 @@ import {
   type SourcePosition,
   stringifyJson,
 } from '@skarab/connector';
-import type { TextRecord } from './config-records.ts';
+import type { StringRecord } from './config-records.ts';
 
 /** One connector's stored offsets: serialized offsets by serialized key. */
 export type StoredOffsets = ReadonlyMap<string, string>;
@@ -17,7 +17,7 @@ const offsetKey = (connector: string, partition: SourceKey | null): string => st
 
 const partitionIn = (key: string): SourceKey => (parseJson(key) as [string, SourceKey])[1];
 
-export function offsetRecord(connector: string, { sourcePartition, sourceOffset }: SourceOffsetChange): TextRecord {
+export function offsetRecord(connector: string, { sourcePartition, sourceOffset }: SourceOffsetChange): StringRecord {
   return [offsetKey(connector, sourcePartition), sourceOffset === null ? null : stringifyJson(sourceOffset)];
 }
 
@@ -33,12 +33,12 @@ export function lookUp(
   stored: StoredOffsets,
   partitions: readonly SourceKey[],
 ): (SourceKey | undefined)[] {
-  let spellings: Map<string, string[]> | undefined;
+  let keyVariants: Map<string, string[]> | undefined;
   return partitions.map((partition) => {
     let key = offsetKey(connector, partition);
     if (!stored.has(key)) {
-      spellings ??= spellingsIn(stored);
-      key = spellings.get(normalized(partition))?.[0] ?? key;
+      keyVariants ??= keyVariantsIn(stored);
+      key = keyVariants.get(normalized(partition))?.[0] ?? key;
     }
     const value = stored.get(key);
     return value === undefined ? undefined : (parseJson(value) as SourceKey);
@@ -50,15 +50,15 @@ export function changeRecords(
   connector: string,
   stored: StoredOffsets,
   changes: readonly SourceOffsetChange[],
-): TextRecord[] {
-  const spellings = spellingsIn(stored);
+): StringRecord[] {
+  const keyVariants = keyVariantsIn(stored);
   return changes.flatMap(({ sourcePartition, sourceOffset }) => {
     const [newKey, value] = offsetRecord(connector, { sourcePartition: inJavaOrder(sourcePartition), sourceOffset });
-    return (spellings.get(normalized(sourcePartition)) ?? [newKey]).map((key): TextRecord => [key, value]);
+    return (keyVariants.get(normalized(sourcePartition)) ?? [newKey]).map((key): StringRecord => [key, value]);
   });
 }
 
-const spellingsIn = (stored: StoredOffsets): Map<string, string[]> =>
+const keyVariantsIn = (stored: StoredOffsets): Map<string, string[]> =>
   Map.groupBy(stored.keys(), (key) => normalized(partitionIn(key)));
 
 /** Serializes a source partition with sorted fields, for comparison. JVM connectors may use a null partition. */
@@ -76,7 +76,7 @@ export class OffsetTable {
     return new Map(this.#connectors.get(connector));
   }
 
-  records(): TextRecord[] {
+  records(): StringRecord[] {
     return [...this.#connectors.values()].flatMap((offsets) => [...offsets]);
   }
 

@@ -74,13 +74,13 @@ const FORM: Readonly<Record<string, readonly [order: number, width: string, titl
 };
 
 /** Returns the definitions of a plugin's settings. For a connector, they include the common settings that the worker reads. */
-export function definitionsOf({ types, settings, version }: PluginDescription): Definition[] {
+export function describeSettings({ types, settings, version }: PluginDescription): Definition[] {
   const ofWorker = types.includes('source') ? sourceConfig : types.includes('sink') ? sinkConfig : {};
   const common = Object.entries<SettingDescription>(ofWorker).filter(([name]) => !Object.hasOwn(settings, name));
   return [
-    ...Object.entries(settings).map(([name, described]) => definitionOf(name, described)),
+    ...Object.entries(settings).map(([name, described]) => describeSetting(name, described)),
     ...common.map(([name, described]) => ({
-      ...definitionOf(name, described),
+      ...describeSetting(name, described),
       ...formOf(name),
       ...(name.endsWith('.converter') && { type: 'CLASS' }),
       ...(name === 'connector.plugin.version' && { default_value: version }),
@@ -88,7 +88,7 @@ export function definitionsOf({ types, settings, version }: PluginDescription): 
   ];
 }
 
-function definitionOf(name: string, described: SettingDescription): Definition {
+function describeSetting(name: string, described: SettingDescription): Definition {
   const { type, defaultText, importance, documentation, group = null } = described;
   return {
     name,
@@ -144,7 +144,7 @@ export class ValidationReport {
 
   /** Adds a setting to the report and validates its value. Returns true if it is valid. */
   add(name: string, declared: PluginSetting, form: Partial<Definition> = {}, recommended = declared.choices): boolean {
-    const definition = { ...definitionOf(name, declared), ...form };
+    const definition = { ...describeSetting(name, declared), ...form };
     const entry = this.#entryOf(name);
     const given = this.#resolved[name];
     const text = given ?? definition.default_value;
@@ -172,12 +172,12 @@ export class ValidationReport {
       run();
       return true;
     } catch (error) {
-      this.refuse(name, messageOf(error));
+      this.addError(name, messageOf(error));
       return false;
     }
   }
 
-  refuse(name: string, message: string): void {
+  addError(name: string, message: string): void {
     const { errors } = this.#entryOf(name).value;
     if (!errors.includes(message)) errors.push(message);
   }
@@ -192,7 +192,7 @@ export class ValidationReport {
     const configs = [...this.#entries.values()].map(({ definition, value }) => {
       return {
         definition,
-        value: { ...value, errors: value.errors.map((error) => this.#safe(value.name, hide(error))) },
+        value: { ...value, errors: value.errors.map((error) => this.#withoutResolvedValue(value.name, hide(error))) },
       };
     });
     const groups = [...new Set(configs.flatMap(({ definition }) => definition?.group ?? []))];
@@ -200,7 +200,7 @@ export class ValidationReport {
   }
 
   /** Replaces an error message that quotes part of a resolved placeholder. Ordinary redaction would miss a partial or very short secret. */
-  #safe(name: string, error: string): string {
+  #withoutResolvedValue(name: string, error: string): string {
     const stored = this.#stored[name];
     if (stored === this.#resolved[name]) return error;
     const parts = this.#resolved[name]!.toLowerCase().split(/[\s,;]+/);

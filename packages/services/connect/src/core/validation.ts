@@ -22,7 +22,7 @@ import {
   converterUse,
   ownConfig,
   type PluginUse,
-  predicateOf,
+  requirePredicateAlias,
   type StageList,
   sinkConfig,
   sourceConfig,
@@ -30,11 +30,11 @@ import {
   type WorkerProfile,
 } from './connector-config.ts';
 import { ignoredFilters } from './ignored-settings.ts';
-import { type CatalogueEntry, codeOfPlugin, hasVersion, type PluginCatalogue } from './plugin-catalogue.ts';
+import { type CatalogueEntry, hasVersion, type PluginCatalogue, requirePluginCode } from './plugin-catalogue.ts';
 import { createsTopics, topicCreation } from './topic-creation.ts';
 import { type Definition, formOf, type ValidationReport } from './validation-report.ts';
 
-export interface Subject {
+export interface ValidationContext {
   /** The configuration, with its placeholders replaced. */
   readonly config: Properties;
   readonly connector: CatalogueEntry;
@@ -42,51 +42,54 @@ export interface Subject {
   readonly plugins: PluginCatalogue;
   readonly report: ValidationReport;
   /** Creates and discards a converter, transform or predicate, to surface its configuration errors. Errors: those of the plugin. */
-  tryOut(plugin: Plugin, use: PluginUse): void;
+  instantiate(plugin: Plugin, use: PluginUse): void;
   /** Returns the errors that a Kafka client would raise for the overrides in `given`, applied on top of `inherited`. */
   clientErrors(kind: ClientKind, prefix: string, given: Properties, inherited: Properties): ConfigError[];
 }
 
-const OPTIONAL_TEXT = setting.string('The version that the plugin must have.', { default: null, importance: 'HIGH' });
+const OPTIONAL_VERSION = setting.string('The version that the plugin must have.', {
+  default: null,
+  importance: 'HIGH',
+});
 
-export function checkConfig(subject: Subject): void {
-  const { config, connector, report } = subject;
-  const plugin = codeOfPlugin<SourceConnector | SinkConnector>(connector);
+export function checkConfig(context: ValidationContext): void {
+  const { config, connector, report } = context;
+  const plugin = requirePluginCode<SourceConnector | SinkConnector>(connector);
   report.addAll('', plugin.kind === 'source' ? sourceConfig : sinkConfig, formOf);
-  checkVersion(subject, 'connector.plugin.version', connector, sourceConfig['connector.plugin.version'], formOf);
+  checkVersion(context, 'connector.plugin.version', connector, sourceConfig['connector.plugin.version'], formOf);
   for (const [name, declared] of Object.entries(ownConfig)) if (name in config) report.add(name, declared);
   for (const list of ['transforms', 'predicates'] as const)
-    for (const alias of aliasesIn(list, config)) checkStage(subject, list, alias);
+    for (const alias of aliasesIn(list, config)) checkStage(context, list, alias);
   const isValid = report.addAll('', plugin.settings);
-  checkFilters(subject, '', connector);
-  if (plugin.kind === 'sink') checkSink(subject);
-  else checkSource(subject, plugin, isValid);
-  checkOverrides(subject);
-  for (const role of CONVERTER_ROLES) checkConverter(subject, role);
+  checkFilters(context, '', connector);
+  if (plugin.kind === 'sink') checkSink(context);
+  else checkSource(context, plugin, isValid);
+  checkOverrides(context);
+  for (const role of CONVERTER_ROLES) checkConverter(context, role);
 }
 
 /** Rejects undeclared settings that look like filters. Plugins from `plugin.path` are exempt, because they may read settings that they do not declare. */
-function checkFilters({ config, report, plugins }: Subject, prefix: string, entry: CatalogueEntry): void {
+function checkFilters({ config, report, plugins }: ValidationContext, prefix: string, entry: CatalogueEntry): void {
   if (entry.module !== undefined) return;
   // The three connectors of MirrorMaker usually share one configuration.
   const isMirror = ({ className }: CatalogueEntry): boolean => className.includes('.connect.mirror.');
   const readers = isMirror(entry) ? plugins.ofTypes(['source']).filter(isMirror) : [entry];
   const declared = new Set(readers.flatMap(({ settings }) => Object.keys(settings)));
   for (const [name, message] of ignoredFilters(withoutPrefix(config, prefix), [...declared]))
-    report.refuse(prefix + name, message);
+    report.addError(prefix + name, message);
 }
 
 function checkVersion(
-  { config, report }: Subject,
+  { config, report }: ValidationContext,
   name: string,
   { className, version }: CatalogueEntry,
-  declared: typeof OPTIONAL_TEXT,
+  declared: typeof OPTIONAL_VERSION,
   form: (name: string) => Partial<Definition>,
 ): void {
   report.add(name, declared, { ...form(name), default_value: version }, [version]);
   const required = config[name]?.trim() ?? '';
   if (required !== '' && !hasVersion(version, required))
-    report.refuse(
+    report.addError(
       name,
       `Plugin ${className} not found that matches the version range ${required}, available versions: [${version}]`,
     );
@@ -94,21 +97,21 @@ function checkVersion(
 
 /** Adds the setting that names a plugin, and returns the plugin if it exists. */
 function checkClass(
-  { plugins, report, config }: Subject,
+  { plugins, report, config }: ValidationContext,
   { setting: name, className, type }: PluginUse,
-  declared: typeof OPTIONAL_TEXT,
+  declared: typeof OPTIONAL_VERSION,
   form: Partial<Definition>,
 ): CatalogueEntry | undefined {
   const classes = plugins.ofTypes([type]).map((entry) => entry.className);
   if (!report.add(name, declared, { ...form, type: 'CLASS' }, classes)) return undefined;
   const entry = plugins.find(className, [type]);
   if (name in config) report.show(name, entry?.className ?? null);
-  report.check(name, () => codeOfPlugin(plugins.require(name, className, [type])));
+  report.check(name, () => requirePluginCode(plugins.require(name, className, [type])));
   return entry?.plugin && entry;
 }
 
-function checkStage(subject: Subject, list: StageList, alias: string): void {
-  const { config, report } = subject;
+function checkStage(context: ValidationContext, list: StageList, alias: string): void {
+  const { config, report } = context;
   const use = stageUse(list, alias, config);
   const prefix = `${list}.${alias}.`;
   const [group, kind] =
@@ -116,20 +119,20 @@ function checkStage(subject: Subject, list: StageList, alias: string): void {
   const form = (order: number, what: string) => {
     return { group, order_in_group: order, width: 'LONG', display_name: `${kind} ${what} for ${alias}` };
   };
-  const entry = checkClass(subject, use, setting.string(`The class of ${alias}.`), form(0, 'type'));
+  const entry = checkClass(context, use, setting.string(`The class of ${alias}.`), form(0, 'type'));
   if (entry === undefined) return;
-  checkVersion(subject, `${prefix}plugin.version`, entry, OPTIONAL_TEXT, () => form(1, 'version'));
+  checkVersion(context, `${prefix}plugin.version`, entry, OPTIONAL_VERSION, () => form(1, 'version'));
   const table = inFormOrder({ ...(list === 'transforms' && conditionConfig), ...entry.plugin!.settings });
   const isValid = report.addAll(prefix, table, (name, i) => ({ group, order_in_group: i + 2, display_name: name }));
-  checkFilters(subject, prefix, entry);
+  checkFilters(context, prefix, entry);
   if (list === 'transforms') {
-    report.check(`${prefix}predicate`, () => predicateOf(alias, config));
+    report.check(`${prefix}predicate`, () => requirePredicateAlias(alias, config));
     if (`${prefix}negate` in config && !(`${prefix}predicate` in config)) {
       const message = `Config '${prefix}negate' was provided but there is no config '${prefix}predicate' defining a predicate to be negated.`;
-      report.refuse(use.setting, message);
+      report.addError(use.setting, message);
     }
   }
-  if (isValid) tryOut(subject, entry.plugin!, use, prefix);
+  if (isValid) instantiate(context, entry.plugin!, use, prefix);
 }
 
 /** Sorts settings as the JVM does: required ones first, and then by importance and name. */
@@ -139,75 +142,80 @@ function inFormOrder(table: PluginSettings): PluginSettings {
   return Object.fromEntries(Object.entries(table).sort((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1)));
 }
 
-function checkConverter(subject: Subject, role: ConverterRole): void {
-  const { config, worker, report } = subject;
+function checkConverter(context: ValidationContext, role: ConverterRole): void {
+  const { config, worker, report } = context;
   const use = converterUse(role, config, worker);
   const name = `${role}.converter` as const;
   const form = { ...formOf(name), default_value: worker.settings[`${role}Converter`] };
-  const entry = checkClass(subject, use, sourceConfig[name], form);
+  const entry = checkClass(context, use, sourceConfig[name], form);
   if (entry === undefined) return;
-  checkVersion(subject, `${name}.plugin.version`, entry, sourceConfig[`${name}.plugin.version`], formOf);
+  checkVersion(context, `${name}.plugin.version`, entry, sourceConfig[`${name}.plugin.version`], formOf);
   if (name in config && report.addAll(`${name}.`, entry.plugin!.settings))
-    tryOut(subject, entry.plugin!, use, `${name}.`);
+    instantiate(context, entry.plugin!, use, `${name}.`);
 }
 
-function tryOut(subject: Subject, plugin: Plugin, use: PluginUse, prefix: string): void {
+function instantiate(context: ValidationContext, plugin: Plugin, use: PluginUse, prefix: string): void {
   try {
-    subject.tryOut(plugin, use);
+    context.instantiate(plugin, use);
   } catch (error) {
     const { option = '' } = error as Partial<ConfigError>;
-    subject.report.refuse(Object.hasOwn(plugin.settings, option) ? prefix + option : use.setting, messageOf(error));
+    context.report.addError(Object.hasOwn(plugin.settings, option) ? prefix + option : use.setting, messageOf(error));
   }
 }
 
-function checkSink({ config, worker, report }: Subject): void {
+function checkSink({ config, worker, report }: ValidationContext): void {
   const topics = config['topics']?.split(',').flatMap((topic) => topic.trim() || []) ?? [];
   const pattern = config['topics.regex']?.trim() ?? '';
-  const deadLetters = config['errors.deadletterqueue.topic.name']?.trim() ?? '';
+  const deadLetterTopic = config['errors.deadletterqueue.topic.name']?.trim() ?? '';
   if ((topics.length === 0) === (pattern === '')) {
     const message =
       pattern === ''
         ? 'Must configure one of topics or topics.regex'
         : 'topics and topics.regex are mutually exclusive options, but both are set.';
-    for (const name of ['topics', 'topics.regex']) report.refuse(name, message);
+    for (const name of ['topics', 'topics.regex']) report.addError(name, message);
   }
-  const refusal = `The DLQ topic '${deadLetters}' may not be included in the`;
-  if (topics.includes(deadLetters))
-    report.refuse('topics', `${refusal} list of topics ('topics=[${topics.join(', ')}]') consumed by the connector`);
-  if (deadLetters !== '' && report.errorCount === 0)
+  const messageStart = `The DLQ topic '${deadLetterTopic}' may not be included in the`;
+  if (topics.includes(deadLetterTopic))
+    report.addError(
+      'topics',
+      `${messageStart} list of topics ('topics=[${topics.join(', ')}]') consumed by the connector`,
+    );
+  if (deadLetterTopic !== '' && report.errorCount === 0)
     report.check('topics.regex', () => {
-      if (new JavaPattern(pattern).test(deadLetters))
-        throw new Error(`${refusal} regex matching the topics ('topics.regex=${pattern}') consumed by the connector`);
+      if (new JavaPattern(pattern).test(deadLetterTopic))
+        throw new Error(
+          `${messageStart} regex matching the topics ('topics.regex=${pattern}') consumed by the connector`,
+        );
     });
   const name = config['name'] ?? '';
   const group = groupOfSink(name, config, worker);
   if (group !== worker.cluster?.groupId) return;
   const conflict = `conflicts with Connect worker group ${group}`;
   if ('consumer.override.group.id' in config)
-    report.refuse('consumer.override.group.id', `Consumer group ${group} ${conflict}`);
-  else report.refuse('name', `Consumer group for sink connector named ${name} ${conflict}`);
+    report.addError('consumer.override.group.id', `Consumer group ${group} ${conflict}`);
+  else report.addError('name', `Consumer group for sink connector named ${name} ${conflict}`);
 }
 
-function checkSource({ config, worker, report }: Subject, plugin: SourceConnector, isValid: boolean): void {
+function checkSource({ config, worker, report }: ValidationContext, plugin: SourceConnector, isValid: boolean): void {
   const has = (name: string, value: string): boolean => config[name]?.trim().toLowerCase() === value;
   const settings = isValid ? readSettings(plugin.settings, config) : undefined;
   if (has('exactly.once.support', 'required')) {
-    const refuse = (message: string): void => report.refuse('exactly.once.support', message);
+    const addError = (message: string): void => report.addError('exactly.once.support', message);
     if (worker.settings.exactlyOnce !== 'enabled')
-      refuse('This worker does not have exactly-once source support enabled.');
+      addError('This worker does not have exactly-once source support enabled.');
     if (plugin.isExactlyOnce === undefined)
-      refuse(
+      addError(
         'The connector does not say whether it supports exactly-once semantics. Use the value "requested" to skip this check.',
       );
     else if (settings !== undefined && !plugin.isExactlyOnce(settings))
-      refuse('The connector does not support exactly-once semantics with the provided configuration.');
+      addError('The connector does not support exactly-once semantics with the provided configuration.');
   }
   if (
     has('transaction.boundary', 'connector') &&
     settings !== undefined &&
     plugin.definesTransactions?.(settings) !== true
   )
-    report.refuse(
+    report.addError(
       'transaction.boundary',
       'The connector does not support connector-defined transaction boundaries with the given configuration. ' +
         'Please reconfigure it to use a different transaction boundary definition.',
@@ -216,22 +224,22 @@ function checkSource({ config, worker, report }: Subject, plugin: SourceConnecto
     if (worker.settings.createsTopics && createsTopics(config)) topicCreation(config);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    report.refuse(error.option, error.message);
+    report.addError(error.option, error.message);
   }
 }
 
-function checkOverrides(subject: Subject): void {
-  const { config, worker, report } = subject;
+function checkOverrides(context: ValidationContext): void {
+  const { config, worker, report } = context;
   for (const kind of CLIENT_KINDS) {
     const prefix = `${kind}.override.`;
     const overrides = withoutPrefix(config, prefix);
     for (const [name, value] of Object.entries(overrides)) {
       report.show(prefix + name, value);
       const reason = reasonForbidden(name, worker.settings);
-      if (reason !== undefined) report.refuse(prefix + name, reason);
+      if (reason !== undefined) report.addError(prefix + name, reason);
     }
     const inherited = withoutPrefix(worker.properties, `${kind}.`);
-    for (const { option, message } of subject.clientErrors(kind, prefix, overrides, inherited))
-      report.refuse(option, message);
+    for (const { option, message } of context.clientErrors(kind, prefix, overrides, inherited))
+      report.addError(option, message);
   }
 }

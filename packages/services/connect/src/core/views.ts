@@ -46,7 +46,7 @@ export function stateView({ state, workerId, trace, version }: Status): StateVie
 }
 
 /** Whether a restart request with this scope applies to a connector instance or task in this state. */
-export function isRestarted(
+export function isInRestartScope(
   job: Job,
   state: JobState | undefined,
   { includeTasks, onlyFailed }: RestartScope,

@@ -11,11 +11,11 @@ import {
   type ConnectorInfo,
   type ConnectorStatus,
   type ConnectorType,
-  isRestarted,
+  isInRestartScope,
   stateView,
   type TaskStateView,
 } from '../core/views.ts';
-import type { LinkParts } from './job-link.ts';
+import type { LinkDependencies } from './job-link.ts';
 import type { Leader } from './leader.ts';
 import { type ConnectorOffset, OffsetAdmin } from './offset-admin.ts';
 import type { Supervisor } from './supervisor.ts';
@@ -34,68 +34,68 @@ const MAX_NAME_LENGTH = 1000;
 
 /** Manages the connectors of a cluster through one worker. Errors are `ConnectError`s with the REST API's status. An operation that needs the leader, or the owner of a task, fails on other workers with `WrongWorkerError`. */
 export class Herder {
-  readonly #parts: LinkParts;
+  readonly #dependencies: LinkDependencies;
   readonly #leader: Leader;
   readonly #supervisor: Supervisor;
   readonly #offsets: OffsetAdmin;
 
   /** @internal Use `ConnectWorker.start` instead. */
-  constructor(parts: LinkParts, leader: Leader, supervisor: Supervisor) {
-    this.#parts = parts;
+  constructor(dependencies: LinkDependencies, leader: Leader, supervisor: Supervisor) {
+    this.#dependencies = dependencies;
     this.#leader = leader;
     this.#supervisor = supervisor;
-    this.#offsets = new OffsetAdmin(parts, leader, supervisor);
+    this.#offsets = new OffsetAdmin(dependencies, leader, supervisor);
   }
 
   /** Whether this worker leads its group. */
   get isLeader(): boolean {
-    return this.#parts.membership.isLeader;
+    return this.#dependencies.membership.isLeader;
   }
 
   /** The plugins that this worker has. */
   get plugins(): PluginCatalogue {
-    return this.#parts.hosts.surroundings.plugins;
+    return this.#dependencies.hosts.workerContext.plugins;
   }
 
   /** Resolves when this worker has read the config topic to its end, and so sees all earlier changes. */
   refresh(): Promise<void> {
-    return this.#parts.stores.configLog.readToEnd();
+    return this.#dependencies.stores.configLog.readToEnd();
   }
 
   /** Returns the names of all connectors. */
   connectors(): string[] {
-    return this.#parts.stores.config.names();
+    return this.#dependencies.stores.config.names();
   }
 
   /** Returns a connector's configuration and task IDs. Placeholders are unresolved, and literal secrets are masked as `[hidden]`. */
   info(name: string): ConnectorInfo {
     const { config, tasks } = this.#leader.existing(name);
     const jobs = tasks.map((_, task) => ({ connector: name, task }));
-    return { name, config: this.shown(config), tasks: jobs, type: this.#typeOf(config) };
+    return { name, config: this.redactSecrets(config), tasks: jobs, type: this.#typeOf(config) };
   }
 
   /** Returns the configurations of a connector's tasks. */
   tasks(name: string): { readonly id: Job; readonly config: Properties }[] {
     const { config, tasks } = this.#leader.existing(name);
-    const { secrets } = this.#parts.hosts;
-    return tasks.map((own, task) => ({ id: { connector: name, task }, config: secrets.shown(config, own) }));
+    const { secrets } = this.#dependencies.hosts;
+    return tasks.map((own, task) => ({ id: { connector: name, task }, config: secrets.redactSecrets(config, own) }));
   }
 
   /** Masks the literal secrets of a configuration. @internal */
-  shown(config: Properties): Properties {
-    return this.#parts.hosts.secrets.shown(config);
+  redactSecrets(config: Properties): Properties {
+    return this.#dependencies.hosts.secrets.redactSecrets(config);
   }
 
   /** Replaces each `[hidden]` with the connector's stored value for that setting. @internal */
-  async restored(name: string, given: Properties): Promise<Properties> {
-    const { hosts, stores } = this.#parts;
+  async restoreSecrets(name: string, given: Properties): Promise<Properties> {
+    const { hosts, stores } = this.#dependencies;
     if (Object.values(given).includes(HIDDEN)) await this.refresh();
-    return hosts.secrets.restored(given, stores.config.get(name)?.config);
+    return hosts.secrets.restoreSecrets(given, stores.config.get(name)?.config);
   }
 
   /** Returns the states of a connector and its tasks. It fails with 404 until the connector's owner has reported one. */
   status(name: string): ConnectorStatus {
-    const { table } = this.#parts.stores.statuses;
+    const { table } = this.#dependencies.stores.statuses;
     const missing = `No status found for connector ${name}`;
     const { config, tasks } = this.#leader.existing(name, missing);
     const status = table.get(connectorJob(name));
@@ -111,7 +111,7 @@ export class Herder {
 
   /** Returns the state of a task. */
   taskStatus(job: Job): TaskStateView {
-    const { statuses, config } = this.#parts.stores;
+    const { statuses, config } = this.#dependencies.stores;
     const status = isTask(job) && config.has(job) ? statuses.table.get(job) : undefined;
     if (status === undefined) throw new ConnectError(404, `No status found for task ${job.connector}-${job.task}`);
     return { id: job.task, ...stateView(status) };
@@ -120,28 +120,28 @@ export class Herder {
   /** Returns the topics that a connector has used since its creation, or since `resetTopics`. */
   topics(name: string): string[] {
     this.#checkTracking();
-    return [...this.#parts.stores.statuses.table.topicsOf(name)];
+    return [...this.#dependencies.stores.statuses.table.topicsOf(name)];
   }
 
   /** Forgets the topics that a connector has used. */
   async resetTopics(name: string): Promise<void> {
     this.#checkTracking();
-    if (!this.#parts.settings.allowsTopicReset) throw new ConnectError(403, 'Topic tracking reset is disabled.');
-    this.#parts.stores.statuses.clearTopics(name);
-    await this.#parts.stores.statuses.flush();
+    if (!this.#dependencies.settings.allowsTopicReset) throw new ConnectError(403, 'Topic tracking reset is disabled.');
+    this.#dependencies.stores.statuses.clearTopics(name);
+    await this.#dependencies.stores.statuses.flush();
   }
 
   /** Validates a configuration, and returns the errors per setting. It throws 400 only if the connector class is missing or unknown, a config provider fails, or `[hidden]` has no stored secret. */
   async validate(given: Properties): Promise<Validation> {
-    const { hosts } = this.#parts;
-    const config = await this.restored(given['name'] ?? '', given);
+    const { hosts } = this.#dependencies;
+    const config = await this.restoreSecrets(given['name'] ?? '', given);
     const secrets = hosts.secrets.namesIn(config);
     const className = config['connector.class'];
     if (className === undefined)
       throw new ConnectError(400, 'Connector config contains no connector type: set connector.class');
     try {
       this.plugins.require('connector.class', className, CONNECTOR_TYPES);
-      const result = await hosts.inquire(config['name'] ?? '', config, (host) => host.validate(config));
+      const result = await hosts.callOnce(config['name'] ?? '', config, (host) => host.validate(config));
       for (const { value } of result.configs) if (secrets.includes(value.name)) value.value = HIDDEN;
       return result;
     } catch (error) {
@@ -165,10 +165,10 @@ export class Herder {
     if (name.length > MAX_NAME_LENGTH)
       throw new ConnectError(400, `The name of a connector has at most ${MAX_NAME_LENGTH} characters`);
     this.#leader.check();
-    const config = { ...(await this.restored(name, given)), name };
-    refuseInvalid((await this.validate(config)).configs.flatMap(({ value }) => value.errors));
+    const config = { ...(await this.restoreSecrets(name, given)), name };
+    throwIfInvalid((await this.validate(config)).configs.flatMap(({ value }) => value.errors));
     return this.#leader.change(async (append) => {
-      const known = this.#parts.stores.config.get(name);
+      const known = this.#dependencies.stores.config.get(name);
       if (known !== undefined && !mayReplace) throw new ConnectError(409, `Connector ${name} already exists`);
       if (revision !== undefined && this.#leader.existing(name).revision !== revision)
         throw new ConnectError(409, `Connector ${name} was changed during the validation. Repeat the request.`);
@@ -179,7 +179,7 @@ export class Herder {
       );
       return {
         isNew: known === undefined,
-        info: { name, config: this.shown(config), tasks, type: this.#typeOf(config) },
+        info: { name, config: this.redactSecrets(config), tasks, type: this.#typeOf(config) },
       };
     });
   }
@@ -188,7 +188,7 @@ export class Herder {
   patch(name: string, changes: Readonly<Record<string, string | null>>): Promise<ConnectorInfo> {
     return this.#leader.forConnector(name, async () => {
       const { config, revision } = await this.#leader.change(async () => this.#leader.existing(name));
-      const patched = Object.entries({ ...this.shown(config), ...changes }).filter(
+      const patched = Object.entries({ ...this.redactSecrets(config), ...changes }).filter(
         (entry): entry is [string, string] => entry[1] !== null,
       );
       return (await this.#put(name, Object.fromEntries(patched), { revision })).info;
@@ -213,13 +213,13 @@ export class Herder {
       });
     await this.refresh();
     this.#leader.existing(name, unknown);
-    await this.#parts.stores.configLog.append([configRecords.target(name, target)]);
+    await this.#dependencies.stores.configLog.append([configRecords.target(name, target)]);
     await this.refresh();
   }
 
   /** Restarts one task, or only the connector instance if `task` is -1. It must be called on the worker that runs it. */
   async restartJob(job: Job): Promise<void> {
-    const { membership, stores } = this.#parts;
+    const { membership, stores } = this.#dependencies;
     this.#leader.existing(job.connector, `Unknown connector: ${job.connector}`);
     if (!stores.config.has(job)) throw new ConnectError(404, `Unknown task: ${job.connector}-${job.task}`);
     if (this.#supervisor.has(job)) return this.#supervisor.restart(job);
@@ -232,7 +232,7 @@ export class Herder {
       this.#leader.existing(name, `Unknown connector: ${name}`);
       const status = this.status(name);
       const planned = <View extends ConnectorStatus['connector']>(view: View, job: Job): View =>
-        isRestarted(job, view.state, scope) ? { ...view, state: 'RESTARTING' } : view;
+        isInRestartScope(job, view.state, scope) ? { ...view, state: 'RESTARTING' } : view;
       await append(configRecords.restart(name, scope));
       const tasks = status.tasks.map((task) => planned(task, { connector: name, task: task.id }));
       return { ...status, connector: planned(status.connector, connectorJob(name)), tasks };
@@ -251,25 +251,25 @@ export class Herder {
 
   /** Sets a logger's level on all workers. */
   setClusterLogLevel(namespace: string, level: string): Promise<void> {
-    return this.#parts.stores.configLog.append([configRecords.logLevel(namespace, level)]);
+    return this.#dependencies.stores.configLog.append([configRecords.logLevel(namespace, level)]);
   }
 
   /** Handles an internal request from another worker. `mustBeSigned` requires a signature even if the group does not use the `sessioned` protocol. */
   onWorkerRequest(request: WorkerRequest, mustBeSigned = false): Promise<void> {
-    return this.#parts.requests.receive(request, mustBeSigned);
+    return this.#dependencies.requests.receive(request, mustBeSigned);
   }
 
   #typeOf(config: Properties): ConnectorType {
-    return (this.#parts.hosts.connectorOf(config)?.types[0] as ConnectorType | undefined) ?? 'unknown';
+    return (this.#dependencies.hosts.connectorOf(config)?.types[0] as ConnectorType | undefined) ?? 'unknown';
   }
 
   #checkTracking(): void {
-    if (!this.#parts.settings.tracksTopics) throw new ConnectError(403, 'Topic tracking is disabled.');
+    if (!this.#dependencies.settings.tracksTopics) throw new ConnectError(403, 'Topic tracking is disabled.');
   }
 }
 
 /** Throws if validation found any errors. Errors: ConnectError 400. */
-export function refuseInvalid(errors: readonly string[]): void {
+export function throwIfInvalid(errors: readonly string[]): void {
   if (errors.length === 0) return;
   const lines = [
     `Connector configuration is invalid and contains the following ${errors.length} error(s):`,

@@ -1,16 +1,16 @@
 /** Implements the `WorkerLink` through which one run of a connector or task calls its worker. */
 import { backoffMs, ConcurrencyLimit, StateError, sleep, withDeadline } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
-import { type ConnectorState, needsTasks, textsOf } from '../core/config-state.ts';
+import { type ConnectorState, needsTasks, stringProperties } from '../core/config-state.ts';
 import { ConnectError, isRetriable, messageOf } from '../core/connect-error.ts';
 import { keyOf } from '../core/job.ts';
 import { restorePlaceholders } from '../core/secrets.ts';
 import type { JobSpec, WorkerLink } from '../job/job-contract.ts';
 import type { ConnectorOffsets } from '../store/connector-offsets.ts';
 import type { LeaderRequests } from './leader-requests.ts';
-import type { WorkerParts } from './worker-parts.ts';
+import type { WorkerDependencies } from './worker-dependencies.ts';
 
-export interface LinkParts extends WorkerParts {
+export interface LinkDependencies extends WorkerDependencies {
   readonly requests: LeaderRequests;
 }
 
@@ -36,8 +36,8 @@ const REPAIR_DELAY_MS = 1000;
 const BACKOFF = { initialMs: 100, maxMs: 10_000 };
 
 /** Creates the link for one run. After `close`, calls from an abandoned job have no effect. */
-export function linkOf(parts: LinkParts, run: LinkedRun): JobLink {
-  const { stores, requests, settings } = parts;
+export function createJobLink(dependencies: LinkDependencies, run: LinkedRun): JobLink {
+  const { stores, requests, settings } = dependencies;
   const { spec, connector } = run;
   const { name } = connector;
   let opened: ConnectorOffsets | undefined;
@@ -47,12 +47,13 @@ export function linkOf(parts: LinkParts, run: LinkedRun): JobLink {
     opened ??= stores.offsetsOf(spec);
     return opened;
   };
-  const tasks = new PublishedTasks(parts, run);
-  const latest = () => latestOf(parts, run);
-  const persist = <Result>(what: string, work: () => Promise<Result>) => persistently(parts, run, what, work);
+  const tasks = new PublishedTasks(dependencies, run);
+  const latest = () => readLatestState(dependencies, run);
+  const persist = <Result>(what: string, work: () => Promise<Result>) =>
+    retryWhileRetriable(dependencies, run, what, work);
   const confirmOwnership = async (): Promise<void> => {
     const isCurrent = (await persist('read the config topic', latest))?.tasksRevision === connector.tasksRevision;
-    if (!isCurrent || !parts.membership.jobs().some((job) => keyOf(job) === keyOf(spec.job)))
+    if (!isCurrent || !dependencies.membership.jobs().some((job) => keyOf(job) === keyOf(spec.job)))
       throw new ConnectError(409, 'The task was revoked, or the connector has new tasks', { retriable: true });
   };
   const link: WorkerLink = {
@@ -63,7 +64,7 @@ export function linkOf(parts: LinkParts, run: LinkedRun): JobLink {
     readOffsets: () => persist('read the offsets', () => unlessAborted(offsets().read(), run.signal)),
     writeOffsets: async (records) => offsets().write(records),
     copyOffsets: (records) => void (isClosed || offsets().copy(records)),
-    fenceFormerTasks: async () => {
+    fenceZombieTasks: async () => {
       await persist('fence the former tasks', async () => {
         await unlessAborted(offsets().open(), run.signal);
         if ((await latest())?.needsFencing === true) await requests.send('fence', name);
@@ -75,33 +76,33 @@ export function linkOf(parts: LinkParts, run: LinkedRun): JobLink {
   const close = async (): Promise<void> => {
     isClosed = true;
     tasks.forget();
-    if (opened !== undefined) await withDeadline(parts.clock, settings.stopTimeoutMs, opened.close(), () => {});
+    if (opened !== undefined) await withDeadline(dependencies.clock, settings.stopTimeoutMs, opened.close(), () => {});
   };
   return { link, close, onTasksChanged: () => void tasks.repair() };
 }
 
 /** Keeps the task configurations in the config topic equal to those that the connector last generated. A leader that dies or stalls in the middle of a write can leave different ones, or none. */
 class PublishedTasks {
-  readonly #parts: LinkParts;
+  readonly #dependencies: LinkDependencies;
   readonly #run: LinkedRun;
   readonly #writes = new ConcurrencyLimit(1);
   #wanted: readonly Properties[] | undefined;
   #isRepairDue = false;
 
-  constructor(parts: LinkParts, run: LinkedRun) {
-    this.#parts = parts;
+  constructor(dependencies: LinkDependencies, run: LinkedRun) {
+    this.#dependencies = dependencies;
     this.#run = run;
   }
 
   publish(given: readonly Properties[]): Promise<void> {
     const { spec, connector } = this.#run;
     const configs = { stored: connector.config, resolved: spec.config };
-    this.#wanted = given.map((task) => textsOf(restorePlaceholders(task, configs, spec.secrets)));
+    this.#wanted = given.map((task) => stringProperties(restorePlaceholders(task, configs, spec.secrets)));
     return this.#write();
   }
 
   async repair(): Promise<void> {
-    const { clock, logger } = this.#parts;
+    const { clock, logger } = this.#dependencies;
     const { signal, spec } = this.#run;
     if (this.#wanted === undefined || this.#isRepairDue) return;
     this.#isRepairDue = true;
@@ -120,17 +121,17 @@ class PublishedTasks {
   #write(): Promise<void> {
     const { name, revision } = this.#run.connector;
     const attempt = async (): Promise<void> => {
-      const current = await latestOf(this.#parts, this.#run);
+      const current = await readLatestState(this.#dependencies, this.#run);
       // Skip the write if the connector's configuration has changed, because this run is about to be stopped.
       if (this.#wanted !== undefined && current?.revision === revision && needsTasks(current, this.#wanted))
-        await this.#parts.requests.send('tasks', name, this.#wanted);
+        await this.#dependencies.requests.send('tasks', name, this.#wanted);
     };
-    return this.#writes.run(() => persistently(this.#parts, this.#run, 'store the tasks', attempt));
+    return this.#writes.run(() => retryWhileRetriable(this.#dependencies, this.#run, 'store the tasks', attempt));
   }
 }
 
-async function latestOf(
-  { stores }: WorkerParts,
+async function readLatestState(
+  { stores }: WorkerDependencies,
   { connector, signal }: LinkedRun,
 ): Promise<ConnectorState | undefined> {
   await unlessAborted(stores.configLog.readToEnd(), signal);
@@ -147,8 +148,8 @@ function unlessAborted<Result>(read: Promise<Result>, signal: AbortSignal): Prom
 }
 
 /** Retries `work` with backoff while its errors are retriable. Errors: any non-retriable error; AbortError once the job must stop. */
-async function persistently<Result>(
-  { clock, logger }: WorkerParts,
+async function retryWhileRetriable<Result>(
+  { clock, logger }: WorkerDependencies,
   { spec, signal }: LinkedRun,
   what: string,
   work: () => Promise<Result>,

@@ -3,23 +3,23 @@ import { Buffer } from 'node:buffer';
 import type { Properties } from '@skarab/connector';
 import { ConnectError, WrongWorkerError } from '../core/connect-error.ts';
 import type { Leader } from './leader.ts';
-import type { WorkerParts } from './worker-parts.ts';
+import type { WorkerDependencies } from './worker-dependencies.ts';
 import { checkSignature, type LeaderPort, sign, type WorkerRequest } from './worker-request.ts';
 
 export class LeaderRequests {
-  readonly #parts: WorkerParts;
+  readonly #dependencies: WorkerDependencies;
   readonly #leader: Leader;
   readonly #port: LeaderPort;
 
-  constructor(parts: WorkerParts, leader: Leader, port: LeaderPort) {
-    this.#parts = parts;
+  constructor(dependencies: WorkerDependencies, leader: Leader, port: LeaderPort) {
+    this.#dependencies = dependencies;
     this.#leader = leader;
     this.#port = port;
   }
 
   /** Resolves when the leader has served the request, and this worker has read the result. */
   async send(kind: WorkerRequest['kind'], connector: string, tasks: readonly Properties[] = []): Promise<void> {
-    const { membership, stores, settings } = this.#parts;
+    const { membership, stores, settings } = this.#dependencies;
     if (membership.isLeader) return this.#serve(kind, connector, tasks);
     if (membership.leaderUrl === undefined) throw new WrongWorkerError(undefined);
     const body = Buffer.from(kind === 'tasks' ? JSON.stringify(tasks) : '');
@@ -37,7 +37,7 @@ export class LeaderRequests {
 
   /** Verifies and serves a request from another worker. `mustBeSigned` requires a signature even if the group does not use the `sessioned` protocol. Errors: ConnectError. */
   async receive(request: WorkerRequest, mustBeSigned: boolean): Promise<void> {
-    const { membership, stores, settings, hosts } = this.#parts;
+    const { membership, stores, settings, hosts } = this.#dependencies;
     if (hosts.isStandalone) throw new ConnectError(403, 'A standalone worker takes no requests from other workers.');
     if (membership.isSessioned || mustBeSigned)
       checkSignature(request, settings.verificationAlgorithms, stores.config.sessionKey);

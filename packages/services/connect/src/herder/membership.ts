@@ -11,7 +11,7 @@ export interface Membership {
   /** Whether requests between workers must be signed. */
   readonly isSessioned: boolean;
   /** Whether the coordinator has been unreachable for so long that the group may have removed this worker. */
-  readonly isCutOff: boolean;
+  readonly hasLostCoordinator: boolean;
   /** The jobs that this worker has. */
   jobs(): readonly Job[];
   /** The config topic offset on which the assignment is based. Task configurations committed after it wait for the next rebalance. */
@@ -32,7 +32,7 @@ export function standaloneMembership(config: ConfigState): Membership {
     isLeader: true,
     leaderUrl: undefined,
     isSessioned: false,
-    isCutOff: false,
+    hasLostCoordinator: false,
     jobs: () => config.jobs(),
     offset: Number.POSITIVE_INFINITY,
     ownerUrl: () => undefined,

@@ -3,7 +3,7 @@ import { sleep } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import type { SinkOffsetChange, SourceKey, SourceOffsetChange } from '@skarab/connector';
 import { clientProperties, groupOfSink } from '../core/client-properties.ts';
-import type { TextRecord } from '../core/config-records.ts';
+import type { StringRecord } from '../core/config-records.ts';
 import type { ConnectorState } from '../core/config-state.ts';
 import { ConnectError, codeOf, messageOf, WrongWorkerError } from '../core/connect-error.ts';
 import { connectorJob, transactionalIdOf } from '../core/job.ts';
@@ -11,10 +11,10 @@ import { CONNECTOR_TYPES } from '../core/plugin-catalogue.ts';
 import { hiding } from '../core/secrets.ts';
 import { changeRecords, positionsIn } from '../core/stored-offsets.ts';
 import type { JobSpec, OffsetChanges } from '../job/job-contract.ts';
-import { kafkaOf } from '../job/surroundings.ts';
+import { createKafka } from '../job/worker-context.ts';
 import type { Leader } from './leader.ts';
 import type { Supervisor } from './supervisor.ts';
-import type { WorkerParts } from './worker-parts.ts';
+import type { WorkerDependencies } from './worker-dependencies.ts';
 
 /** The offset of one partition. A sink's has the fields `kafka_topic`, `kafka_partition` and `kafka_offset`. */
 export interface ConnectorOffset {
@@ -31,12 +31,12 @@ const STOP_CHECKS = 400;
 const STOP_CHECK_MS = 25;
 
 export class OffsetAdmin {
-  readonly #parts: WorkerParts;
+  readonly #dependencies: WorkerDependencies;
   readonly #leader: Leader;
   readonly #supervisor: Supervisor;
 
-  constructor(parts: WorkerParts, leader: Leader, supervisor: Supervisor) {
-    this.#parts = parts;
+  constructor(dependencies: WorkerDependencies, leader: Leader, supervisor: Supervisor) {
+    this.#dependencies = dependencies;
     this.#leader = leader;
     this.#supervisor = supervisor;
   }
@@ -44,13 +44,13 @@ export class OffsetAdmin {
   async read(name: string): Promise<ConnectorOffset[]> {
     return this.#with(this.#leader.existing(name), async (spec, isSink) => {
       if (isSink) {
-        await using admin = this.#adminOf(spec);
+        await using admin = this.#createAdmin(spec);
         const { offsets } = await admin.listGroupOffsets(groupOfSink(name, spec.config, spec.worker));
         return offsets.map(({ topic, partition, offset }) => {
           return { partition: { kafka_partition: partition, kafka_topic: topic }, offset: { kafka_offset: offset } };
         });
       }
-      const offsets = this.#parts.stores.offsetsOf(spec);
+      const offsets = this.#dependencies.stores.offsetsOf(spec);
       const stored = await offsets.read().finally(() => offsets.close());
       return positionsIn(stored).map(({ sourcePartition, sourceOffset }) => ({
         partition: sourcePartition,
@@ -70,15 +70,15 @@ export class OffsetAdmin {
             `issuing a 'PUT' request to the '/connectors/${name}/stop' endpoint`,
         );
       await this.#untilStopped(connector);
-      const isKnown = await this.#with(connector, async (spec, isSink) => {
+      const isConfirmed = await this.#with(connector, async (spec, isSink) => {
         const check = (all: OffsetChanges) =>
-          this.#parts.hosts.inquire(name, connector.config, (host) => host.checkOffsets(all));
-        if (isSink) return this.#changeSink(spec, changes?.map(sinkChangeOf), check);
-        if (this.#parts.settings.exactlyOnce === 'enabled') await this.#leader.fence(name);
+          this.#dependencies.hosts.callOnce(name, connector.config, (host) => host.checkOffsets(all));
+        if (isSink) return this.#changeSink(spec, changes?.map(parseSinkChange), check);
+        if (this.#dependencies.settings.exactlyOnce === 'enabled') await this.#leader.fence(name);
         return this.#changeSource(spec, changes, check);
       });
       const done = changes === undefined ? 'reset' : 'altered';
-      return isKnown
+      return isConfirmed
         ? `The offsets for this connector have been ${done} successfully`
         : `The Connect framework-managed offsets for this connector have been ${done} successfully. However, if this connector manages ` +
             `offsets externally, they will need to be manually ${done} in the system that the connector uses.`;
@@ -87,7 +87,7 @@ export class OffsetAdmin {
 
   /** Waits until the connector's tasks have stopped everywhere, because a task's final commit would overwrite the change. That is guaranteed once the rebalance has finished. */
   async #untilStopped({ tasksRevision }: ConnectorState): Promise<void> {
-    const { membership, clock } = this.#parts;
+    const { membership, clock } = this.#dependencies;
     for (let checks = 0; membership.offset < tasksRevision; checks++) {
       if (checks === STOP_CHECKS) throw new WrongWorkerError(undefined);
       await sleep(clock, STOP_CHECK_MS);
@@ -99,10 +99,10 @@ export class OffsetAdmin {
     { name, config }: ConnectorState,
     work: (spec: JobSpec, isSink: boolean) => Promise<Result>,
   ): Promise<Result> {
-    const { hosts } = this.#parts;
-    const spec = hosts.specOf(connectorJob(name), config);
+    const { hosts } = this.#dependencies;
+    const spec = hosts.createJobSpec(connectorJob(name), config);
     try {
-      const entry = hosts.surroundings.plugins.require(
+      const entry = hosts.workerContext.plugins.require(
         'connector.class',
         spec.config['connector.class'] ?? '',
         CONNECTOR_TYPES,
@@ -115,8 +115,8 @@ export class OffsetAdmin {
     }
   }
 
-  #adminOf({ config, worker }: JobSpec): Admin {
-    return kafkaOf(this.#parts.hosts.surroundings, clientProperties('admin', config, worker)).admin();
+  #createAdmin({ config, worker }: JobSpec): Admin {
+    return createKafka(this.#dependencies.hosts.workerContext, clientProperties('admin', config, worker)).admin();
   }
 
   async #changeSink(
@@ -125,21 +125,21 @@ export class OffsetAdmin {
     check: (changes: OffsetChanges) => Promise<boolean>,
   ): Promise<boolean> {
     const group = groupOfSink(spec.job.connector, spec.config, spec.worker);
-    await using admin = this.#adminOf(spec);
+    await using admin = this.#createAdmin(spec);
     if (changes === undefined) {
       const { offsets } = await admin.listGroupOffsets(group);
-      const isKnown = await check(offsets.map(({ topic, partition }) => ({ topic, partition, offset: null })));
+      const isConfirmed = await check(offsets.map(({ topic, partition }) => ({ topic, partition, offset: null })));
       await admin.deleteGroups(group).catch(unlessMissing);
-      return isKnown;
+      return isConfirmed;
     }
-    const isKnown = await check(changes);
+    const isConfirmed = await check(changes);
     const altered = changes.flatMap(({ topic, partition, offset }) =>
       offset === null ? [] : [{ topic, partition, offset }],
     );
     const deleted = changes.flatMap(({ topic, partition, offset }) => (offset === null ? [{ topic, partition }] : []));
     if (altered.length > 0) await admin.alterGroupOffsets(group, altered);
     if (deleted.length > 0) await admin.deleteGroupOffsets(group, deleted).catch(unlessMissing);
-    return isKnown;
+    return isConfirmed;
   }
 
   async #changeSource(
@@ -147,30 +147,30 @@ export class OffsetAdmin {
     given: readonly ConnectorOffset[] | undefined,
     check: (changes: OffsetChanges) => Promise<boolean>,
   ): Promise<boolean> {
-    const offsets = this.#parts.stores.offsetsOf(spec);
+    const offsets = this.#dependencies.stores.offsetsOf(spec);
     try {
       const stored = await offsets.read();
       const changes: SourceOffsetChange[] =
         given?.map(({ partition, offset }) => ({ sourcePartition: partition, sourceOffset: offset })) ??
         positionsIn(stored).map(({ sourcePartition }) => ({ sourcePartition, sourceOffset: null }));
-      const isKnown = await check(changes);
-      const inTransaction = (records: readonly TextRecord[]): Promise<void> => this.#transact(spec, records);
-      const isTransactional = this.#parts.settings.exactlyOnce === 'enabled';
+      const isConfirmed = await check(changes);
+      const inTransaction = (records: readonly StringRecord[]): Promise<void> => this.#transact(spec, records);
+      const isTransactional = this.#dependencies.settings.exactlyOnce === 'enabled';
       await offsets.write(
         changeRecords(spec.job.connector, stored, changes),
         isTransactional ? inTransaction : undefined,
       );
-      return isKnown;
+      return isConfirmed;
     } finally {
       await offsets.close();
     }
   }
 
-  async #transact({ job, config, worker }: JobSpec, records: readonly TextRecord[]): Promise<void> {
-    const { hosts, settings } = this.#parts;
+  async #transact({ job, config, worker }: JobSpec, records: readonly StringRecord[]): Promise<void> {
+    const { hosts, settings } = this.#dependencies;
     const topic = config['offsets.storage.topic']?.trim() ?? settings.offsetTopic;
     const transactionalId = transactionalIdOf(settings.groupId, { connector: job.connector, task: 0 });
-    await using producer = kafkaOf(hosts.surroundings, clientProperties('producer', config, worker)).producer({
+    await using producer = createKafka(hosts.workerContext, clientProperties('producer', config, worker)).producer({
       transactionalId,
     });
     await producer.transaction(async (transaction) => {
@@ -184,25 +184,25 @@ function unlessMissing(error: unknown): void {
 }
 
 /** Parses and validates an offset change for a sink connector. Errors: ConnectError 400. */
-function sinkChangeOf({ partition: given, offset }: ConnectorOffset): SinkOffsetChange {
-  const refuse = (message: string): never => {
+function parseSinkChange({ partition: given, offset }: ConnectorOffset): SinkOffsetChange {
+  const badRequest = (message: string): never => {
     throw new ConnectError(400, message);
   };
   const count = (what: string, value: unknown): number => {
     if (/^\d{1,15}$/.test(String(value))) return Number(value);
     const title = what[0]!.toUpperCase() + what.slice(1);
-    return refuse(
+    return badRequest(
       `Failed to parse the following Kafka ${what} value in the provided offsets: '${value}'. ${title} values for sink connectors need to be integers.`,
     );
   };
   const { kafka_topic: topic, kafka_partition: partition } =
-    given ?? refuse('The partition for a sink connector offset cannot be null or missing');
+    given ?? badRequest('The partition for a sink connector offset cannot be null or missing');
   if (topic === undefined || partition === undefined)
-    refuse("The partition for a sink connector offset must contain the keys 'kafka_topic' and 'kafka_partition'");
-  if (topic === null) refuse('Kafka topic names must be valid strings and may not be null');
-  if (partition === null) refuse('Kafka partitions must be valid numbers and may not be null');
+    badRequest("The partition for a sink connector offset must contain the keys 'kafka_topic' and 'kafka_partition'");
+  if (topic === null) badRequest('Kafka topic names must be valid strings and may not be null');
+  if (partition === null) badRequest('Kafka partitions must be valid numbers and may not be null');
   if (offset !== null && offset['kafka_offset'] === undefined)
-    refuse("The offset for a sink connector should either be null or contain the key 'kafka_offset'");
+    badRequest("The offset for a sink connector should either be null or contain the key 'kafka_offset'");
   return {
     topic: String(topic),
     partition: count('partition', partition),

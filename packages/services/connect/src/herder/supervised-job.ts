@@ -3,10 +3,10 @@ import { type Timer, withDeadline } from '@skarab/base';
 import type { TargetState } from '../core/config-records.ts';
 import type { ConnectorState } from '../core/config-state.ts';
 import { isTask, type Job } from '../core/job.ts';
-import { type Failure, failureOf, RestartPolicy } from '../core/restart-policy.ts';
+import { captureFailure, type Failure, RestartPolicy } from '../core/restart-policy.ts';
 import type { JobState } from '../core/status-table.ts';
 import type { MetricSample, PluginHost } from '../job/job-contract.ts';
-import { type LinkParts, linkOf } from './job-link.ts';
+import { createJobLink, type LinkDependencies } from './job-link.ts';
 
 export class SupervisedJob {
   readonly job: Job;
@@ -18,7 +18,7 @@ export class SupervisedJob {
   /** The last generation in which this worker has owned the job. */
   generation: number;
   failures = 0;
-  readonly #parts: LinkParts;
+  readonly #dependencies: LinkDependencies;
   readonly #stop = new AbortController();
   #connector: ConnectorState;
   #trace: string | undefined;
@@ -28,12 +28,12 @@ export class SupervisedJob {
   #onTargetChanged: (() => void) | undefined;
 
   /** The job starts once its `predecessors` have stopped. */
-  constructor(parts: LinkParts, job: Job, connector: ConnectorState, predecessors: Promise<unknown>) {
-    this.#parts = parts;
+  constructor(dependencies: LinkDependencies, job: Job, connector: ConnectorState, predecessors: Promise<unknown>) {
+    this.#dependencies = dependencies;
     this.job = job;
     this.#connector = connector;
     this.revision = revisionOf(job, connector);
-    this.generation = parts.membership.generation;
+    this.generation = dependencies.membership.generation;
     this.ended = predecessors.then(() => this.#supervise());
   }
 
@@ -46,7 +46,7 @@ export class SupervisedJob {
     const isChanged = connector.target !== this.#target;
     if (connector.tasksRevision !== this.#connector.tasksRevision) this.#onTasksChanged?.();
     this.#connector = connector;
-    this.generation = this.#parts.membership.generation;
+    this.generation = this.#dependencies.membership.generation;
     if (!isChanged) return;
     this.#host?.setPaused(this.#target !== 'STARTED');
     this.#onTargetChanged?.();
@@ -64,7 +64,7 @@ export class SupervisedJob {
 
   /** Writes a status to the status topic. Without arguments, it writes the current status again. */
   report(state = this.state, trace = state === this.state ? this.#trace : undefined): void {
-    const { stores, workerId, hosts } = this.#parts;
+    const { stores, workerId, hosts } = this.#dependencies;
     [this.state, this.#trace] = [state, trace];
     const version = hosts.connectorOf(this.#connector.config)?.version;
     if (state !== undefined)
@@ -79,7 +79,7 @@ export class SupervisedJob {
   }
 
   async #supervise(): Promise<void> {
-    const { clock, logger, settings } = this.#parts;
+    const { clock, logger, settings } = this.#dependencies;
     const { signal } = this.#stop;
     const own = this.#connector.config['task.restart.enable']?.trim().toLowerCase();
     const backoff = { initialMs: settings.restartBackoffMs, maxMs: settings.restartBackoffMaxMs };
@@ -91,7 +91,7 @@ export class SupervisedJob {
         continue;
       }
       const startMs = clock.monotonicMs();
-      const failure = await this.#runOnce().catch((error: unknown) => failureOf(error, (text) => text));
+      const failure = await this.#runOnce().catch((error: unknown) => captureFailure(error, (text) => text));
       if (failure === undefined || signal.aborted) return;
       const { state, delayMs } = policy.onFailure(failure, clock.monotonicMs() - startMs);
       const where = isTask(this.job) ? this.job : { connector: this.job.connector };
@@ -115,11 +115,11 @@ export class SupervisedJob {
   }
 
   async #runOnce(): Promise<Failure | undefined> {
-    const { hosts, clock, logger, settings } = this.#parts;
+    const { hosts, clock, logger, settings } = this.#dependencies;
     const { job } = this;
     const { signal } = this.#stop;
     const connector = this.#connector;
-    const spec = hosts.specOf(job, connector.config, connector.tasks[job.task]);
+    const spec = hosts.createJobSpec(job, connector.config, connector.tasks[job.task]);
     const onStarted = (): void => {
       this.#hasStarted = true;
       this.#showTarget();
@@ -130,7 +130,13 @@ export class SupervisedJob {
       this.#trace = reason;
       this.report();
     };
-    const { link, close, onTasksChanged } = linkOf(this.#parts, { spec, connector, signal, onStarted, onStalled });
+    const { link, close, onTasksChanged } = createJobLink(this.#dependencies, {
+      spec,
+      connector,
+      signal,
+      onStarted,
+      onStalled,
+    });
     this.#onTasksChanged = onTasksChanged;
     const host = hosts.open(spec, link, isTask(job));
     const late = Promise.withResolvers<undefined>();

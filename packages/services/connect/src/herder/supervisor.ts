@@ -2,18 +2,18 @@
 import type { RestartScope } from '../core/config-records.ts';
 import type { ConnectorState } from '../core/config-state.ts';
 import { isTask, type Job, keyOf } from '../core/job.ts';
-import { isRestarted } from '../core/views.ts';
-import type { LinkParts } from './job-link.ts';
+import { isInRestartScope } from '../core/views.ts';
+import type { LinkDependencies } from './job-link.ts';
 import { revisionOf, SupervisedJob } from './supervised-job.ts';
 
 export class Supervisor {
-  readonly #parts: LinkParts;
+  readonly #dependencies: LinkDependencies;
   readonly #running = new Map<string, SupervisedJob>();
   readonly #stopping = new Map<SupervisedJob, Promise<void>>();
   #isClosed = false;
 
-  constructor(parts: LinkParts) {
-    this.#parts = parts;
+  constructor(dependencies: LinkDependencies) {
+    this.#dependencies = dependencies;
   }
 
   jobs(): SupervisedJob[] {
@@ -29,17 +29,17 @@ export class Supervisor {
     for (const [key, running] of this.#running) {
       const connector = wanted.get(key)?.connector;
       if (connector !== undefined && revisionOf(running.job, connector) === running.revision) running.update(connector);
-      else void this.#retire(running);
+      else void this.#stopJob(running);
     }
     for (const [key, { job, connector }] of wanted) {
       if (this.#running.has(key)) continue;
-      if (!isTask(job)) this.#parts.stores.cipher?.warnIfReadable(connector, this.#parts.logger);
-      const isPredecessor = (former: Job): boolean =>
-        former.connector === job.connector && isTask(former) === isTask(job);
-      const predecessors = [...this.#stopping].flatMap(([former, stopped]) =>
-        isPredecessor(former.job) ? [stopped] : [],
+      if (!isTask(job)) this.#dependencies.stores.cipher?.warnIfReadable(connector, this.#dependencies.logger);
+      const isPredecessor = (previous: Job): boolean =>
+        previous.connector === job.connector && isTask(previous) === isTask(job);
+      const predecessors = [...this.#stopping].flatMap(([previous, stopped]) =>
+        isPredecessor(previous.job) ? [stopped] : [],
       );
-      this.#running.set(key, new SupervisedJob(this.#parts, job, connector, Promise.all(predecessors)));
+      this.#running.set(key, new SupervisedJob(this.#dependencies, job, connector, Promise.all(predecessors)));
     }
   }
 
@@ -48,7 +48,7 @@ export class Supervisor {
     this.reconcile();
     if (this.#stopping.size === 0) return;
     await Promise.all(this.#stopping.values());
-    await this.#parts.stores.statuses.flush();
+    await this.#dependencies.stores.statuses.flush();
   }
 
   /** Restarts a job. Resolves when the old run has stopped and the new one is starting. */
@@ -56,19 +56,19 @@ export class Supervisor {
     const running = this.#running.get(keyOf(job));
     if (running === undefined) return;
     running.report('RESTARTING');
-    const stopped = this.#retire(running);
+    const stopped = this.#stopJob(running);
     this.reconcile();
     await stopped;
   }
 
   restartAll(connector: string, scope: RestartScope): void {
     for (const { job, state } of this.jobs())
-      if (job.connector === connector && isRestarted(job, state, scope)) void this.restart(job);
+      if (job.connector === connector && isInRestartScope(job, state, scope)) void this.restart(job);
   }
 
   /** Rewrites a job's status if a previous owner has overwritten it, because compaction would keep that stale record. */
-  defendStatus(job: Job): void {
-    const { stores, workerId, membership } = this.#parts;
+  repairStatus(job: Job): void {
+    const { stores, workerId, membership } = this.#dependencies;
     const last = stores.statuses.table.lastOf(job);
     if (last?.workerId !== workerId && (last?.generation ?? -1) <= membership.generation && stores.config.has(job))
       this.#running.get(keyOf(job))?.report();
@@ -81,7 +81,7 @@ export class Supervisor {
 
   /** Returns the jobs that should run here. A new task generation waits for the rebalance in which all workers stop the previous one. */
   #wanted(): Map<string, { job: Job; connector: ConnectorState }> {
-    const { membership, stores } = this.#parts;
+    const { membership, stores } = this.#dependencies;
     const wanted = new Map<string, { job: Job; connector: ConnectorState }>();
     for (const job of this.#isClosed ? [] : membership.jobs()) {
       const connector = stores.config.get(job.connector);
@@ -91,8 +91,8 @@ export class Supervisor {
     return wanted;
   }
 
-  #retire(running: SupervisedJob): Promise<void> {
-    const { stores } = this.#parts;
+  #stopJob(running: SupervisedJob): Promise<void> {
+    const { stores } = this.#dependencies;
     const { job } = running;
     this.#running.delete(keyOf(job));
     running.stop();

@@ -18,7 +18,7 @@ import type { WorkerStores } from '../store/worker-stores.ts';
 import type { WorkerSettings } from '../worker-settings.ts';
 import type { Membership } from './membership.ts';
 
-export interface GroupParts {
+export interface GroupDependencies {
   readonly kafka: Kafka;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -35,7 +35,7 @@ export interface GroupParts {
 export class WorkerGroup implements Membership {
   generation = -1;
   offset = -1;
-  readonly #parts: GroupParts;
+  readonly #dependencies: GroupDependencies;
   readonly #worker: GroupWorker;
   #jobs: readonly Job[] = [];
   #assignment: Assignment | undefined;
@@ -49,10 +49,10 @@ export class WorkerGroup implements Membership {
   #isClaimStale = false;
   #isClosed = false;
 
-  constructor(parts: GroupParts) {
-    const { kafka, logger, settings } = parts;
+  constructor(dependencies: GroupDependencies) {
+    const { kafka, logger, settings } = dependencies;
     const { groupId, sessionTimeoutMs, heartbeatIntervalMs, rebalanceTimeoutMs } = settings;
-    this.#parts = parts;
+    this.#dependencies = dependencies;
     this.#worker = new GroupWorker(
       { kafka, logger, groupId, protocolType: 'connect', sessionTimeoutMs, heartbeatIntervalMs, rebalanceTimeoutMs },
       {
@@ -63,7 +63,7 @@ export class WorkerGroup implements Membership {
         onRevoked: () => this.#beforeJoin(),
       },
     );
-    this.#watchContact();
+    this.#watchCoordinator();
   }
 
   get isLeader(): boolean {
@@ -72,15 +72,15 @@ export class WorkerGroup implements Membership {
 
   get leaderUrl(): string | undefined {
     const url = this.#assignment?.leaderUrl;
-    return url === this.#parts.url && !this.isLeader ? undefined : url;
+    return url === this.#dependencies.url && !this.isLeader ? undefined : url;
   }
 
   get isSessioned(): boolean {
     return this.#assignment?.version === SESSIONED;
   }
 
-  get isCutOff(): boolean {
-    const { sessionTimeoutMs, rebalanceTimeoutMs } = this.#parts.settings;
+  get hasLostCoordinator(): boolean {
+    const { sessionTimeoutMs, rebalanceTimeoutMs } = this.#dependencies.settings;
     const { phase, lastHeartbeatMs } = this.#worker.contact;
     const limitMs = sessionTimeoutMs + (phase === 'joining' ? rebalanceTimeoutMs : 0);
     return this.#worker.clock.monotonicMs() - (lastHeartbeatMs ?? 0) > limitMs;
@@ -95,7 +95,7 @@ export class WorkerGroup implements Membership {
   }
 
   onConfigChanged(): void {
-    if (this.#assignment !== undefined && this.#parts.stores.config.jobsOffset > this.#assignment.offset)
+    if (this.#assignment !== undefined && this.#dependencies.stores.config.jobsOffset > this.#assignment.offset)
       this.#worker.rejoin();
   }
 
@@ -113,7 +113,7 @@ export class WorkerGroup implements Membership {
   }
 
   #protocols(): ReturnType<WorkerRole['protocols']> {
-    const { settings, url, stores } = this.#parts;
+    const { settings, url, stores } = this.#dependencies;
     const newest = ['eager', 'compatible', 'sessioned'].indexOf(settings.protocol);
     const assignment = this.#assignment && { ...this.#assignment, jobs: this.#jobs, revoked: [] };
     this.#isClaimStale = false;
@@ -124,7 +124,7 @@ export class WorkerGroup implements Membership {
   }
 
   async #assign(joined: Parameters<WorkerRole['assign']>[0]): ReturnType<WorkerRole['assign']> {
-    const { stores, settings, clock, url: leaderUrl } = this.#parts;
+    const { stores, settings, clock, url: leaderUrl } = this.#dependencies;
     const { memberId: leader, generationId: generation } = this.#worker.identity;
     const workers = joined.map(({ memberId, metadata }) => ({ id: memberId, ...decodeMetadata(metadata) }));
     const { version } = workers[0]!;
@@ -143,13 +143,13 @@ export class WorkerGroup implements Membership {
     });
     this.#led = { plan, generation };
     const delayMs = Math.ceil((plan.waitsUntilMs ?? nowMs) - nowMs);
-    return plan.shares.map(({ member, added, revoked }) => {
+    return plan.assignments.map(({ member, added, revoked }) => {
       return { memberId: member.id, assignment: encodeAssignment({ ...common, jobs: added, revoked, delayMs }) };
     });
   }
 
   async #onAssigned(bytes: Uint8Array): Promise<void> {
-    const { stores, clock, logger } = this.#parts;
+    const { stores, clock, logger } = this.#dependencies;
     const assignment = decodeAssignment(bytes);
     const { version, jobs, revoked, delayMs, offset, isMismatch } = assignment;
     if (this.#isClosed) return;
@@ -170,7 +170,7 @@ export class WorkerGroup implements Membership {
       throw new StateError(`cannot read the config topic up to offset ${offset}`);
     if (isMismatch) throw new StateError('the leader has not read as much of the config topic as another worker');
     this.offset = offset;
-    this.#parts.onRebalanced();
+    this.#dependencies.onRebalanced();
     // Rejoin after a revocation: other workers get those jobs only in the next rebalance.
     // Also rejoin if our JoinGroup listed jobs that we have since stopped, because the leader does not reassign jobs that a worker reports as its own.
     if (revoked.length > 0 || this.#isClaimStale) this.#worker.rejoin();
@@ -179,22 +179,22 @@ export class WorkerGroup implements Membership {
 
   async #beforeJoin(): Promise<void> {
     if (this.#assignment?.version === EAGER) this.#jobs = [];
-    await this.#parts.settle();
+    await this.#dependencies.settle();
   }
 
   /** Checks contact with the coordinator periodically. A worker that has lost it stops its jobs, because the group may have reassigned them. */
-  #watchContact(): void {
-    const { clock, settings, logger } = this.#parts;
-    if (this.#jobs.length > 0 && this.isCutOff) {
+  #watchCoordinator(): void {
+    const { clock, settings, logger } = this.#dependencies;
+    if (this.#jobs.length > 0 && this.hasLostCoordinator) {
       logger.warn(
         { group: settings.groupId },
         'stopping all connectors and tasks, because the group cannot be reached',
       );
       this.#jobs = [];
       this.#isClaimStale = true;
-      void this.#parts.settle();
+      void this.#dependencies.settle();
       this.#worker.rejoin();
     }
-    this.#watch = clock.after(settings.heartbeatIntervalMs, () => this.#watchContact());
+    this.#watch = clock.after(settings.heartbeatIntervalMs, () => this.#watchCoordinator());
   }
 }

@@ -5,7 +5,7 @@ import { isTask } from '../core/job.ts';
 import type { MetricSample } from '../job/job-contract.ts';
 import type { SupervisedJob } from './supervised-job.ts';
 import type { Supervisor } from './supervisor.ts';
-import type { WorkerParts } from './worker-parts.ts';
+import type { WorkerDependencies } from './worker-dependencies.ts';
 
 /** A scrape omits the metrics of a plugin thread that does not respond within this time. */
 const SAMPLE_TIMEOUT_MS = 1000;
@@ -13,10 +13,10 @@ const SAMPLE_TIMEOUT_MS = 1000;
 export function addWorkerMetrics(
   registry: MetricsRegistry,
   common: Labels,
-  parts: WorkerParts,
+  dependencies: WorkerDependencies,
   supervisor: Supervisor,
 ): void {
-  const { membership, clock } = parts;
+  const { membership, clock } = dependencies;
   const labelsOf = ({ job }: SupervisedJob): Labels => ({
     ...common,
     connector: job.connector,

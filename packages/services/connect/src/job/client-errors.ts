@@ -6,16 +6,16 @@ import type { Properties } from '@skarab/connector';
 import { type ClientKind, knownToClients } from '../core/client-properties.ts';
 
 /** Security properties are validated only one by one, because the connector may supply just some of them and the worker the rest. */
-const OF_SECURITY = /^(ssl|sasl|security)\./;
+const SECURITY_PROPERTY = /^(ssl|sasl|security)\./;
 const PROTOCOL = /^\s*(SASL_)?(PLAINTEXT|SSL)\s*$/i;
 
 const kafkaWith = (properties: Properties): Kafka =>
   Kafka.fromProperties({ 'bootstrap.servers': 'localhost:9092', ...properties });
 
-function checkAlone(name: string, value: string): void {
+function checkSingleProperty(name: string, value: string): void {
   if (name === 'security.protocol' && !PROTOCOL.test(value))
     throw new ConfigError(name, value, 'must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL');
-  if (OF_SECURITY.test(name)) parseSecurityConfigs(new Map([[name, value]]));
+  if (SECURITY_PROPERTY.test(name)) parseSecurityConfigs(new Map([[name, value]]));
   else kafkaWith({ [name]: value });
 }
 
@@ -40,9 +40,9 @@ export function clientErrors(
     }
   };
   const own = Object.entries(knownToClients(given));
-  const errors = own.flatMap(([name, value]) => errorsOf(() => checkAlone(name, value)));
+  const errors = own.flatMap(([name, value]) => errorsOf(() => checkSingleProperty(name, value)));
   if (own.length === 0 || errors.length > 0) return errors;
-  const all = [...Object.entries(knownToClients(inherited)), ...own].filter(([name]) => !OF_SECURITY.test(name));
+  const all = [...Object.entries(knownToClients(inherited)), ...own].filter(([name]) => !SECURITY_PROPERTY.test(name));
   const kafka = kafkaWith(Object.fromEntries(all));
   const create = { producer: () => kafka.producer(), consumer: () => kafka.consumer({}), admin: () => kafka.admin() }[
     kind

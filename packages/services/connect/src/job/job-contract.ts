@@ -1,6 +1,6 @@
 /** The interface between a worker and the code that runs a plugin. They may be in different threads, so everything that crosses it is plain data. */
 import type { Properties, SinkOffsetChange, SourceOffsetChange } from '@skarab/connector';
-import type { TextRecord } from '../core/config-records.ts';
+import type { StringRecord } from '../core/config-records.ts';
 import type { WorkerProfile } from '../core/connector-config.ts';
 import type { Job } from '../core/job.ts';
 import type { Failure } from '../core/restart-policy.ts';
@@ -29,11 +29,11 @@ export interface WorkerLink {
   publishTasks(tasks: readonly Properties[]): Promise<void>;
   /** Returns all offsets of the connector that were stored before the call. */
   readOffsets(): Promise<StoredOffsets>;
-  writeOffsets(records: readonly TextRecord[]): Promise<void>;
+  writeOffsets(records: readonly StringRecord[]): Promise<void>;
   /** Copies offsets that were committed to the connector's own offsets topic to the worker's offsets topic. It does nothing if they are the same topic. */
-  copyOffsets(records: readonly TextRecord[]): void;
+  copyOffsets(records: readonly StringRecord[]): void;
   /** Resolves when all tasks of the previous generation have been fenced. */
-  fenceFormerTasks(): Promise<void>;
+  fenceZombieTasks(): Promise<void>;
   /** Rejects if the task was superseded or revoked. */
   confirmOwnership(): Promise<void>;
 }

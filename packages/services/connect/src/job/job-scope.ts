@@ -11,15 +11,15 @@ import {
   readSettings,
   type Sample,
 } from '@skarab/connector';
-import { type ClientKind, checkedLogin, clientProperties } from '../core/client-properties.ts';
+import { type ClientKind, checkCredentials, clientProperties } from '../core/client-properties.ts';
 import { isTask } from '../core/job.ts';
 import { CONNECTOR_TYPES, isFileConnector, type PluginCatalogue } from '../core/plugin-catalogue.ts';
-import { type Failure, failureOf } from '../core/restart-policy.ts';
+import { captureFailure, type Failure } from '../core/restart-policy.ts';
 import { hiding } from '../core/secrets.ts';
 import { resolveFile } from '../plugins/allowlist.ts';
 import { hidingLogger } from './hiding-logger.ts';
 import type { JobSpec, MetricSample, WorkerLink } from './job-contract.ts';
-import { kafkaOf, type Surroundings } from './surroundings.ts';
+import { createKafka, type WorkerContext } from './worker-context.ts';
 
 type ReadMetric = () => number | Iterable<Sample>;
 
@@ -28,7 +28,7 @@ interface Client {
 }
 
 /** The fraction of the graceful shutdown timeout during which a sink may still flush. */
-const FINISHING_SHARE = 0.8;
+const FLUSH_FRACTION = 0.8;
 const METRIC_NAME = /^[a-zA-Z_]\w*$/;
 
 export class JobScope {
@@ -45,8 +45,8 @@ export class JobScope {
   isPaused = false;
   onPauseChanged: (() => void) | undefined;
   /** Whether the plugin's abort signal is delayed during a stop, so that it can flush first. It is set for sink tasks. */
-  finishesWork = false;
-  readonly #surroundings: Surroundings;
+  flushesOnStop = false;
+  readonly #workerContext: WorkerContext;
   readonly #stop = new AbortController();
   readonly #pluginStop = new AbortController();
   readonly #metrics = new Map<string, Pick<MetricSample, 'help' | 'type'> & { read: ReadMetric }>();
@@ -56,21 +56,21 @@ export class JobScope {
   #finishing: Timer | undefined;
   #isDisposed = false;
 
-  constructor(spec: JobSpec, surroundings: Surroundings, link: WorkerLink) {
+  constructor(spec: JobSpec, workerContext: WorkerContext, link: WorkerLink) {
     const { job, config, secrets } = spec;
     const className = config['connector.class'];
     const fields = {
-      component: surroundings.plugins.find(className, CONNECTOR_TYPES) && className,
+      component: workerContext.plugins.find(className, CONNECTOR_TYPES) && className,
       connector: job.connector,
       ...(isTask(job) && { task: job.task }),
     };
     this.spec = spec;
     this.link = link;
-    this.plugins = surroundings.plugins;
-    this.clock = surroundings.clock;
+    this.plugins = workerContext.plugins;
+    this.clock = workerContext.clock;
     this.hide = hiding(secrets);
-    this.logger = hidingLogger(surroundings.logger.child(fields), this.hide);
-    this.#surroundings = { ...surroundings, logger: this.logger };
+    this.logger = hidingLogger(workerContext.logger.child(fields), this.hide);
+    this.#workerContext = { ...workerContext, logger: this.logger };
     this.stopping = new Promise((resolve) => this.signal.addEventListener('abort', () => resolve()));
     setMaxListeners(0, this.#pluginStop.signal);
   }
@@ -89,9 +89,9 @@ export class JobScope {
     if (this.signal.aborted) return;
     this.#stop.abort();
     this.#resumed.resolve();
-    if (!this.finishesWork) this.#pluginStop.abort();
+    if (!this.flushesOnStop) this.#pluginStop.abort();
     else
-      this.#finishing = this.clock.after(this.spec.worker.settings.stopTimeoutMs * FINISHING_SHARE, () =>
+      this.#finishing = this.clock.after(this.spec.worker.settings.stopTimeoutMs * FLUSH_FRACTION, () =>
         this.interrupt(),
       );
   }
@@ -102,7 +102,7 @@ export class JobScope {
   }
 
   readonly fail = (error: unknown): void => {
-    if (!this.signal.aborted) this.failure = failureOf(error, this.hide);
+    if (!this.signal.aborted) this.failure = captureFailure(error, this.hide);
     else if ((error as Error | null)?.name !== 'AbortError') this.logger.warn({ error }, 'an error while stopping');
     this.stop();
   };
@@ -135,19 +135,19 @@ export class JobScope {
       ...this.pluginContext(plugin, this.spec.properties),
       name: this.spec.job.connector,
       signal: this.#pluginStop.signal,
-      random: this.#surroundings.random,
+      random: this.#workerContext.random,
       metrics: {
         gauge: (name, help, read) => this.addMetric('gauge', name, help, read),
         counter: (name, help, read) => this.addMetric('counter', name, help, read),
       },
       resolveFile: (path) => resolveFile(path, isFileConnector(plugin.className), this.spec.worker.settings),
-      kafka: (properties) => kafkaOf(this.#surroundings, checkedLogin(properties, this.spec.worker)),
+      kafka: (properties) => createKafka(this.#workerContext, checkCredentials(properties, this.spec.worker)),
     };
   }
 
   /** Returns a `Kafka` for one kind of client, configured from the worker's properties and the connector's overrides. Errors: ConfigError. */
   kafkaFor(kind: ClientKind, defaults: Properties): Kafka {
-    return kafkaOf(this.#surroundings, clientProperties(kind, this.spec.config, this.spec.worker, defaults));
+    return createKafka(this.#workerContext, clientProperties(kind, this.spec.config, this.spec.worker, defaults));
   }
 
   /** Returns the `client.id` property for one of the job's clients, such as `connector-producer-orders-0`. */

@@ -10,7 +10,7 @@ import { ConnectError, messageOf } from '../core/connect-error.ts';
 import { commonConfig, MAX_TASKS, type PluginUse } from '../core/connector-config.ts';
 import { ignoredSettings } from '../core/ignored-settings.ts';
 import { isTask } from '../core/job.ts';
-import { type CatalogueEntry, CONNECTOR_TYPES, codeOfPlugin } from '../core/plugin-catalogue.ts';
+import { type CatalogueEntry, CONNECTOR_TYPES, requirePluginCode } from '../core/plugin-catalogue.ts';
 import type { Failure } from '../core/restart-policy.ts';
 import { checkConfig } from '../core/validation.ts';
 import { type Validation, ValidationReport } from '../core/validation-report.ts';
@@ -19,15 +19,15 @@ import type { JobSpec, MetricSample, OffsetChanges, PluginHost, WorkerLink } fro
 import { JobScope } from './job-scope.ts';
 import { runSinkTask } from './sink-task.ts';
 import { runSourceTask } from './source-task.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { WorkerContext } from './worker-context.ts';
 
 type AnyConnector = SourceConnector | SinkConnector;
 
 export class LocalHost implements PluginHost {
   readonly #scope: JobScope;
 
-  constructor(spec: JobSpec, surroundings: Surroundings, link: WorkerLink) {
-    this.#scope = new JobScope(spec, surroundings, link);
+  constructor(spec: JobSpec, workerContext: WorkerContext, link: WorkerLink) {
+    this.#scope = new JobScope(spec, workerContext, link);
   }
 
   async run(): Promise<Failure | undefined> {
@@ -58,15 +58,15 @@ export class LocalHost implements PluginHost {
     const { config, worker } = scope.spec;
     const connector = this.#entry();
     const report = new ValidationReport(stored, config);
-    const tryOut = (plugin: Plugin, use: PluginUse): void => this.#tryOut(plugin, use);
-    checkConfig({ config, connector, worker, plugins: scope.plugins, report, tryOut, clientErrors });
-    const plugin = codeOfPlugin<AnyConnector>(connector);
+    const instantiate = (plugin: Plugin, use: PluginUse): void => this.#instantiate(plugin, use);
+    checkConfig({ config, connector, worker, plugins: scope.plugins, report, instantiate, clientErrors });
+    const plugin = requirePluginCode<AnyConnector>(connector);
     if (isReadable(plugin, config))
       try {
         for (const { setting, message } of (await plugin.validate?.(scope.connectorContext(plugin))) ?? [])
-          report.refuse(setting, message);
+          report.addError(setting, message);
       } catch (error) {
-        report.refuse((error as { option?: string }).option ?? 'connector.class', messageOf(error));
+        report.addError((error as { option?: string }).option ?? 'connector.class', messageOf(error));
       }
     return report.result(stored['connector.class']!, scope.hide);
   }
@@ -74,7 +74,7 @@ export class LocalHost implements PluginHost {
   async checkOffsets(changes: OffsetChanges): Promise<boolean> {
     const scope = this.#scope;
     try {
-      const plugin = codeOfPlugin<AnyConnector>(this.#entry());
+      const plugin = requirePluginCode<AnyConnector>(this.#entry());
       return (await plugin.alterOffsets?.(scope.connectorContext(plugin), changes as never)) ?? false;
     } catch (error) {
       throw new ConnectError(500, scope.hide(messageOf(error)));
@@ -92,12 +92,12 @@ export class LocalHost implements PluginHost {
 
   async #run(): Promise<void> {
     const scope = this.#scope;
-    const plugin = codeOfPlugin<AnyConnector>(this.#entry());
+    const plugin = requirePluginCode<AnyConnector>(this.#entry());
     if (!isTask(scope.spec.job)) await runConnector(scope, plugin);
     else await (plugin.kind === 'source' ? runSourceTask(scope, plugin) : runSinkTask(scope, plugin));
   }
 
-  #tryOut(plugin: Plugin, { properties, type, setting }: PluginUse): void {
+  #instantiate(plugin: Plugin, { properties, type, setting }: PluginUse): void {
     const context = this.#scope.pluginContext(plugin, properties);
     if (plugin.kind === 'transformation' || plugin.kind === 'predicate') plugin.create(context);
     else if (plugin.kind === 'converter' && type === 'header_converter') plugin.createForHeaders!(context);

@@ -6,11 +6,11 @@ import { commonConfig } from '../core/connector-config.ts';
 import type { JobScope } from './job-scope.ts';
 import type { Eventually, Stage } from './record-stages.ts';
 
-export interface ErrorRoute<Item> {
+export interface ErrorReporter<Item> {
   /** Returns the log fields that describe a record if `errors.log.include.messages` is set. */
   describe(item: Item): LogFields;
   /** Identifies a record in a failed task's trace, without quoting any of its content. */
-  placeOf(item: Item): string;
+  identify(item: Item): string;
   /** Writes the record to the dead letter queue. */
   report?(item: Item, stage: Stage, error: unknown): void;
 }
@@ -21,14 +21,14 @@ const WARNING_INTERVAL_MS = 60_000;
 
 export class RecordErrors<Item> {
   readonly #scope: JobScope;
-  readonly #route: ErrorRoute<Item>;
+  readonly #route: ErrorReporter<Item>;
   readonly #settings: SettingsOf<typeof commonConfig>;
   #errors = 0;
   #skipped = 0;
   #retries = 0;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(scope: JobScope, route: ErrorRoute<Item>) {
+  constructor(scope: JobScope, route: ErrorReporter<Item>) {
     this.#scope = scope;
     this.#route = route;
     this.#settings = readSettings(commonConfig, scope.spec.config);
@@ -64,7 +64,7 @@ export class RecordErrors<Item> {
           error = next;
         }
       }
-      this.giveUp(item, stages.current, error);
+      this.handleFailure(item, stages.current, error);
       return null;
     };
     return (item) => {
@@ -83,7 +83,7 @@ export class RecordErrors<Item> {
   }
 
   /** Logs and reports a failed record, and returns normally if `errors.tolerance` allows skipping it. Errors: KafkaError TOLERANCE, with `error` as its cause. */
-  giveUp(item: Item, stage: Stage, error: unknown): void {
+  handleFailure(item: Item, stage: Stage, error: unknown): void {
     // Never tolerate these errors. They would affect every record, as when a schema registry rejects the converter's credentials.
     if (error instanceof PermanentError || (error as Error | undefined)?.name === 'PatternLimitError') throw error;
     const { logger, clock } = this.#scope;
@@ -96,7 +96,7 @@ export class RecordErrors<Item> {
     }
     this.#route.report?.(item, stage, error);
     if (!this.isTolerant) {
-      const message = `Tolerance exceeded in error handler, at the stage ${stage.name} of ${stage.className}, for ${this.#route.placeOf(item)}`;
+      const message = `Tolerance exceeded in error handler, at the stage ${stage.name} of ${stage.className}, for ${this.#route.identify(item)}`;
       throw new KafkaError('TOLERANCE', message, { cause: error });
     }
     this.#skipped++;

@@ -21,10 +21,10 @@ import {
   conditionConfig,
   converterUse,
   type PluginUse,
-  predicateOf,
+  requirePredicateAlias,
   stageUse,
 } from '../core/connector-config.ts';
-import { codeOfPlugin } from '../core/plugin-catalogue.ts';
+import { requirePluginCode } from '../core/plugin-catalogue.ts';
 import type { JobScope } from './job-scope.ts';
 
 /** A processing stage of a record, as named in the DLQ header `__connect.errors.stage`. */
@@ -67,7 +67,7 @@ export class RecordStages {
     this.#value = { name: 'VALUE_CONVERTER', ...converterFor('value') };
     const { plugin, context, className } = load<ConverterPlugin>(scope, converterUse('header', config, worker));
     this.#header = { name: 'HEADER_CONVERTER', className, converter: plugin.createForHeaders!(context) };
-    this.#transforms = aliasesIn('transforms', config).map((alias) => transformOf(scope, alias));
+    this.#transforms = aliasesIn('transforms', config).map((alias) => createTransform(scope, alias));
     this.current = this.#key;
   }
 
@@ -168,16 +168,16 @@ export class RecordStages {
 }
 
 function load<Kind extends Plugin>(scope: JobScope, { setting, className, type, properties }: PluginUse) {
-  const plugin = codeOfPlugin<Kind>(scope.plugins.require(setting, className, [type]));
+  const plugin = requirePluginCode<Kind>(scope.plugins.require(setting, className, [type]));
   return { plugin, className: plugin.className, context: scope.pluginContext(plugin, properties) };
 }
 
-function transformOf(scope: JobScope, alias: string): Stage & { readonly apply: Transform } {
+function createTransform(scope: JobScope, alias: string): Stage & { readonly apply: Transform } {
   const { config } = scope.spec;
   const use = stageUse('transforms', alias, config);
   const { plugin, context, className } = load<TransformPlugin>(scope, use);
   const transform = plugin.create(context);
-  const condition = predicateOf(alias, config);
+  const condition = requirePredicateAlias(alias, config);
   if (condition === undefined) return { name: 'TRANSFORMATION', className, apply: transform };
   const predicate = load<PredicatePlugin>(scope, stageUse('predicates', condition, config));
   const test = predicate.plugin.create(predicate.context);

@@ -12,10 +12,10 @@ import {
 } from '@skarab/connector';
 import { isRetriable, messageOf } from '../core/connect-error.ts';
 import { sinkConfig } from '../core/connector-config.ts';
-import { failureOf } from '../core/restart-policy.ts';
+import { captureFailure } from '../core/restart-policy.ts';
 import { SinkProgress } from '../core/sink-progress.ts';
 import { CommitTimer } from './commit-timer.ts';
-import { DeadLetters } from './dead-letters.ts';
+import { DeadLetterQueue } from './dead-letter-queue.ts';
 import type { JobScope } from './job-scope.ts';
 import { RecordErrors } from './record-errors.ts';
 import { type Eventually, RecordStages, type Stage } from './record-stages.ts';
@@ -27,7 +27,7 @@ const BACKOFF = { initialMs: 100, maxMs: 5000 };
 const CONSUMER_DEFAULTS = { 'auto.offset.reset': 'earliest', 'group.protocol': 'classic' };
 
 /** A record's `origin` that also keeps the consumed record, so that its original bytes can go to the DLQ. */
-class Origin implements PartitionOffset {
+class RetainedOrigin implements PartitionOffset {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
@@ -53,27 +53,34 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   const context = scope.connectorContext(plugin);
   const defaults = { ...CONSUMER_DEFAULTS, ...scope.clientId('consumer'), 'group.id': `connect-${job.connector}` };
   const kafka = scope.kafkaFor('consumer', defaults);
-  const deadLetters = await DeadLetters.open(scope, settings);
+  const deadLetterQueue = await DeadLetterQueue.open(scope, settings);
   const errors = new RecordErrors<PartitionOffset>(scope, {
     describe: ({ topic, partition, offset }) => ({ topic, partition, offset }),
-    placeOf: ({ topic, partition, offset }) => `offset ${offset} of ${topic}-${partition}`,
+    identify: ({ topic, partition, offset }) => `offset ${offset} of ${topic}-${partition}`,
     report: (item, stage, error) =>
-      deadLetters?.write('keyBytes' in item ? (item as ConsumerRecord) : Origin.consumedOf(item), stage, error),
+      deadLetterQueue?.write(
+        'keyBytes' in item ? (item as ConsumerRecord) : RetainedOrigin.consumedOf(item),
+        stage,
+        error,
+      ),
   });
   const decode = errors.guard(stages, (item) => {
     const consumed = item as ConsumerRecord;
     const { topic, partition, offset } = consumed;
-    return stages.decode(consumed, deadLetters === undefined ? { topic, partition, offset } : new Origin(consumed));
+    return stages.decode(
+      consumed,
+      deadLetterQueue === undefined ? { topic, partition, offset } : new RetainedOrigin(consumed),
+    );
   });
   const timer = new CommitTimer(scope);
   const put: Stage = { name: 'TASK_PUT', className: plugin.taskClass ?? plugin.className };
-  const reject = ({ origin }: SinkRecord, error: unknown): void => errors.giveUp(origin, put, error);
+  const reject = ({ origin }: SinkRecord, error: unknown): void => errors.handleFailure(origin, put, error);
   scope.signal.throwIfAborted();
   const task = await plugin.start({ ...context, taskId: job.task, reject, requestCommit: timer.request });
   scope.defer(() => task.close?.());
-  scope.finishesWork = true;
-  const topics = settings.topics.length > 0 ? settings.topics : subscriptionOf(settings['topics.regex']);
-  const pump = new SinkPump({ scope, task, decode, deadLetters }, (events) =>
+  scope.flushesOnStop = true;
+  const topics = settings.topics.length > 0 ? settings.topics : topicMatcher(settings['topics.regex']);
+  const pump = new SinkPump({ scope, task, decode, deadLetterQueue }, (events) =>
     kafka.consumer({ ...events, topics, autoCommit: false, signal: scope.signal }),
   );
   scope.link.onStarted();
@@ -81,16 +88,16 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   await pump.finish();
 }
 
-function subscriptionOf(text: string): (topic: string) => boolean {
+function topicMatcher(text: string): (topic: string) => boolean {
   const pattern = new JavaPattern(text);
   return (topic) => pattern.test(topic);
 }
 
-interface SinkParts {
+interface SinkDependencies {
   readonly scope: JobScope;
   readonly task: SinkTask;
   readonly decode: (consumed: ConsumerRecord) => Eventually<SinkRecord | null>;
-  readonly deadLetters: DeadLetters | undefined;
+  readonly deadLetterQueue: DeadLetterQueue | undefined;
 }
 
 type Listeners = Record<
@@ -99,20 +106,20 @@ type Listeners = Record<
 >;
 
 class SinkPump {
-  readonly #parts: SinkParts;
+  readonly #dependencies: SinkDependencies;
   readonly #consumer: Consumer;
   readonly #progress = new SinkProgress();
   /** Serializes the calls to the task, which handles only one at a time. */
   readonly #calls = new ConcurrencyLimit(1);
   /** Set once the task has thrown. It then gets no more calls, so none of its offsets are committed. */
-  #isBroken = false;
+  #hasFailed = false;
   #rewinds = 0;
   #read = 0;
   #sent = 0;
 
-  constructor(parts: SinkParts, createConsumer: (listeners: Listeners) => Consumer) {
-    const { scope } = parts;
-    this.#parts = parts;
+  constructor(dependencies: SinkDependencies, createConsumer: (listeners: Listeners) => Consumer) {
+    const { scope } = dependencies;
+    this.#dependencies = dependencies;
     this.#consumer = scope.own(
       createConsumer({
         onAssigned: (partitions) => this.#call(() => this.#assign(partitions)),
@@ -142,7 +149,7 @@ class SinkPump {
    * Walk: connect-sink 1 — takes the next batch of one partition from the consumer, once the task has taken the last one.
    */
   async run(): Promise<void> {
-    const { scope, decode, deadLetters } = this.#parts;
+    const { scope, decode, deadLetterQueue } = this.#dependencies;
     const topics = new UsedTopics(scope);
     const slice = new TimeSlice(scope.clock);
     for await (const batch of this.#consumer.batches()) {
@@ -153,14 +160,14 @@ class SinkPump {
         let record = decode(consumed);
         if (record instanceof Promise) {
           record = await record;
-          await deadLetters?.drained();
+          await deadLetterQueue?.drained();
           batch.keepAlive();
         }
         if (record !== null) records.push(record);
         if ((++this.#read & 63) === 0 && slice.isOver) await slice.renew();
       }
       await this.#deliver(batch, records);
-      await deadLetters?.drained();
+      await deadLetterQueue?.drained();
     }
   }
 
@@ -172,9 +179,9 @@ class SinkPump {
   }
 
   async finish(): Promise<void> {
-    const { scope, deadLetters } = this.#parts;
+    const { scope, deadLetterQueue } = this.#dependencies;
     await this.#call(() => this.#revoke(this.#progress.assigned(), true));
-    if (scope.failure !== undefined) await deadLetters?.flush().catch(() => {});
+    if (scope.failure !== undefined) await deadLetterQueue?.flush().catch(() => {});
     await this.#consumer.close({ timeoutMs: scope.spec.worker.settings.stopTimeoutMs / 4 });
   }
 
@@ -184,9 +191,9 @@ class SinkPump {
    * Walk: connect-sink 3 — passes the records to the task's `put`, and again after a backoff while the target system is unavailable.
    */
   async #deliver(batch: ConsumerBatch, records: readonly SinkRecord[]): Promise<void> {
-    const { scope, task } = this.#parts;
+    const { scope, task } = this.#dependencies;
     for (let failures = 0; ; failures++) {
-      let obstacle: unknown;
+      let retriableError: unknown;
       await this.#call(async () => {
         // Skip a batch that a seek, pause or rebalance has invalidated. The consumer returns its records again.
         if (!batch.isCurrent) return;
@@ -194,15 +201,15 @@ class SinkPump {
           if (records.length > 0) await task.put(records);
         } catch (error) {
           if (!isRetriable(error)) throw error;
-          obstacle = error;
+          retriableError = error;
           return;
         }
         this.#sent += records.length;
         this.#progress.onPut(batch, batch.firstOffset, batch.lastOffset);
       });
-      if (obstacle === undefined) return failures === 0 ? undefined : scope.link.onStalled(undefined);
-      scope.logger.warn({ error: messageOf(obstacle) }, 'the target does not take the records, retrying');
-      scope.link.onStalled(failureOf(obstacle, scope.hide).trace);
+      if (retriableError === undefined) return failures === 0 ? undefined : scope.link.onStalled(undefined);
+      scope.logger.warn({ error: messageOf(retriableError) }, 'the target does not take the records, retrying');
+      scope.link.onStalled(captureFailure(retriableError, scope.hide).trace);
       await sleep(scope.clock, backoffMs(BACKOFF, failures), scope.signal);
       batch.keepAlive();
     }
@@ -210,21 +217,21 @@ class SinkPump {
 
   /** Runs a call to the task after all earlier ones. Never rejects: an error fails the job instead. */
   #call(work: () => Promise<void>): Promise<void> {
-    const { scope } = this.#parts;
+    const { scope } = this.#dependencies;
     return this.#calls.run(async () => {
       try {
-        if (!this.#isBroken && !scope.isInterrupted) await work();
+        if (!this.#hasFailed && !scope.isInterrupted) await work();
       } catch (error) {
-        this.#isBroken = true;
+        this.#hasFailed = true;
         scope.fail(error);
       }
     });
   }
 
   async #assign(partitions: readonly TopicPartition[]): Promise<void> {
-    if (partitions.length === 0 || this.#parts.scope.signal.aborted) return;
+    if (partitions.length === 0 || this.#dependencies.scope.signal.aborted) return;
     this.#progress.assign(partitions);
-    await this.#seek((await this.#parts.task.onAssigned?.(partitions)) ?? []);
+    await this.#seek((await this.#dependencies.task.onAssigned?.(partitions)) ?? []);
   }
 
   async #revoke(given: readonly TopicPartition[], mayCommit: boolean): Promise<void> {
@@ -232,12 +239,12 @@ class SinkPump {
     if (partitions.length === 0) return;
     if (mayCommit) await this.#flush(this.#progress.positions(partitions), true);
     this.#progress.revoke(partitions);
-    await this.#parts.task.onRevoked?.(partitions);
+    await this.#dependencies.task.onRevoked?.(partitions);
   }
 
   /** Seeks to the given offsets, skipping partitions that are no longer assigned. */
-  async #seek(places: readonly PartitionOffset[]): Promise<void> {
-    for (const { topic, partition, offset } of places) {
+  async #seek(offsets: readonly PartitionOffset[]): Promise<void> {
+    for (const { topic, partition, offset } of offsets) {
       if (!this.#consumer.assignment.some((one) => one.topic === topic && one.partition === partition)) continue;
       this.#progress.onSeek({ topic, partition, offset });
       await this.#consumer.seek(offset, [{ topic, partition }]);
@@ -250,7 +257,7 @@ class SinkPump {
    * Walk: connect-sink 4 — has the task flush, waits for the DLQ, and commits the offsets that the task reports as durable.
    */
   async #flush(positions: readonly PartitionOffset[], isLast: boolean): Promise<boolean> {
-    const { scope, task, deadLetters } = this.#parts;
+    const { scope, task, deadLetterQueue } = this.#dependencies;
     if (positions.length === 0) return true;
     let durable: readonly PartitionOffset[];
     try {
@@ -265,7 +272,7 @@ class SinkPump {
     }
     const offsets = this.#progress.committable(durable);
     if (offsets.length === 0 || scope.isInterrupted) return true;
-    await deadLetters?.flush();
+    await deadLetterQueue?.flush();
     try {
       await this.#consumer.commit(offsets, { timeoutMs: scope.spec.worker.settings.commitTimeoutMs });
       this.#progress.onCommitted(offsets);
@@ -276,13 +283,13 @@ class SinkPump {
   }
 
   async #rewind(): Promise<void> {
-    const { scope } = this.#parts;
+    const { scope } = this.#dependencies;
     const [partitions, safe] = [this.#progress.assigned(), this.#progress.safeOffsets()];
     await this.#revoke(partitions, false);
     await sleep(scope.clock, backoffMs(BACKOFF, this.#rewinds++), scope.signal);
     if (scope.signal.aborted) return;
     this.#progress.assign(partitions);
     await this.#seek(safe);
-    await this.#seek((await this.#parts.task.onAssigned?.(partitions)) ?? []);
+    await this.#seek((await this.#dependencies.task.onAssigned?.(partitions)) ?? []);
   }
 }

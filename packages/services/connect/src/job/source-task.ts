@@ -9,7 +9,7 @@ import {
   type SourceTask,
 } from '@skarab/connector';
 import { MAX_INT } from '../core/client-properties.ts';
-import { namingReplicas } from '../core/connect-error.ts';
+import { explainReplicationFactorError } from '../core/connect-error.ts';
 import { sourceConfig } from '../core/connector-config.ts';
 import { transactionalIdOf } from '../core/job.ts';
 import { lookUp } from '../core/stored-offsets.ts';
@@ -23,7 +23,7 @@ import { TransactionalWriter } from './transactional-writer.ts';
 import { UsedTopics } from './used-topics.ts';
 
 /** Producer settings that wait indefinitely while Kafka is unavailable. Giving up would only restart the task and duplicate records. */
-const PATIENT = { 'max.block.ms': String(MAX_INT), 'delivery.timeout.ms': String(MAX_INT) };
+const WAIT_INDEFINITELY = { 'max.block.ms': String(MAX_INT), 'delivery.timeout.ms': String(MAX_INT) };
 const TRANSACTION_TIMEOUT_MS = 60_000;
 /** The default of the brokers' `transaction.max.timeout.ms`. */
 const MAX_TRANSACTION_TIMEOUT_MS = 900_000;
@@ -35,13 +35,13 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
   const stages = new RecordStages(scope);
   const errors = new RecordErrors<SourceRecord>(scope, {
     describe: ({ topic, key, value }) => ({ topic, key, value }),
-    placeOf: ({ topic }) => `a record for ${topic}`,
+    identify: ({ topic }) => `a record for ${topic}`,
   });
   const context = scope.connectorContext(plugin);
   const transactions = await openTransactions(scope);
   const producer =
     transactions?.producer ??
-    scope.own(scope.kafkaFor('producer', { ...PATIENT, ...scope.clientId('producer') }).producer());
+    scope.own(scope.kafkaFor('producer', { ...WAIT_INDEFINITELY, ...scope.clientId('producer') }).producer());
   const timer = new CommitTimer(scope);
   scope.signal.throwIfAborted();
   const task = await plugin.start({
@@ -53,9 +53,11 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
     requestCommit: timer.request,
   });
   scope.defer(() => task.close?.());
-  const parts = { scope, task, producer, errors };
+  const dependencies = { scope, task, producer, errors };
   const writer =
-    transactions === undefined ? new AtLeastOnceWriter(parts) : new TransactionalWriter({ ...parts, ...transactions });
+    transactions === undefined
+      ? new AtLeastOnceWriter(dependencies)
+      : new TransactionalWriter({ ...dependencies, ...transactions });
   const encode = errors.guard(stages, (record) => stages.encode(record));
   const pump = new SourcePump(scope, writer, encode);
   scope.link.onStarted();
@@ -78,11 +80,11 @@ async function openTransactions(scope: JobScope) {
     MAX_TRANSACTION_TIMEOUT_MS,
   );
   const kafka = scope.kafkaFor('producer', {
-    ...PATIENT,
+    ...WAIT_INDEFINITELY,
     ...scope.clientId('producer'),
     'transaction.timeout.ms': String(timeoutMs),
   });
-  await scope.link.fenceFormerTasks();
+  await scope.link.fenceZombieTasks();
   const producer = scope.own(
     kafka.producer({ transactionalId: transactionalIdOf(cluster.groupId, job), idempotence: true }),
   );
@@ -156,7 +158,7 @@ class SourcePump {
         this.#polled += count;
         let encoded = this.#encode(item);
         if (encoded instanceof Promise) encoded = await this.#unlessStopped(encoded);
-        if (encoded === null) writer.pass(item, item);
+        if (encoded === null) writer.skip(item, item);
         else {
           if (encoded.topic !== this.#topics.last && !this.#use(encoded.topic))
             await this.#unlessStopped(this.#create(encoded.topic));
@@ -164,7 +166,7 @@ class SourcePump {
           if (!writer.write(item, encoded)) await this.#unlessStopped(writer.drained());
         }
       } else if ('transaction' in item) await writer.endTransaction(item.transaction === 'commit');
-      else writer.pass(item);
+      else writer.skip(item);
       if ((i & CLOCK_MASK) === CLOCK_MASK && this.#slice.isOver) await this.#unlessStopped(this.#slice.renew());
     }
   }
@@ -187,7 +189,7 @@ class SourcePump {
     this.#admin ??= scope.own(scope.kafkaFor('admin', scope.clientId('adminclient')).admin());
     await this.#admin
       .ensureTopic(this.#newTopic!(topic), { signal: scope.signal })
-      .catch(namingReplicas('topic.creation.GROUP.replication.factor'));
+      .catch(explainReplicationFactorError('topic.creation.GROUP.replication.factor'));
     this.#created.add(topic);
   }
 }

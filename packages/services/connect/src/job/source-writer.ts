@@ -4,7 +4,7 @@ import type { Producer } from '@skarab/client';
 import { writeBatch } from '@skarab/client/batches';
 import type { PartitionOffset, SourceBatch, SourcePosition, SourceRecord, SourceTask } from '@skarab/connector';
 import { codeOf, isRetriable } from '../core/connect-error.ts';
-import { SourceProgress, type Ticket } from '../core/source-progress.ts';
+import { SourceProgress, type SubmittedRecord } from '../core/source-progress.ts';
 import { offsetRecord } from '../core/stored-offsets.ts';
 import type { JobScope } from './job-scope.ts';
 import type { RecordErrors } from './record-errors.ts';
@@ -17,7 +17,7 @@ export interface SourceWriter {
   /** Produces a record. Returns false if the caller must await `drained` before the next one. */
   write(record: SourceRecord, encoded: EncodedRecord): boolean;
   /** Advances the source offset without producing: for an offset-only item, or for a record that was filtered out or skipped. */
-  pass(position: Partial<SourcePosition>, dropped?: SourceRecord): void;
+  skip(position: Partial<SourcePosition>, dropped?: SourceRecord): void;
   drained(): Promise<void>;
   /** Commits or aborts at a connector-defined transaction boundary. */
   endTransaction(isCommit: boolean): Promise<void>;
@@ -27,7 +27,7 @@ export interface SourceWriter {
   finish(): Promise<void>;
 }
 
-export interface WriterParts {
+export interface WriterDependencies {
   readonly scope: JobScope;
   readonly task: SourceTask;
   readonly producer: Producer;
@@ -38,14 +38,14 @@ export interface WriterParts {
 export class Delivery {
   index = 0;
   readonly record: SourceRecord;
-  readonly ticket: Ticket | undefined;
+  readonly submitted: SubmittedRecord | undefined;
   readonly #onOutcome: OnOutcome;
   #topic = '';
   #partition = -1;
 
-  constructor(record: SourceRecord, ticket: Ticket | undefined, onOutcome: OnOutcome) {
+  constructor(record: SourceRecord, submitted: SubmittedRecord | undefined, onOutcome: OnOutcome) {
     this.record = record;
-    this.ticket = ticket;
+    this.submitted = submitted;
     this.#onOutcome = onOutcome;
   }
 
@@ -72,27 +72,27 @@ export function produce(producer: Producer, encoded: EncodedRecord, delivery: De
   return writeBatch(producer, { topic: record.topic, partition: record.partition, bytes: record.value }, delivery);
 }
 
-type OnOutcome = (delivery: Delivery, place: PartitionOffset | undefined, error: unknown) => void;
+type OnOutcome = (delivery: Delivery, metadata: PartitionOffset | undefined, error: unknown) => void;
 
 /** The limit on unacknowledged records. The producer limits only bytes, so tiny records could otherwise keep too many objects alive. */
 const MAX_IN_FLIGHT = 16_384;
 const PRODUCE: Stage = { name: 'KAFKA_PRODUCE', className: 'org.apache.kafka.clients.producer.KafkaProducer' };
 /** The produce errors caused by the record itself. Only these can be tolerated, because any other would skip every record. */
-const OF_RECORD =
+const RECORD_ERRORS =
   /^(MESSAGE_TOO_LARGE|RECORD_LIST_TOO_LARGE|INVALID_(RECORD|TIMESTAMP|TOPIC_EXCEPTION)|CORRUPT_MESSAGE)$/;
 
 export class AtLeastOnceWriter implements SourceWriter {
-  readonly #parts: WriterParts;
+  readonly #dependencies: WriterDependencies;
   readonly #progress = new SourceProgress();
-  readonly #onOutcome: OnOutcome = (delivery, place, error) => this.#settle(delivery, place, error);
+  readonly #onOutcome: OnOutcome = (delivery, metadata, error) => this.#settle(delivery, metadata, error);
   #inFlight = 0;
   #onRoom: (() => void) | undefined;
   #flushing: Promise<boolean> | undefined;
   #isFinished = false;
 
-  constructor(parts: WriterParts) {
-    this.#parts = parts;
-    parts.scope.addMetric(
+  constructor(dependencies: WriterDependencies) {
+    this.#dependencies = dependencies;
+    dependencies.scope.addMetric(
       'gauge',
       'kafka_connect_source_task_source_record_active_count',
       'Records in flight',
@@ -110,24 +110,24 @@ export class AtLeastOnceWriter implements SourceWriter {
    * Walk: connect-source 3 — queues the record in its source partition, and passes it to the producer.
    */
   write(record: SourceRecord, encoded: EncodedRecord): boolean {
-    const delivery = new Delivery(record, this.#ticketOf(record), this.#onOutcome);
+    const delivery = new Delivery(record, this.#submit(record), this.#onOutcome);
     this.#inFlight++;
     try {
-      return produce(this.#parts.producer, encoded, delivery) && this.#inFlight < MAX_IN_FLIGHT;
+      return produce(this.#dependencies.producer, encoded, delivery) && this.#inFlight < MAX_IN_FLIGHT;
     } catch (error) {
       this.#settle(delivery, undefined, error);
       return false;
     }
   }
 
-  pass(position: Partial<SourcePosition>, dropped?: SourceRecord): void {
-    const ticket = this.#ticketOf(position);
-    if (ticket !== undefined) this.#progress.done(ticket);
-    if (dropped !== undefined) this.#parts.task.onWritten?.(dropped, undefined);
+  skip(position: Partial<SourcePosition>, dropped?: SourceRecord): void {
+    const submitted = this.#submit(position);
+    if (submitted !== undefined) this.#progress.done(submitted);
+    if (dropped !== undefined) this.#dependencies.task.onWritten?.(dropped, undefined);
   }
 
   async drained(): Promise<void> {
-    await this.#parts.producer.drained();
+    await this.#dependencies.producer.drained();
     if (this.#inFlight < MAX_IN_FLIGHT) return;
     await new Promise<void>((resolve) => {
       this.#onRoom = resolve;
@@ -137,11 +137,11 @@ export class AtLeastOnceWriter implements SourceWriter {
   async endTransaction(): Promise<void> {}
 
   commit(): Promise<void> {
-    return this.#commit(this.#parts.scope.spec.worker.settings.commitTimeoutMs);
+    return this.#commit(this.#dependencies.scope.spec.worker.settings.commitTimeoutMs);
   }
 
   async finish(): Promise<void> {
-    const { commitTimeoutMs, stopTimeoutMs } = this.#parts.scope.spec.worker.settings;
+    const { commitTimeoutMs, stopTimeoutMs } = this.#dependencies.scope.spec.worker.settings;
     this.#flushing = undefined;
     try {
       await this.#commit(Math.min(commitTimeoutMs, stopTimeoutMs / 2));
@@ -151,7 +151,7 @@ export class AtLeastOnceWriter implements SourceWriter {
     }
   }
 
-  #ticketOf({ sourcePartition, sourceOffset }: Partial<SourcePosition>): Ticket | undefined {
+  #submit({ sourcePartition, sourceOffset }: Partial<SourcePosition>): SubmittedRecord | undefined {
     return sourcePartition === undefined ? undefined : this.#progress.add(sourcePartition, sourceOffset);
   }
 
@@ -160,17 +160,17 @@ export class AtLeastOnceWriter implements SourceWriter {
    *
    * Walk: connect-source 4 — when Kafka has acknowledged the record, moves the offset of its source partition up to the first record still in flight.
    */
-  #settle({ record, ticket }: Delivery, place: PartitionOffset | undefined, error: unknown): void {
-    const { scope, task, errors } = this.#parts;
+  #settle({ record, submitted }: Delivery, metadata: PartitionOffset | undefined, error: unknown): void {
+    const { scope, task, errors } = this.#dependencies;
     if (this.#isFinished) return;
     if (--this.#inFlight === MAX_IN_FLIGHT / 2) this.#onRoom?.();
     try {
-      if (place === undefined) {
-        if (!OF_RECORD.test(codeOf(error) ?? '')) throw error;
-        errors.giveUp(record, PRODUCE, error);
+      if (metadata === undefined) {
+        if (!RECORD_ERRORS.test(codeOf(error) ?? '')) throw error;
+        errors.handleFailure(record, PRODUCE, error);
       }
-      if (ticket !== undefined) this.#progress.done(ticket);
-      task.onWritten?.(record, place);
+      if (submitted !== undefined) this.#progress.done(submitted);
+      task.onWritten?.(record, metadata);
     } catch (failure) {
       scope.fail(failure);
     }
@@ -182,7 +182,7 @@ export class AtLeastOnceWriter implements SourceWriter {
    * Walk: connect-source 5 — stores the offsets that have moved, and only then notifies the task, which may confirm them to its source.
    */
   async #commit(timeoutMs: number): Promise<void> {
-    const { scope, task } = this.#parts;
+    const { scope, task } = this.#dependencies;
     if (this.#inFlight > 0 && !(await withDeadline(scope.clock, timeoutMs, this.#flush(), () => false)))
       scope.logger.warn(
         { records: this.#inFlight },
@@ -206,7 +206,7 @@ export class AtLeastOnceWriter implements SourceWriter {
       this.#flushing = undefined;
       return true;
     };
-    this.#flushing ??= this.#parts.producer.flush().then(end, end);
+    this.#flushing ??= this.#dependencies.producer.flush().then(end, end);
     return this.#flushing;
   }
 }

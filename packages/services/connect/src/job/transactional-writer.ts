@@ -18,9 +18,9 @@ import { type PartitionOffset, PermanentError, type SourcePosition, type SourceR
 import { SourceProgress } from '../core/source-progress.ts';
 import { offsetRecord } from '../core/stored-offsets.ts';
 import type { EncodedRecord } from './record-stages.ts';
-import { Delivery, isBatch, produce, type SourceWriter, type WriterParts } from './source-writer.ts';
+import { Delivery, isBatch, produce, type SourceWriter, type WriterDependencies } from './source-writer.ts';
 
-export interface TransactionParts extends WriterParts {
+export interface TransactionDependencies extends WriterDependencies {
   /** The setting `transaction.boundary`: `poll`, `interval` or `connector`. */
   readonly boundary: string;
   readonly offsetTopic: string;
@@ -29,84 +29,85 @@ export interface TransactionParts extends WriterParts {
 }
 
 export class TransactionalWriter implements SourceWriter {
-  readonly #parts: TransactionParts;
+  readonly #dependencies: TransactionDependencies;
   /** Keeps an interval commit from running in the middle of a batch, whose offset may be only in its last item. */
   readonly #exclusive = new ConcurrencyLimit(1);
-  #transaction: TransactionParts['transaction'];
+  #transaction: TransactionDependencies['transaction'];
   #progress = new SourceProgress();
   /** The records of the open transaction with their Kafka offsets. They are reported to `onWritten` after the transaction ends. */
   #outcomes: [SourceRecord, PartitionOffset | undefined][] = [];
   #isEmpty = true;
   /** Set while a batch or commit is in progress. If that fails, it stays set, so the partial transaction can never be committed. */
-  #isTorn = false;
+  #isIncomplete = false;
 
-  constructor(parts: TransactionParts) {
-    this.#parts = parts;
-    this.#transaction = parts.transaction;
+  constructor(dependencies: TransactionDependencies) {
+    this.#dependencies = dependencies;
+    this.#transaction = dependencies.transaction;
   }
 
   withBatch(send: () => Promise<void>): Promise<void> {
-    return this.#whole(async () => {
+    return this.#runAtomically(async () => {
       await send();
-      if (this.#parts.boundary === 'poll') await this.#end(true);
+      if (this.#dependencies.boundary === 'poll') await this.#end(true);
     });
   }
 
   write(record: SourceRecord, encoded: EncodedRecord): boolean {
-    const { producer, task, offsetTopic } = this.#parts;
+    const { producer, task, offsetTopic } = this.#dependencies;
     if (encoded.topic === offsetTopic)
       throw new PermanentError(
         'Source tasks may not produce to their own offsets topics when exactly-once support is enabled',
       );
-    this.pass(record);
+    this.skip(record);
     if (task.onWritten === undefined && !isBatch(record)) return producer.write(encoded);
     return produce(producer, encoded, new Delivery(record, undefined, this.#onOutcome));
   }
 
-  pass({ sourcePartition, sourceOffset }: Partial<SourcePosition>, dropped?: SourceRecord): void {
+  skip({ sourcePartition, sourceOffset }: Partial<SourcePosition>, dropped?: SourceRecord): void {
     this.#isEmpty = false;
     if (sourcePartition !== undefined) this.#progress.done(this.#progress.add(sourcePartition, sourceOffset));
-    if (dropped !== undefined && this.#parts.task.onWritten !== undefined) this.#outcomes.push([dropped, undefined]);
+    if (dropped !== undefined && this.#dependencies.task.onWritten !== undefined)
+      this.#outcomes.push([dropped, undefined]);
   }
 
   drained(): Promise<void> {
-    return this.#parts.producer.drained();
+    return this.#dependencies.producer.drained();
   }
 
   async endTransaction(isCommit: boolean): Promise<void> {
-    if (this.#parts.boundary === 'connector') await this.#end(isCommit);
+    if (this.#dependencies.boundary === 'connector') await this.#end(isCommit);
   }
 
   async commit(): Promise<void> {
-    if (this.#parts.boundary === 'interval') await this.#whole(() => this.#end(true));
+    if (this.#dependencies.boundary === 'interval') await this.#runAtomically(() => this.#end(true));
   }
 
   /** Commits a pending interval, and closes the producer. Closing aborts anything uncommitted, so consumers need not wait for the transaction timeout. */
   async finish(): Promise<void> {
-    const { producer, scope, boundary } = this.#parts;
+    const { producer, scope, boundary } = this.#dependencies;
     try {
-      await this.#whole(async () => (boundary === 'interval' ? this.#end(true) : undefined));
+      await this.#runAtomically(async () => (boundary === 'interval' ? this.#end(true) : undefined));
     } finally {
-      this.#isTorn = true;
+      this.#isIncomplete = true;
       await producer.close({ timeoutMs: scope.spec.worker.settings.stopTimeoutMs / 2 });
     }
   }
 
-  readonly #onOutcome = ({ record }: Delivery, place: PartitionOffset | undefined): void =>
-    void this.#outcomes.push([record, place]);
+  readonly #onOutcome = ({ record }: Delivery, metadata: PartitionOffset | undefined): void =>
+    void this.#outcomes.push([record, metadata]);
 
-  #whole(work: () => Promise<void>): Promise<void> {
+  #runAtomically(work: () => Promise<void>): Promise<void> {
     return this.#exclusive.run(async () => {
-      if (this.#isTorn) return;
-      this.#isTorn = true;
+      if (this.#isIncomplete) return;
+      this.#isIncomplete = true;
       await work();
-      this.#isTorn = false;
+      this.#isIncomplete = false;
     });
   }
 
   async #end(isCommit: boolean): Promise<void> {
     if (this.#isEmpty) return;
-    const { scope, task, producer, offsetTopic: topic } = this.#parts;
+    const { scope, task, producer, offsetTopic: topic } = this.#dependencies;
     const positions = isCommit ? this.#progress.ready() : [];
     const records = positions.map((position) => offsetRecord(scope.spec.job.connector, position));
     for (const [key, value] of records) if (!producer.write({ topic, key, value })) await producer.drained();
@@ -114,7 +115,7 @@ export class TransactionalWriter implements SourceWriter {
     const outcomes = this.#outcomes;
     [this.#progress, this.#outcomes, this.#isEmpty] = [new SourceProgress(), [], true];
     this.#transaction = await producer.beginTransaction();
-    for (const [record, place] of outcomes) task.onWritten?.(record, isCommit ? place : undefined);
+    for (const [record, metadata] of outcomes) task.onWritten?.(record, isCommit ? metadata : undefined);
     if (positions.length === 0) return;
     scope.link.copyOffsets(records);
     await task.onCommitted?.(positions);

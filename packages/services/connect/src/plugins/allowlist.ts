@@ -48,7 +48,7 @@ const awsUrlOf = (bucket: string, region = ''): string =>
 function resourcesOf(name: string, text: string): [Allowlist, string][] {
   const value = text.trim();
   if (value === '') return [];
-  if (name.endsWith('jaas.config')) return loginOptionsOf(value).flatMap((option) => resourcesOf(...option));
+  if (name.endsWith('jaas.config')) return jaasOptions(value).flatMap((option) => resourcesOf(...option));
   // Some readers trim a path and others do not, so both spellings must be allowed.
   if (FILE.test(name)) return isPath(name, value) ? [...new Set([value, text])].map(asFile) : [];
   if (OAUTH_URL.test(name)) return [['allowedOauthUrls', value]];
@@ -74,7 +74,7 @@ const isPath = (name: string, value: string): boolean =>
   !name.endsWith('.topic.location') && !/^(true|false)$/i.test(value);
 
 /** Returns the options of a JAAS configuration. An unparsable one has none, which is safe because the client rejects it before reading any file. */
-function loginOptionsOf(text: string): [string, string][] {
+function jaasOptions(text: string): [string, string][] {
   try {
     return [...parseJaasConfig(text).options];
   } catch {
@@ -90,7 +90,7 @@ function isAllowed({ list, value }: Resource, settings: TaskSettings): boolean {
 }
 
 /** Builds the error for a file or address that is not allowed. It omits the value, which a placeholder may have filled with a secret. */
-function refusalOf({ setting, list }: Pick<Resource, 'setting' | 'list'>): ConfigError {
+function notAllowedError({ setting, list }: Pick<Resource, 'setting' | 'list'>): ConfigError {
   const what = list.endsWith('Urls') ? 'an address' : 'a file';
   const text = `${setting} names ${what} that is not allowed. Add it to ${taskSettings[list].kafkaName} of the worker.`;
   return new ConfigError(setting, null, text, text);
@@ -98,8 +98,8 @@ function refusalOf({ setting, list }: Pick<Resource, 'setting' | 'list'>): Confi
 
 /** @throws ConfigError for the first setting that names a file or an address that the worker does not allow. */
 export function checkAllowlist(config: Properties, isFileConnector: boolean, settings: TaskSettings): void {
-  const refused = resourcesIn(config, isFileConnector).find((resource) => !isAllowed(resource, settings));
-  if (refused !== undefined) throw refusalOf(refused);
+  const rejected = resourcesIn(config, isFileConnector).find((resource) => !isAllowed(resource, settings));
+  if (rejected !== undefined) throw notAllowedError(rejected);
   checkAwsCredentials(config, settings);
 }
 
@@ -130,7 +130,7 @@ export function confinedProviders(providers: ConfigProviderFactory, settings: Ta
       // Check the path that the directory provider will open: it normalizes the path before following symbolic links.
       const file = kind === 'Directory' ? join(path, key) : path;
       if (allowedPath(file, settings.allowedPaths) !== undefined) return provider.get(path, key);
-      throw refusalOf({ setting: `The placeholder for ${file}`, list: 'allowedPaths' });
+      throw notAllowedError({ setting: `The placeholder for ${file}`, list: 'allowedPaths' });
     };
     return { get };
   };
@@ -151,6 +151,6 @@ function rejectVariable(_path: string, name: string): never {
 export function resolveFile(path: string, isFileConnector: boolean, settings: TaskSettings): string {
   const list = isFileConnector ? 'fileDirectories' : 'allowedPaths';
   const resolved = allowedPath(path, settings[list]);
-  if (resolved === undefined) throw refusalOf({ setting: 'file', list });
+  if (resolved === undefined) throw notAllowedError({ setting: 'file', list });
   return resolved;
 }

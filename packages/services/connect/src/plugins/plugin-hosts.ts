@@ -10,40 +10,40 @@ import { type CatalogueEntry, CONNECTOR_TYPES, isFileConnector } from '../core/p
 import { addPasswords, resolvePlaceholders } from '../core/secrets.ts';
 import type { JobSpec, PluginHost, WorkerLink } from '../job/job-contract.ts';
 import { LocalHost } from '../job/local-host.ts';
-import type { Surroundings } from '../job/surroundings.ts';
+import type { WorkerContext } from '../job/worker-context.ts';
 import { checkAllowlist } from './allowlist.ts';
 import { ThreadHost } from './thread-host.ts';
 
 /** The timeout for validation and similar plugin calls. It is shorter than the time another worker waits for a forwarded request. */
-const INQUIRY_TIMEOUT_MS = 25_000;
-const MAX_INQUIRIES = 8;
-const MAX_WAITING_INQUIRIES = 1000;
+const ONE_OFF_CALL_TIMEOUT_MS = 25_000;
+const MAX_ONE_OFF_CALLS = 8;
+const MAX_WAITING_ONE_OFF_CALLS = 1000;
 
-const refuse = (): never => {
+const throwNotRunning = (): never => {
   throw new StateError('only a running connector or task can do that');
 };
 const NO_LINK: WorkerLink = {
-  onStarted: refuse,
-  onStalled: refuse,
-  onTopic: refuse,
-  publishTasks: refuse,
-  readOffsets: refuse,
-  writeOffsets: refuse,
-  copyOffsets: refuse,
-  fenceFormerTasks: refuse,
-  confirmOwnership: refuse,
+  onStarted: throwNotRunning,
+  onStalled: throwNotRunning,
+  onTopic: throwNotRunning,
+  publishTasks: throwNotRunning,
+  readOffsets: throwNotRunning,
+  writeOffsets: throwNotRunning,
+  copyOffsets: throwNotRunning,
+  fenceZombieTasks: throwNotRunning,
+  confirmOwnership: throwNotRunning,
 };
 
 export class PluginHosts {
-  readonly surroundings: Surroundings;
+  readonly workerContext: WorkerContext;
   readonly secrets: LiteralSecrets;
   readonly #worker: WorkerProfile;
   readonly #providers: ReadonlyMap<string, ConfigProvider>;
-  readonly #inquiries = new ConcurrencyLimit(MAX_INQUIRIES);
+  readonly #oneOffCalls = new ConcurrencyLimit(MAX_ONE_OFF_CALLS);
 
-  constructor(surroundings: Surroundings, worker: WorkerProfile, providers: ReadonlyMap<string, ConfigProvider>) {
-    this.surroundings = surroundings;
-    this.secrets = new LiteralSecrets(surroundings.plugins, worker, providers.keys());
+  constructor(workerContext: WorkerContext, worker: WorkerProfile, providers: ReadonlyMap<string, ConfigProvider>) {
+    this.workerContext = workerContext;
+    this.secrets = new LiteralSecrets(workerContext.plugins, worker, providers.keys());
     this.#worker = worker;
     this.#providers = providers;
   }
@@ -53,24 +53,24 @@ export class PluginHosts {
   }
 
   connectorOf(config: Properties): CatalogueEntry | undefined {
-    return this.surroundings.plugins.find(config['connector.class'], CONNECTOR_TYPES);
+    return this.workerContext.plugins.find(config['connector.class'], CONNECTOR_TYPES);
   }
 
   /** Builds a job's specification, and resolves its placeholders again, because their values may have changed. Errors: ConfigError if a config provider fails, or if a file or URL is not allowed. */
-  specOf(job: Job, stored: Properties, storedTask?: Properties): JobSpec {
+  createJobSpec(job: Job, stored: Properties, storedTask?: Properties): JobSpec {
     const secrets = new Map<string, string>();
     const config = resolvePlaceholders(stored, this.#providers, secrets);
     const properties = storedTask === undefined ? config : resolvePlaceholders(storedTask, this.#providers, secrets);
     const readsFiles = isFileConnector(this.connectorOf(config)?.className ?? '');
     for (const all of [config, properties]) checkAllowlist(all, readsFiles, this.#worker.settings);
-    const isSecret = this.secrets.testFor(config);
+    const isSecret = this.secrets.secretPredicate(config);
     for (const all of [config, properties, this.#worker.properties]) addPasswords(all, isSecret, secrets);
     return { job, config, properties, secrets, worker: this.#worker };
   }
 
   /** Creates the host for a job. It runs in its own thread if any of its plugins comes from `plugin.path`. The caller must dispose of it. */
   open(spec: JobSpec, link: WorkerLink, usesStages: boolean): PluginHost {
-    const { plugins } = this.surroundings;
+    const { plugins } = this.workerContext;
     const stages = usesStages ? pluginUses(spec.config, spec.worker) : [];
     const entries = [
       this.connectorOf(spec.config),
@@ -78,21 +78,25 @@ export class PluginHosts {
     ];
     const modules = [...new Set(entries.flatMap((entry) => entry?.module ?? []))];
     return modules.length === 0
-      ? new LocalHost(spec, this.surroundings, link)
-      : new ThreadHost(spec, this.surroundings, modules, link);
+      ? new LocalHost(spec, this.workerContext, link)
+      : new ThreadHost(spec, this.workerContext, modules, link);
   }
 
   /** Makes a one-off plugin call, such as validation, in a temporary host. Errors: those of `ask`; ConnectError if it times out. */
-  async inquire<Result>(name: string, stored: Properties, ask: (host: PluginHost) => Promise<Result>): Promise<Result> {
-    if (this.#inquiries.waitingCount >= MAX_WAITING_INQUIRIES)
+  async callOnce<Result>(
+    name: string,
+    stored: Properties,
+    ask: (host: PluginHost) => Promise<Result>,
+  ): Promise<Result> {
+    if (this.#oneOffCalls.waitingCount >= MAX_WAITING_ONE_OFF_CALLS)
       throw new ConnectError(503, 'Too many validations are pending. Try again later.');
-    return this.#inquiries.run(async () => {
-      const host = this.open(this.specOf(connectorJob(name), stored), NO_LINK, true);
+    return this.#oneOffCalls.run(async () => {
+      const host = this.open(this.createJobSpec(connectorJob(name), stored), NO_LINK, true);
       try {
-        return await withDeadline(this.surroundings.clock, INQUIRY_TIMEOUT_MS, ask(host), (): never => {
+        return await withDeadline(this.workerContext.clock, ONE_OFF_CALL_TIMEOUT_MS, ask(host), (): never => {
           throw new ConnectError(
             500,
-            `Request timed out. The connector has not responded within ${INQUIRY_TIMEOUT_MS} ms.`,
+            `Request timed out. The connector has not responded within ${ONE_OFF_CALL_TIMEOUT_MS} ms.`,
           );
         });
       } finally {

@@ -18,12 +18,16 @@ const LOAD_TIMEOUT_MS = 60_000;
 const THREADS = 4;
 
 /** Returns the plugins in `plugin.path`. A package that fails to load is logged and skipped, so that it does not affect other connectors. */
-export async function pluginsIn(path: readonly string[], clock: Clock, logger: Logger): Promise<CatalogueEntry[]> {
+export async function discoverPlugins(
+  path: readonly string[],
+  clock: Clock,
+  logger: Logger,
+): Promise<CatalogueEntry[]> {
   const skip = (directory: string) => (error: unknown) => {
     logger.error({ directory, error }, 'cannot load the plugins of a directory of plugin.path');
     return [];
   };
-  const directories = await Promise.all(path.map((entry) => packagesIn(resolve(entry), logger).catch(skip(entry))));
+  const directories = await Promise.all(path.map((entry) => findPackages(resolve(entry), logger).catch(skip(entry))));
   const limit = new ConcurrencyLimit(THREADS);
   const found = directories
     .flat()
@@ -32,7 +36,7 @@ export async function pluginsIn(path: readonly string[], clock: Clock, logger: L
 }
 
 /** Returns the package directories for one `plugin.path` entry, which may be a package, a directory in which `npm install` was run, or a directory of packages. */
-async function packagesIn(entry: string, logger: Logger): Promise<string[]> {
+async function findPackages(entry: string, logger: Logger): Promise<string[]> {
   const skip = (directory: string): void =>
     logger.info(
       { directory },
@@ -42,7 +46,7 @@ async function packagesIn(entry: string, logger: Logger): Promise<string[]> {
     skip(entry);
     return [];
   }
-  const own = await manifestOf(entry);
+  const own = await readManifest(entry);
   const names = await readdir(entry);
   if (own !== undefined) {
     if ((own.exports ?? own.main) !== undefined || names.includes('index.js')) return [entry];
@@ -51,14 +55,14 @@ async function packagesIn(entry: string, logger: Logger): Promise<string[]> {
   const packages: string[] = [];
   for (const name of names.sort()) {
     const directory = join(entry, name);
-    if (name.startsWith('@')) packages.push(...(await packagesIn(directory, logger)));
-    else if ((await manifestOf(directory)) !== undefined) packages.push(directory);
+    if (name.startsWith('@')) packages.push(...(await findPackages(directory, logger)));
+    else if ((await readManifest(directory)) !== undefined) packages.push(directory);
     else skip(directory);
   }
   return packages;
 }
 
-async function manifestOf(directory: string): Promise<Manifest | undefined> {
+async function readManifest(directory: string): Promise<Manifest | undefined> {
   try {
     return JSON.parse(await readFile(join(directory, 'package.json'), 'utf8'));
   } catch (error) {
@@ -75,7 +79,7 @@ function entryPointOf(exports: unknown): string | undefined {
 }
 
 async function describe(directory: string, clock: Clock): Promise<CatalogueEntry[]> {
-  const { exports, main = 'index.js', version = 'undefined' } = (await manifestOf(directory)) ?? {};
+  const { exports, main = 'index.js', version = 'undefined' } = (await readManifest(directory)) ?? {};
   const module = pathToFileURL(join(directory, entryPointOf(exports) ?? main)).href;
   const { calls, end } = startPluginThread({});
   try {

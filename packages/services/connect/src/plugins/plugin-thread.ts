@@ -6,7 +6,7 @@ import { serveCalls, type ThreadCalls } from '@skarab/threads/calls';
 import { describePlugin, PluginCatalogue } from '../core/plugin-catalogue.ts';
 import type { WorkerLink } from '../job/job-contract.ts';
 import { LocalHost } from '../job/local-host.ts';
-import type { Surroundings } from '../job/surroundings.ts';
+import type { WorkerContext } from '../job/worker-context.ts';
 import { builtInPlugins } from './built-in-plugins.ts';
 import { pluginErrors, type ThreadSide, type WorkerSide } from './thread-contract.ts';
 
@@ -23,7 +23,7 @@ function shareContract(): void {
   });
 }
 
-async function pluginsOf(module: string): Promise<readonly contract.Plugin[]> {
+async function importPlugins(module: string): Promise<readonly contract.Plugin[]> {
   const loaded = await import(module);
   const plugins: unknown = loaded.plugins ?? loaded.default?.plugins;
   if (!Array.isArray(plugins)) throw new TypeError(`${module} does not export an array named plugins`);
@@ -38,7 +38,7 @@ function loggerWith(context: LogFields): Logger {
 }
 
 /** Creates this thread's context. It uses the system clock and randomness, because custom ones cannot be shared across threads. */
-function surroundingsOf(plugins: PluginCatalogue, clock = systemClock, random = systemRandom): Surroundings {
+function createWorkerContext(plugins: PluginCatalogue, clock = systemClock, random = systemRandom): WorkerContext {
   return { plugins, clock, random, logger: loggerWith({}), kafka: undefined, clients: {} };
 }
 
@@ -50,7 +50,7 @@ const link: WorkerLink = {
   publishTasks: (tasks) => worker.call('publishTasks', tasks),
   readOffsets: () => worker.call('readOffsets'),
   writeOffsets: (records) => worker.call('writeOffsets', records),
-  fenceFormerTasks: () => worker.call('fenceFormerTasks'),
+  fenceZombieTasks: () => worker.call('fenceZombieTasks'),
   confirmOwnership: () => worker.call('confirmOwnership'),
 };
 
@@ -58,21 +58,21 @@ let host: LocalHost;
 
 const served: ThreadSide = {
   describe: async (module, version) =>
-    (await pluginsOf(module)).map((plugin) => describePlugin(plugin, version, module)),
+    (await importPlugins(module)).map((plugin) => describePlugin(plugin, version, module)),
   async load(spec, descriptions, modules) {
     const code = new Map<string | undefined, readonly (contract.Plugin | undefined)[]>();
     code.set(
       undefined,
       builtInPlugins().map(({ plugin }) => plugin),
     );
-    for (const module of modules) code.set(module, await pluginsOf(module));
+    for (const module of modules) code.set(module, await importPlugins(module));
     const entries = descriptions.map((described) => {
       return {
         ...described,
         plugin: code.get(described.module)?.find((one) => one?.className === described.className),
       };
     });
-    host = new LocalHost(spec, surroundingsOf(new PluginCatalogue(entries)), link);
+    host = new LocalHost(spec, createWorkerContext(new PluginCatalogue(entries)), link);
   },
   run: () => host.run(),
   setPaused: (isPaused) => host.setPaused(isPaused),

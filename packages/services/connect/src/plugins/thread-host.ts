@@ -3,11 +3,11 @@ import { startThread, type Timer } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import { CallableThread, type ThreadCalls } from '@skarab/threads/calls';
 import { ConnectError, messageOf } from '../core/connect-error.ts';
-import { type Failure, failureOf } from '../core/restart-policy.ts';
+import { captureFailure, type Failure } from '../core/restart-policy.ts';
 import { hiding } from '../core/secrets.ts';
 import type { Validation } from '../core/validation-report.ts';
 import type { JobSpec, MetricSample, OffsetChanges, PluginHost, WorkerLink } from '../job/job-contract.ts';
-import type { Surroundings } from '../job/surroundings.ts';
+import type { WorkerContext } from '../job/worker-context.ts';
 import { pluginErrors, type ThreadSide, type WorkerSide } from './thread-contract.ts';
 
 /** Starts a plugin thread. Pending calls reject when it ends, including after an uncaught error or `process.exit`. */
@@ -37,7 +37,7 @@ export class ThreadHost implements PluginHost {
 
   #watch: Timer | undefined;
 
-  constructor(spec: JobSpec, { plugins, clock, logger }: Surroundings, modules: readonly string[], link: WorkerLink) {
+  constructor(spec: JobSpec, { plugins, clock, logger }: WorkerContext, modules: readonly string[], link: WorkerLink) {
     const log: WorkerSide['log'] = (level, context, fields, message) => logger.child(context)[level](fields, message);
     const descriptions = plugins.entries.map(({ plugin: _, ...described }) => described);
     this.#hide = hiding(spec.secrets);
@@ -56,7 +56,7 @@ export class ThreadHost implements PluginHost {
   async run(): Promise<Failure | undefined> {
     return this.#loaded
       .then(() => this.#thread.calls.call('run'))
-      .catch((error: unknown) => failureOf(error, this.#hide));
+      .catch((error: unknown) => captureFailure(error, this.#hide));
   }
 
   setPaused(isPaused: boolean): void {
@@ -69,18 +69,18 @@ export class ThreadHost implements PluginHost {
 
   /** Samples the thread's metrics. Concurrent scrapes share one call, so that calls do not pile up behind a blocked thread. */
   metrics(): Promise<readonly MetricSample[]> {
-    this.#sampling ??= this.#inquire((calls) => calls.call('metrics')).finally(() => {
+    this.#sampling ??= this.#callThread((calls) => calls.call('metrics')).finally(() => {
       this.#sampling = undefined;
     });
     return this.#sampling;
   }
 
   validate(stored: Properties): Promise<Validation> {
-    return this.#inquire((calls) => calls.call('validate', stored));
+    return this.#callThread((calls) => calls.call('validate', stored));
   }
 
   checkOffsets(changes: OffsetChanges): Promise<boolean> {
-    return this.#inquire((calls) => calls.call('checkOffsets', changes));
+    return this.#callThread((calls) => calls.call('checkOffsets', changes));
   }
 
   async dispose(): Promise<void> {
@@ -88,7 +88,7 @@ export class ThreadHost implements PluginHost {
     this.#thread.end();
   }
 
-  async #inquire<Result>(call: (calls: ThreadCalls<ThreadSide>) => Promise<Result>): Promise<Result> {
+  async #callThread<Result>(call: (calls: ThreadCalls<ThreadSide>) => Promise<Result>): Promise<Result> {
     try {
       await this.#loaded;
       return await call(this.#thread.calls);

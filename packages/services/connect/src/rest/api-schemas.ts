@@ -2,8 +2,8 @@
 import { ANY_OBJECT, COUNT, describedAs, INTEGER, mapOf, maybe, titled, tolerantObject } from '@skarab/http/api';
 import * as v from 'valibot';
 
-const TEXTS = v.array(v.string());
-const NULLABLE_TEXT = v.nullable(v.string());
+const STRINGS = v.array(v.string());
+const NULLABLE_STRING = v.nullable(v.string());
 const CONFIG = v.record(v.string(), v.string());
 const TASK_ID = v.object({ connector: v.string(), task: COUNT });
 const STATE = {
@@ -23,7 +23,7 @@ export const flag = (fallback: boolean) =>
     ),
   );
 
-export const GIVEN_CONFIG = mapOf(NULLABLE_TEXT);
+export const GIVEN_CONFIG = mapOf(NULLABLE_STRING);
 export const NEW_CONNECTOR = tolerantObject({
   name: maybe(v.string()),
   config: GIVEN_CONFIG,
@@ -51,10 +51,10 @@ export const STATUS = titled(
   v.object({ name: v.string(), connector: v.object(STATE), tasks: v.array(TASK_STATUS), type: v.string() }),
 );
 export const CONNECTORS = v.union([
-  TEXTS,
+  STRINGS,
   v.record(v.string(), v.object({ status: v.optional(STATUS), info: v.optional(CONNECTOR) })),
 ]);
-export const TOPICS = v.record(v.string(), v.object({ topics: TEXTS }));
+export const TOPICS = v.record(v.string(), v.object({ topics: STRINGS }));
 export const MESSAGE = v.object({ message: v.string() });
 export const ERROR = v.object({ error_code: COUNT, message: v.string() });
 export const LOGGER = titled('Logger', v.object({ level: v.string(), last_modified: v.nullable(INTEGER) }));
@@ -65,26 +65,26 @@ export const DEFINITION = titled(
     name: v.string(),
     type: v.string(),
     required: v.boolean(),
-    default_value: NULLABLE_TEXT,
+    default_value: NULLABLE_STRING,
     importance: v.string(),
     documentation: v.string(),
-    group: NULLABLE_TEXT,
+    group: NULLABLE_STRING,
     order_in_group: INTEGER,
     width: v.string(),
     display_name: v.string(),
-    dependents: TEXTS,
+    dependents: STRINGS,
   }),
 );
 const VALUE = v.object({
   name: v.string(),
-  value: NULLABLE_TEXT,
-  recommended_values: TEXTS,
-  errors: TEXTS,
+  value: NULLABLE_STRING,
+  recommended_values: STRINGS,
+  errors: STRINGS,
   visible: v.boolean(),
 });
 export const VALIDATION = v.object({
   name: v.string(),
   error_count: COUNT,
-  groups: TEXTS,
+  groups: STRINGS,
   configs: v.array(v.object({ definition: v.nullable(DEFINITION), value: VALUE })),
 });

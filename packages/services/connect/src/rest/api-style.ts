@@ -12,7 +12,7 @@ import type { ConnectorInfo } from '../core/views.ts';
 import type { Herder } from '../herder/herder.ts';
 import { errorResponse } from './worker-routes.ts';
 
-export interface ApiParts {
+export interface ApiDependencies {
   /** Returns the worker. Errors: ConnectError 503 while it is starting. */
   worker(): ConnectWorker;
   /** The scheme of the listener. */
@@ -36,10 +36,13 @@ export interface ApiCall {
 /** Parses a JSON configuration. Numbers and booleans become strings with their original spelling, so `1.0` stays `1.0`. */
 export const parseConfigJson = (text: string): unknown => parseWithSource(text, (source) => source);
 
-export function connectRoutes(parts: ApiParts, parse: (text: string) => unknown = parseJson): DeclareRoute<ApiCall> {
+export function connectRoutes(
+  dependencies: ApiDependencies,
+  parse: (text: string) => unknown = parseJson,
+): DeclareRoute<ApiCall> {
   const bodies = new WeakMap<HttpRequest, Uint8Array>();
   const declare = routesIn<ApiCall>({
-    clock: parts.clock,
+    clock: dependencies.clock,
     readJson: async (request) => {
       const body = await request.bytes();
       bodies.set(request, body);
@@ -53,7 +56,7 @@ export function connectRoutes(parts: ApiParts, parse: (text: string) => unknown 
     serve: async (request, respond) => {
       checkContentType(request);
       try {
-        const worker = parts.worker();
+        const worker = dependencies.worker();
         const forwardAs = (body: object): void => void bodies.set(request, Buffer.from(JSON.stringify(body)));
         const call = {
           worker,
@@ -64,12 +67,12 @@ export function connectRoutes(parts: ApiParts, parse: (text: string) => unknown 
         };
         return await respond(call).catch((error: unknown) => {
           if (!(error instanceof WrongWorkerError)) throw error;
-          return forward(parts, request, bodies.get(request), error);
+          return forward(dependencies, request, bodies.get(request), error);
         });
       } catch (error) {
         if (error instanceof ConnectError) return errorResponse(error.status, error.message);
         if (error instanceof HttpError || !(error instanceof KafkaError)) throw error;
-        parts.logger.error({ error }, 'request failed');
+        dependencies.logger.error({ error }, 'request failed');
         return errorResponse(500, error.message);
       }
     },
@@ -87,32 +90,34 @@ function checkContentType({ method, headers }: HttpRequest): void {
 
 /** Forwards a request to the worker that can handle it. As on the JVM, the query parameter `forward` limits this to two hops: to the leader, and from there to the task's owner. */
 async function forward(
-  parts: ApiParts,
+  dependencies: ApiDependencies,
   request: HttpRequest,
   body: Uint8Array | undefined,
-  refusal: WrongWorkerError,
+  wrongWorker: WrongWorkerError,
 ): Promise<HttpResponse> {
   const hops = request.query.get('forward');
-  if (refusal.url === undefined || (hops !== null && hops.toLowerCase() !== 'true')) throw refusal;
+  if (wrongWorker.url === undefined || (hops !== null && hops.toLowerCase() !== 'true')) throw wrongWorker;
   const query = new URLSearchParams(request.query);
   query.set('forward', String(hops === null));
   const path = `${request.url.split('?')[0]}?${query}`;
-  const worker = parts.worker();
-  const { authentication, ...withoutLogin } = parts.security;
+  const worker = dependencies.worker();
+  const { authentication, ...withoutAuthentication } = dependencies.security;
   // All authenticated callers have the same permissions, so this worker's client certificate can stand in for the caller's.
   const identity = authentication?.forwardingHeaders({ caller: request.caller, method: request.method, url: path });
-  const security = identity === undefined ? withoutLogin : parts.security;
-  const response = await forwardRequest(refusal.url, request, { path, body }, security).catch((error: unknown) => {
+  const security = identity === undefined ? withoutAuthentication : dependencies.security;
+  const response = await forwardRequest(wrongWorker.url, request, { path, body }, security).catch((error: unknown) => {
     if (!(error instanceof ForwardingError)) throw error;
     worker.hasten();
     throw new ConnectError(error.isUnsent ? 409 : 500, `IO Error trying to forward REST request: ${error.message}`);
   });
   if (response.status >= 300) return response;
   // Catch up with the config topic, so that the client can read its own write from this worker.
-  await worker.herder.refresh().catch((error: unknown) => parts.logger.warn({ error }, 'cannot read the change yet'));
+  await worker.herder
+    .refresh()
+    .catch((error: unknown) => dependencies.logger.warn({ error }, 'cannot read the change yet'));
   if (response.body === '') return { ...response, headers: {} };
   // Mask secrets in the response here, because a JVM leader does not.
   const info = JSON.parse(String(response.body)) as Partial<ConnectorInfo>;
   if (info.config === undefined) return response;
-  return { ...response, body: JSON.stringify({ ...info, config: worker.herder.shown(info.config) }) };
+  return { ...response, body: JSON.stringify({ ...info, config: worker.herder.redactSecrets(info.config) }) };
 }

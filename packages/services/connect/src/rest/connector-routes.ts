@@ -8,10 +8,10 @@ import * as v from 'valibot';
 import { ConnectError } from '../core/connect-error.ts';
 import { connectorJob, type Job } from '../core/job.ts';
 import type { ConnectorInfo } from '../core/views.ts';
-import { type Herder, refuseInvalid } from '../herder/herder.ts';
+import { type Herder, throwIfInvalid } from '../herder/herder.ts';
 import type { ConnectorOffset } from '../herder/offset-admin.ts';
 import * as schemas from './api-schemas.ts';
-import { type ApiCall, type ApiParts, connectRoutes, parseConfigJson } from './api-style.ts';
+import { type ApiCall, type ApiDependencies, connectRoutes, parseConfigJson } from './api-style.ts';
 
 const ONE = '/connectors/:connector';
 const ACCEPTED = { statuses: [202] };
@@ -19,7 +19,7 @@ const ACCEPTED = { statuses: [202] };
 /** Rejects a configuration that has null values. Errors: ConnectError 400. */
 export function withoutNulls(config: Readonly<Record<string, string | null>>): Properties {
   const nulls = Object.values(config).filter((value) => value === null);
-  refuseInvalid(nulls.map(() => 'Null value can not be supplied as the configuration value.'));
+  throwIfInvalid(nulls.map(() => 'Null value can not be supplied as the configuration value.'));
   return config as Properties;
 }
 
@@ -39,18 +39,18 @@ function created({ request }: ApiCall, info: ConnectorInfo, scheme: string): Htt
   return { status, headers: { ...headers, location }, body };
 }
 
-function taskOf({ name, request }: ApiCall): Job {
+function parseTaskId({ name, request }: ApiCall): Job {
   const task = request.params['task']!;
   if (!/^\d{1,9}$/.test(task)) throw new HttpError(404, '');
   return { connector: name, task: Number(task) };
 }
 
 /** Builds the response for `?expand=`. As on the JVM, a connector that has no status yet is omitted. */
-function expanded(herder: Herder, parts: readonly string[]) {
+function expanded(herder: Herder, sections: readonly string[]) {
   const entries = herder.connectors().flatMap((name) => {
     try {
-      const status = parts.includes('status') && { status: herder.status(name) };
-      return [[name, { ...status, ...(parts.includes('info') && { info: herder.info(name) }) }] as const];
+      const status = sections.includes('status') && { status: herder.status(name) };
+      return [[name, { ...status, ...(sections.includes('info') && { info: herder.info(name) }) }] as const];
     } catch (error) {
       if (error instanceof ConnectError) return [];
       throw error;
@@ -59,9 +59,9 @@ function expanded(herder: Herder, parts: readonly string[]) {
   return Object.fromEntries(entries);
 }
 
-export function configRoutes(parts: ApiParts): DeclaredRoute[] {
-  const route = connectRoutes(parts, parseConfigJson);
-  const { scheme } = parts;
+export function configRoutes(dependencies: ApiDependencies): DeclaredRoute[] {
+  const route = connectRoutes(dependencies, parseConfigJson);
+  const { scheme } = dependencies;
   const list = { query: { expand: v.array(v.string()) }, returns: schemas.CONNECTORS };
   const create = { body: schemas.NEW_CONNECTOR, returns: schemas.CONNECTOR, statuses: [201] };
   const change = { body: schemas.GIVEN_CONFIG, returns: schemas.CONNECTOR };
@@ -72,7 +72,7 @@ export function configRoutes(parts: ApiParts): DeclaredRoute[] {
     route('POST /connectors', 'Creates a connector', create, async (call, { body }) => {
       const { name = '', config, initial_state: state } = await body();
       const target = state === 'RUNNING' ? 'STARTED' : state;
-      const given = await call.herder.restored(name.trim(), withoutNulls(config));
+      const given = await call.herder.restoreSecrets(name.trim(), withoutNulls(config));
       const { info } = await call.herder.put(name.trim(), given, { mayReplace: false, target });
       return asIs(created(call, info, scheme));
     }),
@@ -91,7 +91,7 @@ export function configRoutes(parts: ApiParts): DeclaredRoute[] {
       'Creates or replaces a connector',
       { ...change, statuses: [200, 201] },
       async (call, { body }) => {
-        const config = await call.herder.restored(call.name, withoutNulls(await body().catch(explainWrapped)));
+        const config = await call.herder.restoreSecrets(call.name, withoutNulls(await body().catch(explainWrapped)));
         // Forward the real secrets, because a JVM leader would store `[hidden]` literally.
         call.forwardAs(config);
         const { isNew, info } = await call.herder.put(call.name, config);
@@ -120,8 +120,8 @@ export function configRoutes(parts: ApiParts): DeclaredRoute[] {
   ];
 }
 
-export function stateRoutes(parts: ApiParts): DeclaredRoute[] {
-  const route = connectRoutes(parts);
+export function stateRoutes(dependencies: ApiDependencies): DeclaredRoute[] {
+  const route = connectRoutes(dependencies);
   const restart = {
     query: { includeTasks: schemas.flag(false), onlyFailed: schemas.flag(false) },
     returns: schemas.STATUS,
@@ -139,7 +139,7 @@ export function stateRoutes(parts: ApiParts): DeclaredRoute[] {
       `GET ${ONE}/tasks/:task/status`,
       'Returns the state of a task',
       { returns: schemas.TASK_STATUS },
-      async (call) => call.herder.taskStatus(taskOf(call)),
+      async (call) => call.herder.taskStatus(parseTaskId(call)),
     ),
     route(`PUT ${ONE}/pause`, 'Pauses a connector', ACCEPTED, ({ herder, name }) => herder.setTarget(name, 'PAUSED')),
     route(`PUT ${ONE}/resume`, 'Resumes a connector', ACCEPTED, ({ herder, name }) =>
@@ -159,7 +159,7 @@ export function stateRoutes(parts: ApiParts): DeclaredRoute[] {
       },
     ),
     route(`POST ${ONE}/tasks/:task/restart`, 'Restarts a task', {}, async (call) =>
-      call.herder.restartJob(taskOf(call)),
+      call.herder.restartJob(parseTaskId(call)),
     ),
     route(
       `GET ${ONE}/topics`,
@@ -173,8 +173,8 @@ export function stateRoutes(parts: ApiParts): DeclaredRoute[] {
   ];
 }
 
-export function offsetRoutes(parts: ApiParts): DeclaredRoute[] {
-  const route = connectRoutes(parts);
+export function offsetRoutes(dependencies: ApiDependencies): DeclaredRoute[] {
+  const route = connectRoutes(dependencies);
   const message = { returns: schemas.MESSAGE };
   return [
     route(`GET ${ONE}/offsets`, 'Returns the offsets', { returns: schemas.OFFSETS }, async ({ herder, name }) =>

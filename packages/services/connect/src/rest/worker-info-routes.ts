@@ -3,11 +3,11 @@ import { asIs, type DeclaredRoute, maybe, tolerantObject } from '@skarab/http/ap
 import * as v from 'valibot';
 import { ConnectError } from '../core/connect-error.ts';
 import { CONNECTOR_TYPES, hasVersion, PLUGIN_TYPES } from '../core/plugin-catalogue.ts';
-import { definitionsOf } from '../core/validation-report.ts';
+import { describeSettings } from '../core/validation-report.ts';
 import { levelNamed } from '../herder/loggers.ts';
 import { VERSION } from '../plugins/built-in-plugins.ts';
 import * as schemas from './api-schemas.ts';
-import { type ApiParts, connectRoutes, parseConfigJson } from './api-style.ts';
+import { type ApiDependencies, connectRoutes, parseConfigJson } from './api-style.ts';
 import { withoutNulls } from './connector-routes.ts';
 
 /** The Kafka version that `GET /` reports. Tools decide from it which API features they can use. */
@@ -15,8 +15,8 @@ const KAFKA_VERSION = '4.3.1';
 
 const withoutSuffix = (name: string): string => name.replace(/(?<=.)Connector$/, '');
 
-export function pluginRoutes(parts: ApiParts): DeclaredRoute[] {
-  const route = connectRoutes(parts, parseConfigJson);
+export function pluginRoutes(dependencies: ApiDependencies): DeclaredRoute[] {
+  const route = connectRoutes(dependencies, parseConfigJson);
   const root = { returns: v.object({ version: v.string(), commit: v.string(), kafka_cluster_id: v.string() }) };
   const list = {
     query: { connectorsOnly: schemas.flag(true) },
@@ -41,7 +41,7 @@ export function pluginRoutes(parts: ApiParts): DeclaredRoute[] {
         const entry = herder.plugins.find(name, PLUGIN_TYPES);
         if (entry === undefined || !hasVersion(entry.version, query.version))
           throw new ConnectError(404, `Unknown plugin ${name}.`);
-        return definitionsOf(entry);
+        return describeSettings(entry);
       },
     ),
     route(
@@ -64,8 +64,8 @@ export function pluginRoutes(parts: ApiParts): DeclaredRoute[] {
   ];
 }
 
-export function loggerRoutes(parts: ApiParts): DeclaredRoute[] {
-  const route = connectRoutes(parts);
+export function loggerRoutes(dependencies: ApiDependencies): DeclaredRoute[] {
+  const route = connectRoutes(dependencies);
   const change = {
     query: { scope: v.optional(v.string(), 'worker') },
     body: tolerantObject({ level: maybe(v.string()) }),

@@ -6,8 +6,8 @@
 import { Buffer } from 'node:buffer';
 import { crypto, type Logger, type Random } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
-import type { TextRecord } from '../core/config-records.ts';
-import { type ConnectorState, parseFields, propertiesOf } from '../core/config-state.ts';
+import type { StringRecord } from '../core/config-records.ts';
+import { type ConnectorState, parseFields, requireProperties } from '../core/config-state.ts';
 import type { LiteralSecrets } from '../core/literal-secrets.ts';
 import { ENCRYPTED } from '../core/secrets.ts';
 
@@ -32,12 +32,12 @@ export class ConfigCipher {
   }
 
   /** Encrypts the literal secrets in a connector or task record. `config` is the connector's configuration. Without a key, the record is returned unchanged. */
-  encrypt([key, value]: TextRecord, config: Properties): TextRecord {
+  encrypt([key, value]: StringRecord, config: Properties): StringRecord {
     if (this.#keys.length === 0 || value === null) return [key, value];
-    const properties = { ...propertiesOf(parseFields(value)) };
+    const properties = { ...requireProperties(parseFields(value)) };
     for (const name of this.#secrets.namesIn(config, properties)) {
       const iv = this.#random.bytes(IV_SIZE);
-      const cipher = crypto().createCipheriv(ALGORITHM, this.#keys[0]!, iv).setAAD(placeOf(key, name));
+      const cipher = crypto().createCipheriv(ALGORITHM, this.#keys[0]!, iv).setAAD(associatedDataOf(key, name));
       const bytes = Buffer.concat([iv, cipher.update(properties[name]!), cipher.final(), cipher.getAuthTag()]);
       properties[name] = `${ENCRYPTED}${bytes.toString('base64')}}`;
     }
@@ -50,9 +50,9 @@ export class ConfigCipher {
     if (value === null) this.#warned.delete(key);
     if (value?.includes(ENCRYPTED) !== true || !/^(connector|task)-/.test(key)) return value;
     this.#encrypted.add(key);
-    const entries = Object.entries(propertiesOf(parseFields(value))).map(([name, text]) => [
+    const entries = Object.entries(requireProperties(parseFields(value))).map(([name, text]) => [
       name,
-      (text.startsWith(ENCRYPTED) && this.#open(text, placeOf(key, name))) || text,
+      (text.startsWith(ENCRYPTED) && this.#open(text, associatedDataOf(key, name))) || text,
     ]);
     return JSON.stringify({ properties: Object.fromEntries(entries) });
   }
@@ -69,18 +69,18 @@ export class ConfigCipher {
     );
   }
 
-  #open(text: string, place: Buffer): string | undefined {
+  #open(text: string, associatedData: Buffer): string | undefined {
     const bytes = Buffer.from(text.slice(ENCRYPTED.length, -1), 'base64');
     for (const key of this.#keys)
       try {
         const decipher = crypto().createDecipheriv(ALGORITHM, key, bytes.subarray(0, IV_SIZE), {
           authTagLength: TAG_SIZE,
         });
-        decipher.setAAD(place).setAuthTag(bytes.subarray(-TAG_SIZE));
+        decipher.setAAD(associatedData).setAuthTag(bytes.subarray(-TAG_SIZE));
         return Buffer.concat([decipher.update(bytes.subarray(IV_SIZE, -TAG_SIZE)), decipher.final()]).toString();
       } catch {}
     return undefined;
   }
 }
 
-const placeOf = (key: string, setting: string): Buffer => Buffer.from(JSON.stringify([key, setting]));
+const associatedDataOf = (key: string, setting: string): Buffer => Buffer.from(JSON.stringify([key, setting]));

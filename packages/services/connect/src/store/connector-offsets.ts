@@ -1,7 +1,7 @@
 /** The offsets of one source connector. They are in the worker's offset store, and also in the connector's own offsets topic if it has one, which then takes precedence. Source: ConnectorOffsetBackingStore. */
 import type { Logger } from '@skarab/base';
 import { OnDemand } from '@skarab/service';
-import type { TextRecord } from '../core/config-records.ts';
+import type { StringRecord } from '../core/config-records.ts';
 import { messageOf } from '../core/connect-error.ts';
 import type { OffsetTable, StoredOffsets } from '../core/stored-offsets.ts';
 import type { RecordLog } from './record-log.ts';
@@ -44,7 +44,7 @@ export class ConnectorOffsets {
   }
 
   /** Stores offsets. `append` overrides how they are written to the primary store, for example in a transaction. */
-  async write(records: readonly TextRecord[], append?: RecordLog['append']): Promise<void> {
+  async write(records: readonly StringRecord[], append?: RecordLog['append']): Promise<void> {
     const own = await this.#own?.get();
     // Write tombstones to the worker's store first. It is the fallback for reads, so an offset deleted only from the connector's topic would reappear.
     if (own !== undefined) await this.#shared.log.append(records.filter(([, value]) => value === null));
@@ -53,7 +53,7 @@ export class ConnectorOffsets {
   }
 
   /** Copies offsets from the connector's own topic to the worker's store in the background, so that the connector can later switch back to it. A failure is only logged. */
-  copy(records: readonly TextRecord[]): void {
+  copy(records: readonly StringRecord[]): void {
     if (this.#own === undefined) return;
     for (const [key, value] of records) this.#copies.set(key, value);
     this.#copying ??= Promise.resolve().then(() => this.#copyAll());

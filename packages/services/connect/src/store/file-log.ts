@@ -2,7 +2,7 @@
 import { open, readFile, rename, rm } from 'node:fs/promises';
 import { ConcurrencyLimit, StateError } from '@skarab/base';
 import { checkOwnership } from '@skarab/base/private-directory';
-import type { TextRecord } from '../core/config-records.ts';
+import type { StringRecord } from '../core/config-records.ts';
 import { codeOf, messageOf } from '../core/connect-error.ts';
 import { decodeOffsetFile, encodeOffsetFile } from '../core/offset-file-format.ts';
 import type { OffsetTable } from '../core/stored-offsets.ts';
@@ -30,7 +30,7 @@ export class FileLog implements RecordLog {
   }
 
   /** Applies the records and replaces the file atomically, so that a crash leaves either the old offsets or the new ones. */
-  append(records: readonly TextRecord[]): Promise<void> {
+  append(records: readonly StringRecord[]): Promise<void> {
     return this.#writes.run(async () => {
       for (const [key, value] of records) this.#table.apply(key, value);
       const temporary = `${this.#path}.tmp`;

@@ -2,14 +2,14 @@
 import { type Clock, type Logger, StateError } from '@skarab/base';
 import type { Admin, Kafka } from '@skarab/client';
 import { type OwnTopic, prepareTopic, TopicLog } from '@skarab/service';
-import type { TextRecord } from '../core/config-records.ts';
+import type { StringRecord } from '../core/config-records.ts';
 import { ConnectError } from '../core/connect-error.ts';
 
 export type ApplyRecord = (key: string, value: string | null, offset: number) => void;
 
 export interface RecordLog {
   /** Resolves when the records are stored. This worker may not have read them back yet. */
-  append(records: readonly TextRecord[]): Promise<void>;
+  append(records: readonly StringRecord[]): Promise<void>;
   /** Resolves when all records stored before the call have been applied. It waits for open transactions to end. */
   readToEnd(): Promise<void>;
   close(): Promise<void>;
@@ -23,7 +23,7 @@ export class MemoryLog implements RecordLog {
     this.#apply = apply;
   }
 
-  async append(records: readonly TextRecord[]): Promise<void> {
+  async append(records: readonly StringRecord[]): Promise<void> {
     for (const [key, value] of records) this.#apply(key, value, this.#offset++);
   }
 
@@ -76,7 +76,7 @@ export class KafkaLog implements RecordLog {
     return new KafkaLog(log, admin, partitions);
   }
 
-  async append(records: readonly TextRecord[]): Promise<void> {
+  async append(records: readonly StringRecord[]): Promise<void> {
     await Promise.all(records.map(([key, value]) => this.log.append(undefined, key, value)));
   }
 

@@ -1,6 +1,6 @@
 /** The statuses of all connectors and tasks. This worker's updates are written in the background, and retried after retriable errors. */
 import { type Clock, type Logger, sleep, withDeadline } from '@skarab/base';
-import type { TextRecord } from '../core/config-records.ts';
+import type { StringRecord } from '../core/config-records.ts';
 import { isRetriable, messageOf } from '../core/connect-error.ts';
 import type { Job } from '../core/job.ts';
 import { type Status, type StatusTable, statusRecord, topicRecord } from '../core/status-table.ts';
@@ -50,7 +50,7 @@ export class StatusStore {
     this.#closed.abort();
   }
 
-  #write([key, value]: TextRecord): void {
+  #write([key, value]: StringRecord): void {
     this.#pending.set(key, value);
     this.#writing ??= Promise.resolve().then(() => this.#writeAll());
   }

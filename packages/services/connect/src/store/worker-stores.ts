@@ -4,12 +4,12 @@ import type { Kafka } from '@skarab/client';
 import { type Properties, withoutPrefix } from '@skarab/connector';
 import { clientProperties } from '../core/client-properties.ts';
 import { type ConfigCommand, ConfigState } from '../core/config-state.ts';
-import { namingReplicas } from '../core/connect-error.ts';
+import { explainReplicationFactorError } from '../core/connect-error.ts';
 import type { Job } from '../core/job.ts';
 import { StatusTable } from '../core/status-table.ts';
 import { OffsetTable } from '../core/stored-offsets.ts';
 import type { JobSpec } from '../job/job-contract.ts';
-import { kafkaOf, type Surroundings } from '../job/surroundings.ts';
+import { createKafka, type WorkerContext } from '../job/worker-context.ts';
 import type { WorkerSettings } from '../worker-settings.ts';
 import type { ConfigCipher } from './config-cipher.ts';
 import { ConnectorOffsets, type OffsetStore, type OwnOffsetStore } from './connector-offsets.ts';
@@ -22,7 +22,7 @@ export interface StoreListener {
   onStatus(job: Job): void;
 }
 
-export interface StoreOptions extends Surroundings {
+export interface StoreOptions extends WorkerContext {
   readonly kafka: Kafka;
   readonly settings: WorkerSettings;
   readonly properties: Properties;
@@ -35,7 +35,7 @@ export interface StoreOptions extends Surroundings {
 }
 
 /** The properties under `config.storage.`, `status.storage.` and `offset.storage.` that are not topic configurations. */
-const NOT_OF_TOPIC = /^(topic|partitions|replication\.factor|file\.filename)$/;
+const NON_TOPIC_CONFIG = /^(topic|partitions|replication\.factor|file\.filename)$/;
 
 /** The worker logs a warning if Kafka's first response takes longer than this. */
 const SLOW_START_MS = 3000;
@@ -81,7 +81,7 @@ export class WorkerStores {
     const open = async (kind: 'config' | 'status' | 'offset', apply: ApplyRecord): Promise<RecordLog> => {
       if (offsetFile !== undefined) return kind === 'offset' ? FileLog.open(offsetFile, table) : new MemoryLog(apply);
       const opened = await KafkaLog.open(this.#topic(kind), { kafka, admin, clock, logger }, apply).catch(
-        namingReplicas(`${kind}.storage.replication.factor`),
+        explainReplicationFactorError(`${kind}.storage.replication.factor`),
       );
       this.#closers.unshift(() => opened.close());
       opened.log.failed.catch((error: Error) => this.#isClosed || this.#options.fail(error));
@@ -134,7 +134,7 @@ export class WorkerStores {
       name: settings[`${kind}Topic`],
       partitions: kind === 'config' ? 1 : settings[`${kind}Partitions`],
       replicationFactor: settings[`${kind}Replicas`],
-      configs: Object.fromEntries(given.filter(([name]) => !NOT_OF_TOPIC.test(name))),
+      configs: Object.fromEntries(given.filter(([name]) => !NON_TOPIC_CONFIG.test(name))),
       isOrdered: kind === 'config',
     };
   }
@@ -143,7 +143,7 @@ export class WorkerStores {
   async #openOwn(name: string, { config, worker }: JobSpec): Promise<OwnOffsetStore> {
     const { clock, logger } = this.#options;
     const kafkaFor = (kind: 'admin' | 'consumer' | 'producer') =>
-      kafkaOf(this.#options, clientProperties(kind, config, worker));
+      createKafka(this.#options, clientProperties(kind, config, worker));
     const [kafka, producer, admin] = [kafkaFor('consumer'), kafkaFor('producer').producer(), kafkaFor('admin').admin()];
     const closeClients = () => Promise.allSettled([admin.close(), producer.close({ timeoutMs: 0 })]);
     const table = new OffsetTable();

@@ -41,7 +41,7 @@ export interface SourceTask {
   /** Yields what the task reads, in order, until the signal aborts. The worker asks for the next batch only when it has room, and never while the connector is paused. Keep a batch small enough to compute in a few milliseconds. If the iteration ends, the task stays RUNNING. */
   batches(): AsyncIterable<readonly SourceItem[]>;
   /** Called when Kafka has acknowledged a record, with its topic, partition and offset. That argument is undefined if a transform or `errors.tolerance` dropped the record. */
-  onWritten?(record: SourceRecord, place: PartitionOffset | undefined): void;
+  onWritten?(record: SourceRecord, metadata: PartitionOffset | undefined): void;
   /** Called after source offsets are stored, with the latest offset of each source partition that advanced. Only now may the task acknowledge them to the external system. */
   onCommitted?(positions: readonly SourcePosition[]): void | Promise<void>;
   /** Releases the task's resources. It is called once, after the last `onCommitted`, and also after a failure. */

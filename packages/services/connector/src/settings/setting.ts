@@ -95,7 +95,7 @@ const numeric =
     return declare<number, Default>(type, documentation, options, { kind: 'range', min, max, text: '' }, Number);
   };
 
-function patternOf(text: string, name: string): JavaPattern {
+function parsePattern(text: string, name: string): JavaPattern {
   try {
     return new JavaPattern(text);
   } catch (error) {
@@ -103,13 +103,13 @@ function patternOf(text: string, name: string): JavaPattern {
   }
 }
 
-function topicOf(text: string, name: string): string {
+function parseTopic(text: string, name: string): string {
   const reason = text === '' ? null : reasonInvalidTopicName(text);
   if (reason !== null) throw new ConfigError(name, text, reason);
   return text;
 }
 
-function timeZoneOf(text: string, name: string): string {
+function parseTimeZone(text: string, name: string): string {
   try {
     if (/^(UTC|Z)$/i.test(text)) return 'UTC';
     return new Intl.DateTimeFormat('en-US', { timeZone: text }).resolvedOptions().timeZone;
@@ -164,11 +164,11 @@ export const setting = {
     return { ...declare<Choice, Default>('STRING', documentation, options, null, choose), choices };
   },
   /** A regular expression in Java's syntax, which must match a whole string. */
-  pattern: converted(patternOf),
+  pattern: converted(parsePattern),
   /** A topic name. The empty string is also accepted, because it often means "no topic". */
-  topic: converted(topicOf),
+  topic: converted(parseTopic),
   /** An IANA time zone name, such as `Europe/Berlin`. */
-  timeZone: converted(timeZoneOf),
+  timeZone: converted(parseTimeZone),
 };
 
 /** Returns the values of all settings of a table. Other properties are ignored. Errors: `ConfigError` for the first setting that is invalid or missing. */

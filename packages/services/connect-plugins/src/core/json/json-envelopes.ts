@@ -1,7 +1,7 @@
 /** Writes and reads JsonConverter's `{"schema":…,"payload":…}` envelopes. The schema is often ten times as long as the payload, so it is formatted and parsed only once, and then cached. */
 import { Buffer, isUtf8 } from 'node:buffer';
 import { type Data, DataError, perSchema, type Schema } from '@skarab/connector';
-import { RecentlyUsed } from '../data/recently-used.ts';
+import { LruCache } from '../data/lru-cache.ts';
 import { JsonCursor, notJson } from './json-cursor.ts';
 import { type JsonReader, members } from './json-reader.ts';
 import { parseSchema, schemaText } from './json-schema.ts';
@@ -20,7 +20,7 @@ interface KnownSchema {
 const prefixOf = (schema: string): string => ['{"schema":', schema, ',"payload":'].join('');
 
 /** Decodes UTF-8 bytes from `start` on, and returns a JSON cursor over them. Errors: `DataError`. */
-export function cursorOf(bytes: Buffer, start = 0): JsonCursor {
+export function createCursor(bytes: Buffer, start = 0): JsonCursor {
   const text = bytes.toString('utf8', start);
   if (text.includes('\ufffd') && !isUtf8(bytes)) throw notJson('the bytes are not UTF-8');
   return new JsonCursor(text.startsWith('\ufeff') ? text.slice(1) : text);
@@ -45,13 +45,13 @@ export function envelopeWriter(writer: JsonWriter): (data: Data) => Buffer {
 /** Reads envelopes. Schemas with identical JSON yield the same schema object. Errors: `DataError`. */
 export class EnvelopeReader {
   readonly #reader: JsonReader;
-  readonly #byText: RecentlyUsed<string, KnownSchema>;
-  readonly #lastOfTopic: RecentlyUsed<string, KnownSchema>;
+  readonly #byText: LruCache<string, KnownSchema>;
+  readonly #lastOfTopic: LruCache<string, KnownSchema>;
 
   constructor(reader: JsonReader, cacheSize: number) {
     this.#reader = reader;
-    this.#byText = new RecentlyUsed(cacheSize);
-    this.#lastOfTopic = new RecentlyUsed(cacheSize);
+    this.#byText = new LruCache(cacheSize);
+    this.#lastOfTopic = new LruCache(cacheSize);
   }
 
   read(topic: string, bytes: Buffer): Data {
@@ -61,11 +61,11 @@ export class EnvelopeReader {
       bytes.length > last.prefix.length &&
       last.prefix.compare(bytes, 0, last.prefix.length) === 0
     ) {
-      const cursor = cursorOf(bytes, last.prefix.length);
+      const cursor = createCursor(bytes, last.prefix.length);
       const value = this.#reader.read(last.schema, cursor);
       if (cursor.takes('}')) return { schema: last.schema, value };
     }
-    const cursor = cursorOf(bytes);
+    const cursor = createCursor(bytes);
     if (cursor.peek() !== 'OBJECT') throw new DataError(NO_ENVELOPE);
     const parts = new Map(members(cursor, () => cursor.skip())) as Map<string, string>;
     const [text, payload] = [parts.get('schema'), parts.get('payload')];

@@ -13,53 +13,56 @@ const typeName = (type: Schema['type']): string =>
 
 /** Serializes a schema as JSON. `writer` serializes its default values. Errors: `DataError`. */
 export function schemaText(schema: Schema, writer: JsonWriter, field?: string): string {
-  const parts = [`"type":"${typeName(schema.type)}"`];
-  if (schema.type === 'array') parts.push(`"items":${schemaText(schema.items, writer)}`);
+  const properties = [`"type":"${typeName(schema.type)}"`];
+  if (schema.type === 'array') properties.push(`"items":${schemaText(schema.items, writer)}`);
   if (schema.type === 'map')
-    parts.push(`"keys":${schemaText(schema.keys, writer)}`, `"values":${schemaText(schema.values, writer)}`);
+    properties.push(`"keys":${schemaText(schema.keys, writer)}`, `"values":${schemaText(schema.values, writer)}`);
   if (schema.type === 'struct')
-    parts.push(`"fields":[${schema.fields.map((part) => schemaText(part.schema, writer, part.name)).join(',')}]`);
-  parts.push(`"optional":${schema.optional ?? false}`);
+    properties.push(`"fields":[${schema.fields.map((part) => schemaText(part.schema, writer, part.name)).join(',')}]`);
+  properties.push(`"optional":${schema.optional ?? false}`);
   for (const name of ['name', 'version', 'doc', 'parameters'] as const)
-    if (schema[name] !== undefined) parts.push(`"${name}":${writer.write({ value: schema[name] })}`);
+    if (schema[name] !== undefined) properties.push(`"${name}":${writer.write({ value: schema[name] })}`);
   if (schema.defaultValue !== undefined)
-    parts.push(`"default":${writer.write({ schema, value: schema.defaultValue })}`);
-  if (field !== undefined) parts.push(`"field":${quoted(field)}`);
-  return `{${parts.join(',')}}`;
+    properties.push(`"default":${writer.write({ schema, value: schema.defaultValue })}`);
+  if (field !== undefined) properties.push(`"field":${quoted(field)}`);
+  return `{${properties.join(',')}}`;
 }
 
 /** The members of a JSON object, each as its unparsed JSON source. */
-type Parts = ReadonlyMap<string, string>;
+type JsonMembers = ReadonlyMap<string, string>;
 
-function partsOf(text: string | undefined): Parts {
+function parseMembers(text: string | undefined): JsonMembers {
   const cursor = new JsonCursor(text ?? 'null');
-  return new Map(cursor.peek() === 'OBJECT' ? members(cursor, () => cursor.skip()) : []) as Parts;
+  return new Map(cursor.peek() === 'OBJECT' ? members(cursor, () => cursor.skip()) : []) as JsonMembers;
 }
 
-const stringOf = (text: string | undefined): string | undefined =>
+const parseString = (text: string | undefined): string | undefined =>
   text?.startsWith('"') ? JSON.parse(text) : undefined;
 
 /** Parses a schema from JSON, and returns undefined for `null`. `reader` parses its default values. Errors: `DataError`. */
 export function parseSchema(text: string, reader: JsonReader): Schema | undefined {
-  return text === 'null' ? undefined : schemaFrom(partsOf(text), reader, 0);
+  return text === 'null' ? undefined : buildSchema(parseMembers(text), reader, 0);
 }
 
-function schemaFrom(parts: Parts, reader: JsonReader, depth: number): Schema {
+function buildSchema(properties: JsonMembers, reader: JsonReader, depth: number): Schema {
   if (depth > MAX_SCHEMA_DEPTH) throw new DataError(`The schema is nested more than ${MAX_SCHEMA_DEPTH} levels deep`);
-  const schema = { ...shapeOf(parts, (inner) => schemaFrom(inner, reader, depth + 1)), ...detailsOf(parts) };
-  const text = parts.get('default');
+  const schema = {
+    ...parseShape(properties, (inner) => buildSchema(inner, reader, depth + 1)),
+    ...parseDetails(properties),
+  };
+  const text = properties.get('default');
   const defaultValue = text === undefined ? null : reader.read(schema, new JsonCursor(text));
   return defaultValue === null ? schema : { ...schema, defaultValue };
 }
 
-function shapeOf(parts: Parts, parse: (parts: Parts) => Schema): Schema {
+function parseShape(properties: JsonMembers, parse: (properties: JsonMembers) => Schema): Schema {
   const inner = (name: string, message: string): Schema => {
-    if ((parts.get(name) ?? 'null') === 'null') throw new DataError(message);
-    return parse(partsOf(parts.get(name)));
+    if ((properties.get(name) ?? 'null') === 'null') throw new DataError(message);
+    return parse(parseMembers(properties.get(name)));
   };
-  const type = stringOf(parts.get('type'));
+  const type = parseString(properties.get('type'));
   if (type === undefined) throw new DataError("Schema must contain 'type' field");
-  if (type === 'struct') return { type, fields: fieldsOf(parts.get('fields'), parse) };
+  if (type === 'struct') return { type, fields: parseFields(properties.get('fields'), parse) };
   if (type === 'array') return { type, items: inner('items', 'Array schema did not specify the element type') };
   if (type === 'map') {
     const keys = inner('keys', 'Map schema did not specify the key type');
@@ -70,30 +73,30 @@ function shapeOf(parts: Parts, parse: (parts: Parts) => Schema): Schema {
   return { type: primitive };
 }
 
-function fieldsOf(text: string | undefined, parse: (parts: Parts) => Schema): Field[] {
+function parseFields(text: string | undefined, parse: (properties: JsonMembers) => Schema): Field[] {
   const cursor = new JsonCursor(text ?? 'null');
   if (cursor.peek() !== 'ARRAY') throw new DataError(`Struct schema's "fields" argument is not an array.`);
   const fields = new Map<string, Field>();
   for (let more = cursor.enter(']'); more; more = cursor.hasMore(']')) {
-    const parts = partsOf(cursor.skip());
-    const name = stringOf(parts.get('field'));
+    const properties = parseMembers(cursor.skip());
+    const name = parseString(properties.get('field'));
     if (!name) throw new DataError("Struct schema's field name not specified properly");
     if (fields.has(name)) throw new DataError(`Cannot create field because of field name duplication ${name}`);
-    fields.set(name, { name, schema: parse(parts) });
+    fields.set(name, { name, schema: parse(properties) });
   }
   return [...fields.values()];
 }
 
-function detailsOf(parts: Parts): SchemaDetails {
-  const parameters = [...partsOf(parts.get('parameters'))].map(([name, text]) => [name, stringOf(text)]);
+function parseDetails(properties: JsonMembers): SchemaDetails {
+  const parameters = [...parseMembers(properties.get('parameters'))].map(([name, text]) => [name, parseString(text)]);
   if (parameters.some(([, value]) => value === undefined))
     throw new DataError('Schema parameters must have string values.');
-  const version = parts.get('version') ?? '';
+  const version = properties.get('version') ?? '';
   const details = {
-    optional: parts.get('optional') === 'true' || undefined,
-    name: stringOf(parts.get('name')),
+    optional: properties.get('optional') === 'true' || undefined,
+    name: parseString(properties.get('name')),
     version: /^-?\d+$/.test(version) ? Number(version) | 0 : undefined,
-    doc: stringOf(parts.get('doc')),
+    doc: parseString(properties.get('doc')),
     parameters: parameters.length > 0 ? Object.fromEntries(parameters) : undefined,
   };
   return Object.fromEntries(Object.entries(details).filter(([, value]) => value !== undefined));

@@ -24,7 +24,7 @@ import {
 import { AvroInput, encodedDefault } from '@skarab/serde/format';
 import { type Entry, hashedFields, inHashOrder } from '../../core/data/hash-order.ts';
 import { type Fields, isFields, MAX_DEPTH, scaleOf, setField } from '../../core/data/values.ts';
-import { PRECISION, Unfolding, withDetails } from '../connect-format.ts';
+import { PRECISION, SchemaExpansionGuard, withDetails } from '../connect-format.ts';
 import {
   ANYTHING,
   type AvroMapping,
@@ -70,15 +70,15 @@ function property(owner: Pick<AvroField, 'properties'>, name: string): unknown {
   return node === undefined ? undefined : jsonValueOf(node);
 }
 
-const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
+const asString = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
 
-function textsOf(entries: readonly (readonly [string, unknown])[]): Record<string, string> {
+function stringProperties(entries: readonly (readonly [string, unknown])[]): Record<string, string> {
   return Object.fromEntries(entries.filter((entry): entry is [string, string] => typeof entry[1] === 'string'));
 }
 
 function parametersOf(owner: Pick<AvroField, 'properties'>): Record<string, string> {
   const parameters = property(owner, 'connect.parameters');
-  return isFields(parameters) ? textsOf(Object.entries(parameters)) : {};
+  return isFields(parameters) ? stringProperties(Object.entries(parameters)) : {};
 }
 
 function readItems<Item>(input: AvroInput, read: (input: AvroInput) => Item): Item[] {
@@ -127,14 +127,14 @@ function defaultOf(type: AvroType, node: JsonNode | undefined, read: Read): unkn
 /** Maps the types of one Avro schema to Connect schemas and readers. Errors: `DataError`. */
 export class AvroTypeMapper {
   readonly #mapping: AvroMapping;
-  readonly #unfolding = new Unfolding();
+  readonly #guard = new SchemaExpansionGuard();
 
   constructor(mapping: AvroMapping) {
     this.#mapping = mapping;
   }
 
   map(type: AvroType): Mapped {
-    return this.#unfolding.within(type, () => {
+    return this.#guard.within(type, () => {
       if (type.type === 'union') return this.#union(type);
       const base = this.#base(type);
       const schema = withDetails(base.schema, this.#details(type, base.schema));
@@ -188,14 +188,14 @@ export class AvroTypeMapper {
     const notes =
       this.#mapping.hasMetadata === false
         ? {}
-        : textsOf([
+        : stringProperties([
             [ENUM_DOC + short, doc],
             [ENUM_DEFAULT + short, fallback],
           ]);
     const parameters = {
       ...notes,
       [ENUM]: fullName,
-      ...textsOf(symbols.map((symbol) => [`${ENUM}.${symbol}`, symbol])),
+      ...stringProperties(symbols.map((symbol) => [`${ENUM}.${symbol}`, symbol])),
     };
     return {
       schema: schemaOf.string({ parameters }),
@@ -212,7 +212,8 @@ export class AvroTypeMapper {
     const size = decodedSizeOf(fields);
     const struct = schemaOf.struct(fields.map(({ name, schema }) => ({ name, schema })));
     return {
-      schema: this.#mapping.hasMetadata === false ? struct : withDetails(struct, { parameters: textsOf(docs) }),
+      schema:
+        this.#mapping.hasMetadata === false ? struct : withDetails(struct, { parameters: stringProperties(docs) }),
       read(input) {
         addDecodedSize(size);
         const value: Fields = {};
@@ -264,14 +265,14 @@ export class AvroTypeMapper {
   }
 
   #details(type: Annotated, base: Schema): SchemaDetails {
-    const name = base.name ?? textOf(property(type, 'connect.name')) ?? (isNamed(type) ? type.fullName : undefined);
+    const name = base.name ?? asString(property(type, 'connect.name')) ?? (isNamed(type) ? type.fullName : undefined);
     const version = property(type, 'connect.version');
-    const own = textsOf([...type.properties].filter(([key]) => key.startsWith('avro')));
+    const own = stringProperties([...type.properties].filter(([key]) => key.startsWith('avro')));
     const hasMetadata = this.#mapping.hasMetadata !== false;
     return {
       name: name?.startsWith(UNNAMED) ? undefined : name,
       version: typeof version === 'number' ? version : undefined,
-      doc: hasMetadata ? textOf(property(type, 'connect.doc')) : undefined,
+      doc: hasMetadata ? asString(property(type, 'connect.doc')) : undefined,
       parameters: hasMetadata ? { ...parametersOf(type), ...own } : own,
     };
   }

@@ -61,7 +61,7 @@ class SchemaMapper {
   /** The named types defined so far. Avro allows only one definition, and later uses refer to it by name. */
   readonly #defined = new Set<string>();
   /** For each generated name prefix, the unnamed schemas seen so far, as JSON. A schema's index determines its name. */
-  readonly #madeUp = new Map<string, string[]>();
+  readonly #generatedNames = new Map<string, string[]>();
 
   constructor(mapping: AvroMapping) {
     this.#mapping = mapping;
@@ -106,13 +106,13 @@ class SchemaMapper {
         : {};
     if (schema.type !== 'bytes' || name === undefined || parameters[FIXED_SIZE] === undefined)
       return { type: AVRO_TYPES[schema.type], ...digits };
-    const fullName = name === LogicalType.decimal ? this.#makeUp(name, parameters) : name;
+    const fullName = name === LogicalType.decimal ? this.#generateName(name, parameters) : name;
     return this.#named('fixed', fullName, () => ({ size: Number(parameters[FIXED_SIZE]), ...digits }));
   }
 
   #record(schema: StructSchema): Fields | string {
     const { name, fields, parameters = {} } = schema;
-    return this.#named('record', name ?? this.#makeUp(UNNAMED, { ...schema, optional: false }), () => ({
+    return this.#named('record', name ?? this.#generateName(UNNAMED, { ...schema, optional: false }), () => ({
       doc: parameters[RECORD_DOC],
       fields: fields.map((field) => this.#field(field, parameters[FIELD_DOC + field.name])),
     }));
@@ -120,7 +120,7 @@ class SchemaMapper {
 
   #map(schema: MapSchema): Fields {
     if (this.#isAvroMap(schema)) return { type: 'map', values: this.typeOf(schema.values) };
-    const name = schema.name ?? this.#makeUp(MAP_ENTRY, [schema.keys, schema.values]);
+    const name = schema.name ?? this.#generateName(MAP_ENTRY, [schema.keys, schema.values]);
     const items = this.#named('record', name, () => ({
       fields: [
         this.#field({ name: 'key', schema: schema.keys }),
@@ -158,10 +158,10 @@ class SchemaMapper {
   }
 
   /** Generates a name for an unnamed type: `prefix`, `prefix2`, and so on. Equal types get the same name. */
-  #makeUp(prefix: string, content: unknown): string {
-    const [known, text] = [this.#madeUp.get(prefix) ?? [], stringifyJson(content)];
-    if (!known.includes(text)) this.#madeUp.set(prefix, [...known, text]);
-    const index = this.#madeUp.get(prefix)!.indexOf(text);
+  #generateName(prefix: string, content: unknown): string {
+    const [known, text] = [this.#generatedNames.get(prefix) ?? [], stringifyJson(content)];
+    if (!known.includes(text)) this.#generatedNames.set(prefix, [...known, text]);
+    const index = this.#generatedNames.get(prefix)!.indexOf(text);
     return index === 0 ? prefix : `${prefix}${index + 1}`;
   }
 
@@ -175,13 +175,13 @@ class SchemaMapper {
 
   #metadata(schema: Schema): Fields {
     if (this.#mapping.hasMetadata === false) return {};
-    const { [FIELD_DEFAULT]: isOfField, ...parameters } = schema.parameters ?? {};
+    const { [FIELD_DEFAULT]: isFieldDefault, ...parameters } = schema.parameters ?? {};
     return {
       'connect.doc': schema.doc,
       'connect.version': schema.version,
       'connect.parameters': Object.keys(parameters).length > 0 ? parameters : undefined,
       'connect.default':
-        schema.defaultValue === undefined || isOfField ? undefined : this.#json(schema, schema.defaultValue),
+        schema.defaultValue === undefined || isFieldDefault ? undefined : this.#json(schema, schema.defaultValue),
       'connect.name': schema.name,
       'connect.type': schema.type === 'int8' || schema.type === 'int16' ? schema.type : undefined,
     };

@@ -11,7 +11,7 @@ import {
 } from '@skarab/schemas';
 import { JsonCursor } from '../../core/json/json-cursor.ts';
 import type { JsonReader } from '../../core/json/json-reader.ts';
-import { Unfolding, withDetails } from '../connect-format.ts';
+import { SchemaExpansionGuard, withDetails } from '../connect-format.ts';
 import type { JsonSchemaSettings } from '../registry-settings.ts';
 import { ENUM, ONE_OF } from './json-dialect.ts';
 
@@ -19,7 +19,7 @@ const NUMBER_TYPES: readonly PrimitiveType[] = ['int8', 'int16', 'int32', 'int64
 /** The annotation keywords, which describe a schema without constraining its values. */
 const ANNOTATIONS = ['title', 'description', 'default', 'connect.version', 'connect.parameters'];
 
-const textOf = (node: JsonNode | undefined): string | undefined => (typeof node === 'string' ? node : undefined);
+const asString = (node: JsonNode | undefined): string | undefined => (typeof node === 'string' ? node : undefined);
 const numberOf = (node: JsonNode | undefined): number | undefined =>
   node instanceof JsonNumber ? Number(node.text) : undefined;
 const listOf = (node: JsonNode | undefined): readonly JsonNode[] => (isJsonArray(node) ? node : []);
@@ -37,7 +37,7 @@ function nodeText(node: JsonNode): string {
 /** Maps the nodes of one JSON Schema to Connect schemas. Errors: `DataError` for a schema that Connect's data model cannot express. */
 export class JsonSchemaMapper {
   readonly #references = new JsonReferences();
-  readonly #unfolding = new Unfolding();
+  readonly #guard = new SchemaExpansionGuard();
   readonly #settings: JsonSchemaSettings;
   readonly #reader: JsonReader;
 
@@ -50,16 +50,16 @@ export class JsonSchemaMapper {
 
   map(node: JsonNode | undefined): Schema {
     if (!isJsonObject(node)) throw new DataError('A part of the schema has no type');
-    return this.#unfolding.within(node, () => {
+    return this.#guard.within(node, () => {
       if (node.has('$ref')) return this.map(this.#references.targetOf(node)?.target);
       const shape = this.#shape(node);
       const parameters = entriesOf(node.get('connect.parameters')).filter(
         (entry): entry is [string, string] => typeof entry[1] === 'string',
       );
       const schema = withDetails(shape, {
-        name: shape.name ?? textOf(node.get('title')),
+        name: shape.name ?? asString(node.get('title')),
         version: numberOf(node.get('connect.version')),
-        doc: textOf(node.get('description')),
+        doc: asString(node.get('description')),
         parameters: Object.fromEntries(parameters),
       });
       const fallback = node.get('default') ?? null;
@@ -134,7 +134,7 @@ export class JsonSchemaMapper {
 }
 
 function enumOf(symbols: readonly JsonNode[]): Schema {
-  const names = symbols.map((symbol) => textOf(symbol) ?? '<NULL>');
+  const names = symbols.map((symbol) => asString(symbol) ?? '<NULL>');
   const parameters = { [ENUM]: '', ...Object.fromEntries(names.map((name) => [`${ENUM}.${name}`, name])) };
   return withDetails(schemaOf.string({ parameters }), { optional: symbols.includes(null) || undefined });
 }

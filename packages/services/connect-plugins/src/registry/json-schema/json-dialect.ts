@@ -36,7 +36,7 @@ export const writerDialect: WriterDialect = (schema, compile) => {
 };
 
 /** Counts how many of a JSON object's properties a union branch has fields for. The branch with the most is tried first. */
-function keptBy(schema: Schema, names: ReadonlySet<string>): number {
+function countMatchingFields(schema: Schema, names: ReadonlySet<string>): number {
   return schema.type === 'struct' ? schema.fields.filter(({ name }) => names.has(name)).length : names.size;
 }
 
@@ -51,7 +51,7 @@ export const readerDialect: ReaderDialect = (schema, compile) => {
       const inner = new JsonCursor(text);
       const names = new Set(kind === 'OBJECT' ? members(inner, () => inner.skip()).map(([name]) => name) : []);
       for (const { name, read } of branches.toSorted(
-        (one, other) => keptBy(other.schema, names) - keptBy(one.schema, names),
+        (one, other) => countMatchingFields(other.schema, names) - countMatchingFields(one.schema, names),
       )) {
         try {
           return { ...nulls, [name]: read(new JsonCursor(text)) };

@@ -6,7 +6,7 @@ import { DataError, type Logger, type Schema } from '@skarab/connector';
 import type { JsonSchema, ParsedSchema } from '@skarab/schemas';
 import { jsonValidator } from '@skarab/serde/format';
 import { asBuffer } from '../../core/data/values.ts';
-import { cursorOf } from '../../core/json/json-envelopes.ts';
+import { createCursor } from '../../core/json/json-envelopes.ts';
 import { JsonReader } from '../../core/json/json-reader.ts';
 import { JsonWriter } from '../../core/json/json-writer.ts';
 import { defaultWarning } from '../../default-warning.ts';
@@ -25,7 +25,7 @@ export function jsonSchemaFormat(settings: JsonSchemaSettings, logger: Logger): 
   const textOf = jsonSchemaMapper(settings, writer);
   const validatorOf = (schema: ParsedSchema) =>
     settings['json.fail.invalid.schema'] ? jsonValidator(schema as JsonSchema) : undefined;
-  const connectSchemaOf = (written: JsonSchema): Schema | undefined => {
+  const toConnectSchema = (written: JsonSchema): Schema | undefined => {
     try {
       return new JsonSchemaMapper(written, settings, reader).map(written.root);
     } catch (error) {
@@ -51,10 +51,10 @@ export function jsonSchemaFormat(settings: JsonSchemaSettings, logger: Logger): 
       };
     },
     async reader(written) {
-      const [schema, validate] = [connectSchemaOf(written as JsonSchema), await validatorOf(written)];
+      const [schema, validate] = [toConnectSchema(written as JsonSchema), await validatorOf(written)];
       return (bytes, at) => {
         const payload = asBuffer(bytes).subarray(at);
-        const value = reader.read(schema, cursorOf(payload));
+        const value = reader.read(schema, createCursor(payload));
         validate?.(JSON.parse(boundedJson(payload.toString())));
         return { schema, value };
       };

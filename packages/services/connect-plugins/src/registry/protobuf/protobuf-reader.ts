@@ -8,7 +8,7 @@ import { DataError, type Field, LogicalType, type PrimitiveType, type Schema, sc
 import { ProtobufSchema } from '@skarab/schemas';
 import { type Entry, inHashOrder } from '../../core/data/hash-order.ts';
 import { type Fields, setField } from '../../core/data/values.ts';
-import { PRECISION, Unfolding, withDetails } from '../connect-format.ts';
+import { PRECISION, SchemaExpansionGuard, withDetails } from '../connect-format.ts';
 import type { ProtobufSettings } from '../registry-settings.ts';
 import { ENUM, LOGICAL_MESSAGES, META_FILE, TAG, TYPE, UNION } from './protobuf-names.ts';
 import {
@@ -34,7 +34,7 @@ interface MappedValue {
 }
 
 /** The reader of one message field. A field can occur several times, so `read` receives its own previous result. `finish` turns the last result, or undefined if the field was absent, into the value. */
-interface Slot {
+interface FieldReader {
   readonly number: number;
   readonly schema: Schema;
   read(reader: BinaryReader, wireType: WireType, earlier: unknown): unknown;
@@ -74,25 +74,25 @@ function scalarOf(scalar: ScalarType, params: Params): MappedValue {
 }
 
 /** Reads the length of a nested message or of a packed list, and returns where it ends. */
-function endOf(reader: BinaryReader): number {
+function readEndPosition(reader: BinaryReader): number {
   const end = reader.uint32() + reader.pos;
   if (end > reader.len) throw new DataError('The record ends within a message');
   return end;
 }
 
 /** Returns a function that reads a message, and returns one value for each of `fieldReaders`. */
-function slotsReader(slots: readonly Slot[]): (reader: BinaryReader, end: number) => unknown[] {
-  const indexes = new Map(slots.map(({ number }, index) => [number, index]));
+function messageReader(fieldReaders: readonly FieldReader[]): (reader: BinaryReader, end: number) => unknown[] {
+  const indexes = new Map(fieldReaders.map(({ number }, index) => [number, index]));
   return (reader, end) => {
-    const found = new Array<unknown>(slots.length);
+    const found = new Array<unknown>(fieldReaders.length);
     while (reader.pos < end) {
       const [number, wireType] = reader.tag();
       const index = indexes.get(number);
       if (index === undefined) reader.skip(wireType, number);
-      else found[index] = slots[index]!.read(reader, wireType, found[index]);
+      else found[index] = fieldReaders[index]!.read(reader, wireType, found[index]);
     }
     if (reader.pos > end) throw new DataError('A field is longer than its message');
-    return slots.map((slot, index) => slot.finish(found[index]));
+    return fieldReaders.map((fieldReader, index) => fieldReader.finish(found[index]));
   };
 }
 
@@ -103,7 +103,7 @@ function expect(found: WireType, expected: WireType, number: number): void {
 /** Maps one Protobuf message, and the types that it uses, to Connect schemas and readers. Errors: `DataError`. */
 export class MessageMapper {
   readonly #settings: ProtobufSettings;
-  readonly #unfolding = new Unfolding();
+  readonly #guard = new SchemaExpansionGuard();
 
   constructor(settings: ProtobufSettings) {
     this.#settings = settings;
@@ -134,17 +134,17 @@ export class MessageMapper {
 
   #unwrapped(message: DescMessage, params: Params): MappedMessage {
     const value = scalarOf(message.fields[0]!.scalar!, params);
-    const read = slotsReader([single({ number: 1, scalar: message.fields[0]!.scalar }, value, false)]);
+    const read = messageReader([single({ number: 1, scalar: message.fields[0]!.scalar }, value, false)]);
     return { schema: value.schema, read: (reader, end) => read(reader, end)[0] };
   }
 
   #struct(message: DescMessage): MappedMessage {
-    const slots = this.#unfolding.within(message, () =>
-      message.fields.map((field) => this.#unfolding.within(field, () => this.#slot(field))),
+    const fieldReaders = this.#guard.within(message, () =>
+      message.fields.map((field) => this.#guard.within(field, () => this.#fieldReader(field))),
     );
     const columnOf = (field: DescField): Column => {
       const index = message.fields.indexOf(field);
-      return { name: field.name, schema: slots[index]!.schema, pick: (values) => values[index] };
+      return { name: field.name, schema: fieldReaders[index]!.schema, pick: (values) => values[index] };
     };
     const unions = message.oneofs.flatMap((oneof, index): Column[] => {
       const members = oneof.fields.map(columnOf);
@@ -159,7 +159,7 @@ export class MessageMapper {
       return [{ name, schema: { ...schema, optional: true }, pick }];
     });
     const columns = [...unions, ...message.fields.filter((field) => field.oneof === undefined).map(columnOf)];
-    const [read, size] = [slotsReader(slots), decodedSizeOf(message.fields)];
+    const [read, size] = [messageReader(fieldReaders), decodedSizeOf(message.fields)];
     return {
       schema: structOf(columns, this.#nameOf(message)),
       read(reader, end) {
@@ -173,26 +173,29 @@ export class MessageMapper {
     return this.#settings['enhanced.protobuf.schema.support'] ? typeName : name;
   }
 
-  #slot(part: EntryPart): Slot {
+  #fieldReader(part: EntryPart): FieldReader {
     const field = 'fieldKind' in part ? part : undefined;
     const isRepeated = field?.fieldKind === 'map' || field?.fieldKind === 'list';
     const hasPresence = part.message !== undefined || (field !== undefined && field.presence !== Presence.IMPLICIT);
-    const slot = isRepeated
+    const fieldReader = isRepeated
       ? this.#repeated(field)
       : single(part, this.#value(part, field ? paramsOf(field) : {}), hasPresence);
     // Unless one of these two settings says how nullable fields are marked, every field must be treated as optional.
     const knowsRequired = this.#settings['optional.for.nullables'] || this.#settings['wrapper.for.nullables'];
     const optional = !knowsRequired || isRepeated || hasPresence || part.enum !== undefined || undefined;
-    return { ...slot, schema: withDetails(slot.schema, { optional, parameters: { [TAG]: String(part.number) } }) };
+    return {
+      ...fieldReader,
+      schema: withDetails(fieldReader.schema, { optional, parameters: { [TAG]: String(part.number) } }),
+    };
   }
 
-  #repeated(field: DescField): Slot {
+  #repeated(field: DescField): FieldReader {
     const parts = entryPartsOf(field);
     if (parts === undefined) {
       const item = this.#value(field, paramsOf(field));
       return list(field.number, wireTypeOf(field), item, schemaOf.array({ ...item.schema, optional: true }));
     }
-    const [keys, values] = parts.map((part) => this.#slot(part)) as [Slot, Slot];
+    const [keys, values] = parts.map((part) => this.#fieldReader(part)) as [FieldReader, FieldReader];
     const name =
       field.fieldKind === 'map'
         ? field.name
@@ -200,11 +203,11 @@ export class MessageMapper {
             .message!.name.replace(/Entry$/, '')
             .replace(/(?<!^)[A-Z]/g, '_$&')
             .toLowerCase();
-    const [schema, read] = [schemaOf.map(keys.schema, values.schema, { name }), slotsReader([keys, values])];
+    const [schema, read] = [schemaOf.map(keys.schema, values.schema, { name }), messageReader([keys, values])];
     const entries = list(
       field.number,
       WireType.LengthDelimited,
-      { schema, read: (reader) => read(reader, endOf(reader)) },
+      { schema, read: (reader) => read(reader, readEndPosition(reader)) },
       schema,
     );
     return { ...entries, finish: (last) => new Map(inHashOrder((last ?? []) as Entry<unknown>[])) };
@@ -214,7 +217,7 @@ export class MessageMapper {
     if (scalar !== undefined) return scalarOf(scalar, params);
     if (symbols !== undefined) return this.#enum(symbols);
     const { schema, read } = this.#message(message!, params);
-    return { schema, read: (reader) => read(reader, endOf(reader)) };
+    return { schema, read: (reader) => read(reader, readEndPosition(reader)) };
   }
 
   #enum(symbols: DescEnum): MappedValue {
@@ -253,7 +256,7 @@ function structValue(columns: readonly Column[], values: unknown[]): Fields {
   return struct;
 }
 
-function single(part: EntryPart, value: MappedValue, hasPresence: boolean): Slot {
+function single(part: EntryPart, value: MappedValue, hasPresence: boolean): FieldReader {
   const [{ number }, expected] = [part, wireTypeOf(part)];
   const absent = hasPresence ? null : value.read(new BinaryReader(ZEROS));
   return {
@@ -267,7 +270,7 @@ function single(part: EntryPart, value: MappedValue, hasPresence: boolean): Slot
   };
 }
 
-function list(number: number, expected: WireType, item: MappedValue, schema: Schema): Slot {
+function list(number: number, expected: WireType, item: MappedValue, schema: Schema): FieldReader {
   return {
     number,
     schema,
@@ -280,7 +283,7 @@ function list(number: number, expected: WireType, item: MappedValue, schema: Sch
       if (wireType === expected) add();
       else {
         expect(wireType, WireType.LengthDelimited, number);
-        for (const end = endOf(reader); reader.pos < end; ) add();
+        for (const end = readEndPosition(reader); reader.pos < end; ) add();
       }
       return items;
     },

@@ -124,9 +124,9 @@ export class ProtobufWriterCompiler {
       this.#checked(required, field, this.#value(required, target, field), true),
       wireTypeOf(target),
     ];
-    const refusesNull = schema.items.optional === true && (schema.items.defaultValue ?? null) === null;
+    const rejectsNull = schema.items.optional === true && (schema.items.defaultValue ?? null) === null;
     return (writer, items) => {
-      if (refusesNull && items.includes(null))
+      if (rejectsNull && items.includes(null))
         throw new DataError(
           `Protobuf has no null value within an array${inField(field)}. Use Avro or JSON, or drop the field.`,
         );

@@ -1,5 +1,5 @@
 /** A least-recently-used (LRU) cache with a fixed capacity. */
-export class RecentlyUsed<Key, Value> {
+export class LruCache<Key, Value> {
   readonly #entries = new Map<Key, Value>();
   readonly #capacity: number;
   #newest: Key | undefined;

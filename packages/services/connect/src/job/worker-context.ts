@@ -6,7 +6,7 @@ import type { ServiceEnvironment } from '@skarab/service';
 import { knownToClients } from '../core/client-properties.ts';
 import type { PluginCatalogue } from '../core/plugin-catalogue.ts';
 
-export interface Surroundings {
+export interface WorkerContext {
   readonly plugins: PluginCatalogue;
   readonly clock: Clock;
   readonly random: Random;
@@ -17,7 +17,7 @@ export interface Surroundings {
 }
 
 /** Creates a `Kafka` from client properties. Without `bootstrap.servers`, it uses the worker's cluster. Errors: ConfigError. */
-export function kafkaOf({ kafka, clients, logger }: Surroundings, properties: Properties): Kafka {
+export function createKafka({ kafka, clients, logger }: WorkerContext, properties: Properties): Kafka {
   const known = knownToClients(properties);
   if (kafka !== undefined && known['bootstrap.servers'] === undefined) return kafka.withSettings(known);
   return Kafka.fromProperties(known, { ...clients, logger });

@@ -6,7 +6,7 @@ import type { WorkerSettings } from '../worker-settings.ts';
 import type { Membership } from './membership.ts';
 
 /** The dependencies that the herder's components share. */
-export interface WorkerParts {
+export interface WorkerDependencies {
   readonly kafka: Kafka;
   readonly clock: Clock;
   readonly random: Random;

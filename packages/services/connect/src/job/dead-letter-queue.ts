@@ -2,7 +2,7 @@
 import { stackOf } from '@skarab/base';
 import type { ConsumerRecord, HeaderValue, Producer } from '@skarab/client';
 import type { SettingsOf } from '@skarab/connector';
-import { codeOf, messageOf, namingReplicas } from '../core/connect-error.ts';
+import { codeOf, explainReplicationFactorError, messageOf } from '../core/connect-error.ts';
 import type { sinkConfig } from '../core/connector-config.ts';
 import type { JobScope } from './job-scope.ts';
 import type { Stage } from './record-stages.ts';
@@ -15,7 +15,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
 /** The limit on the message and stack trace headers. An error may quote its whole record, which the DLQ record already contains. */
 const MAX_TEXT_LENGTH = 8000;
 
-export class DeadLetters {
+export class DeadLetterQueue {
   readonly #scope: JobScope;
   readonly #topic: string;
   readonly #hasContext: boolean;
@@ -35,15 +35,15 @@ export class DeadLetters {
   }
 
   /** Opens the DLQ, and creates its topic if it is missing. Returns undefined if the connector has no DLQ. Errors: AdminError. */
-  static async open(scope: JobScope, settings: SettingsOf<typeof sinkConfig>): Promise<DeadLetters | undefined> {
+  static async open(scope: JobScope, settings: SettingsOf<typeof sinkConfig>): Promise<DeadLetterQueue | undefined> {
     const name = settings['errors.deadletterqueue.topic.name'];
     if (name === '') return undefined;
     const replicationFactor = settings['errors.deadletterqueue.topic.replication.factor'];
     await using admin = scope.kafkaFor('admin', scope.clientId('dlq-adminclient')).admin();
     await admin
       .ensureTopic({ name, partitions: 1, replicationFactor }, { signal: scope.signal })
-      .catch(namingReplicas('errors.deadletterqueue.topic.replication.factor'));
-    return new DeadLetters(scope, name, settings['errors.deadletterqueue.context.headers.enable']);
+      .catch(explainReplicationFactorError('errors.deadletterqueue.topic.replication.factor'));
+    return new DeadLetterQueue(scope, name, settings['errors.deadletterqueue.context.headers.enable']);
   }
 
   write(record: ConsumerRecord, stage: Stage, error: unknown): void {
