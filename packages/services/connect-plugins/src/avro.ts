@@ -8,7 +8,7 @@ import { avroSchemaText } from './registry/avro/to-avro-schema.ts';
 
 export type { AvroMapping };
 
-/** Writes the values of one Connect schema. */
+/** Encodes the values of one Connect schema as Avro. */
 export interface AvroEncoder {
   /** The Avro schema, as Confluent's converter would register it. */
   readonly schemaText: string;

@@ -1,4 +1,4 @@
-/** Values as the standard converters write and read them, for other plugins. */
+/** Helpers with which other plugins format and parse values as the standard converters do. */
 
 export { dateFormat, dateParser } from '@skarab/base/dates';
 export { javaText } from './core/data/java-text.ts';

@@ -1,4 +1,4 @@
-/** A record whose schema multiplies its size is refused by every decoder: those of Connect, of applications, and of gateway and console. */
+/** A record whose schema multiplies its size is rejected by every decoder: those of Connect, of applications, and of gateway and console. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -57,7 +57,7 @@ const BOMBS: readonly (readonly [string, Format, string, Buffer])[] = [
 ];
 
 for (const [index, [what, format, schema, payload]] of BOMBS.entries())
-  test(`${format}: ${what} in each of many items is refused`, async () => {
+  test(`${format}: ${what} in each of many items is rejected`, async () => {
     const schemaType = ({ Avro: 'AVRO', Protobuf: 'PROTOBUF', JsonSchema: 'JSON' } as const)[format];
     const { id } = await registry.register(`t${index}-value`, { schemaType, schema });
     const bytes = Buffer.concat([Buffer.from([0, 0, 0, 0, id]), payload]);
@@ -65,7 +65,7 @@ for (const [index, [what, format, schema, payload]] of BOMBS.entries())
     if (format !== 'JsonSchema') await assert.rejects(new JsonCodec(registry).read(bytes), TOO_LARGE);
   });
 
-test('an Avro value without bytes cannot unfold into millions of records', async () => {
+test('an Avro value without bytes cannot expand into millions of records', async () => {
   let type: object = { type: 'record', name: 'R0', fields: [] };
   for (let level = 1; level < 40; level++)
     type = {
@@ -85,13 +85,13 @@ test('an Avro value without bytes cannot unfold into millions of records', async
   assert.throws(() => serde.deserialize(...call), TOO_LARGE);
 });
 
-test('JsonConverter refuses a schema that adds its fields to each of many empty objects', () => {
+test('JsonConverter rejects a schema that adds its fields to each of many empty objects', () => {
   const items = { type: 'struct', fields: [{ field: LONG, type: 'string', optional: true }] };
   const text = `{"schema":${arrayOf(items)},"payload":${manyOf('{}')}}`;
   assert.throws(() => converterOf(['json.JsonConverter', {}]).decode('t', Buffer.from(text)), TOO_LARGE);
 });
 
-test('a value of millions of tiny parts, as a small compressed batch can hold it, is refused', async () => {
+test('a value of millions of tiny elements, as a small compressed batch can hold it, is rejected', async () => {
   const text = `[${'[],'.repeat(2_100_000)}[]]`;
   const schemaless = converterOf(['json.JsonConverter', { 'schemas.enable': 'false' }]);
   assert.throws(() => schemaless.decode('t', Buffer.from(text)), /more than 2000000 values/);

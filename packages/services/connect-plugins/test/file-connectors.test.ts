@@ -71,7 +71,7 @@ test('the file source warns while its file is missing or ends before the offset'
   assert.match(warnings.join(), /does not exist.*ends before the offset/);
 });
 
-test('the file source refuses offsets from which it could not resume', () => {
+test('the file source rejects offsets from which it could not resume', () => {
   const alter = (file: string | null, sourcePartition: SourceKey, sourceOffset: SourceKey | null) => () =>
     fileSource.alterOffsets!({ settings: { file } } as never, [{ sourcePartition, sourceOffset }]);
   assert.equal(alter('f', { filename: 'f' }, { position: 3 })(), true);

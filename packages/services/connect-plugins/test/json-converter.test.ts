@@ -50,7 +50,7 @@ test('a transform that replaces null with the default warns once', () => {
   }
 });
 
-test('JsonConverter refuses to read a value of the wrong type, which the JVM would change silently', () => {
+test('JsonConverter rejects to read a value of the wrong type, which the JVM would change silently', () => {
   const cases = {
     int8: ['300', '"1"'],
     int32: ['1.5', 'true'],
@@ -64,7 +64,7 @@ test('JsonConverter refuses to read a value of the wrong type, which the JVM wou
       assert.throws(() => decode(envelope(`"type":"${type}"`, payload)), { code: 'DATA' }, `${type} ${payload}`);
 });
 
-test('JsonConverter refuses to write a value that does not fit its schema, and names the field', () => {
+test('JsonConverter rejects to write a value that does not fit its schema, and names the field', () => {
   const cases: [Schema, unknown][] = [
     [schemaOf.int8(), 128],
     [schemaOf.int64(), 1],
@@ -103,13 +103,13 @@ test('equal schemas are the same object until the cache drops them', () => {
   assert.notEqual(read('a', 'int8'), first);
 });
 
-test('an envelope with a known schema is still refused if it has further properties', () => {
+test('an envelope with a known schema is still rejected if it has additional properties', () => {
   const converter = converterOf(JSON_CONVERTER);
   converter.decode('t', Buffer.from(envelope('"type":"int8"', '1')));
   assert.throws(() => converter.decode('t', Buffer.from(envelope('"type":"int8"', '1,"more":2'))), /additional fields/);
 });
 
-test('deep nesting is an error or stays text, and never overflows the stack', () => {
+test('deep nesting is an error or stays a string, and never overflows the stack', () => {
   const schema = `${'"type":"array","items":{'.repeat(200)}"type":"int8"${'}'.repeat(200)}`;
   assert.throws(() => decode(envelope(schema, '[]')), /nested/);
   assert.throws(() => decode(envelope(null, '['.repeat(100_000))), /nesting/);
@@ -119,7 +119,7 @@ test('deep nesting is an error or stays text, and never overflows the stack', ()
   assert.throws(() => converterOf(JSON_CONVERTER).encode('t', { value: circle }), /nested/);
 });
 
-test('SimpleHeaderConverter keeps what the JVM damages: bytes that are not UTF-8, and texts that only resemble a date', () => {
+test('SimpleHeaderConverter keeps what the JVM damages: bytes that are not UTF-8, and strings that only resemble a date', () => {
   const converter = converterOf(HEADER);
   assert.deepEqual(converter.decode('t', Buffer.of(0xff, 0)).value, Buffer.of(0xff, 0));
   for (const text of ['555-12-345', '2026-02-30', '12,5', '[1] and more'])
@@ -127,7 +127,7 @@ test('SimpleHeaderConverter keeps what the JVM damages: bytes that are not UTF-8
   assert.equal(converter.encode('t', { schema: schemaOf.date(), value: -1 }), '1969-12-31');
 });
 
-test('transforms give valid values where the JVM gives ones that its converters refuse', () => {
+test('transforms give valid values where the JVM gives ones that its converters reject', () => {
   const apply = (stage: Stage, valueSchema: Schema, value: unknown) => {
     const record = transformOf(stage)({ topic: 't', valueSchema, value })!;
     return converterOf(['json.JsonConverter', { 'schemas.enable': 'false' }]).encode('t', {

@@ -112,7 +112,7 @@ test('Protobuf warns when a null will be read as zero', async () => {
   assert.deepEqual([read.value, warnings], [{ a: 0 }, [{ field: 'a' }]]);
 });
 
-test('each format returns primitives and tombstones, and refuses foreign bytes and invalid values', async () => {
+test('each format returns primitives and tombstones, and rejects bytes in another format and invalid values', async () => {
   for (const format of FORMATS) {
     const { roundTrip, encode, decode, converter } = registryConverter(format, url);
     for (const data of [
@@ -178,7 +178,7 @@ test('Avro reads the unions, enums and fixed types of other writers, and writes 
   assert.deepEqual((await encode('foreign-avro-copy', data))!.subarray(5), bytes.subarray(5));
 });
 
-test('Avro refuses a schema that contains itself', async () => {
+test('Avro rejects a schema that contains itself', async () => {
   const schema = { type: 'record', name: 'Node', fields: [{ name: 'next', type: ['null', 'Node'] }] };
   const bytes = await foreignBytes(avro({ registry, schema }), 'recursive', { next: null });
   await assert.rejects(registryConverter('Avro', url).decode('recursive', bytes), /contains itself/);
@@ -251,7 +251,7 @@ test('Protobuf reads the oneofs, enums and maps of other writers, and writes the
   await assert.rejects(decode('foreign-proto', bytes.subarray(0, -2)), DataError);
 });
 
-test('a registry that is away or denies access is no fault of the record', async () => {
+test('a registry that is unavailable or denies access is not a record error', async () => {
   const { encode } = registryConverter('Avro', url);
   const data = { schema: schemaOf.int8(), value: 1 };
   await assert.rejects(encode('refuse-503', data), RetriableError);
@@ -259,7 +259,7 @@ test('a registry that is away or denies access is no fault of the record', async
   await assert.rejects(encode('refuse-409', data), DataError);
 });
 
-test('the converter logs in with a password, a token, or a token from a provider', async () => {
+test('the converter authenticates with a password, a token, or a token from a provider', async () => {
   const oauth = {
     'credentials.source': 'OAUTHBEARER',
     'issuer.endpoint.url': `${url}/token`,
@@ -281,7 +281,7 @@ test('the converter logs in with a password, a token, or a token from a provider
   }
 });
 
-test('subjects follow the strategy, and settings without an implementation are refused', async () => {
+test('subjects follow the strategy, and settings without an implementation are rejected', async () => {
   const strategy = { 'value.subject.name.strategy': 'io.confluent.kafka.serializers.subject.TopicRecordNameStrategy' };
   await registryConverter('Avro', url, strategy).encode('named', envelope);
   assert.ok(await registry.latest('named-pg.public.orders.Envelope'));

@@ -29,9 +29,9 @@ import { clusterSettings, taskSettings } from './worker-settings.ts';
 export interface InitialConnector {
   /** The name of the connector. */
   readonly name: string;
-  /** Its configuration. */
+  /** The connector's configuration. */
   readonly config: Properties;
-  /** The state in which it begins. Default: it runs. */
+  /** The connector's initial target state. Default: STARTED. */
   readonly target?: TargetState | undefined;
 }
 
@@ -47,15 +47,15 @@ export interface Listener extends Pick<ServiceOptions, 'http'> {
 
 /** The options of `ConnectServer.start`. */
 export interface ConnectServerOptions extends ServiceOptions, WorkerOptions {
-  /** The port by which other workers reach this one. Default: the one that it listens on. */
+  /** The port that this worker advertises to other workers. Default: the port that it listens on. */
   readonly advertisedPort?: number | undefined;
-  /** The scheme by which other workers reach this one. Default: that of its listener. */
+  /** The URL scheme that this worker advertises to other workers. Default: the scheme of its main listener. */
   readonly advertisedScheme?: 'http' | 'https' | undefined;
   /** Additional listeners. The main listener, which is the advertised one, is given by `host` and `port`. Default: none. */
   readonly listeners?: readonly Listener[] | undefined;
   /** Whether the listeners of the REST API also serve `/admin/loggers`. Default: true. */
   readonly servesLoggers?: boolean | undefined;
-  /** The connectors of a standalone worker. The start fails if one is invalid. */
+  /** The connectors that a standalone worker creates at startup. Startup fails if one is invalid. */
   readonly connectors?: readonly InitialConnector[] | undefined;
 }
 
@@ -256,7 +256,7 @@ class ConnectLogic implements ServiceLogic {
     });
     await server.start();
     this.#servers.push(server);
-    logger.info({ scheme: schemeOf(http), host, port: server.port, isAdmin }, 'Listening on a further address');
+    logger.info({ scheme: schemeOf(http), host, port: server.port, isAdmin }, 'Listening on an additional address');
   }
 
   #health(): HttpResponse {

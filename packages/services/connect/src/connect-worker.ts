@@ -40,11 +40,11 @@ import { ConfigCipher } from './store/config-cipher.ts';
 import { WorkerStores } from './store/worker-stores.ts';
 import { clusterSettings, taskSettings, type WorkerSettings } from './worker-settings.ts';
 
-/** The options that a worker has with and without an HTTP server. */
+/** The options that `ConnectWorker` and `ConnectServer` share. */
 export interface WorkerOptions extends OptionsOf<typeof taskSettings>, OptionsOf<typeof clusterSettings> {
   /** Worker properties that are passed on to clients and plugins, such as `producer.*`, `value.converter.*` and `config.providers.*`. If they include `bootstrap.servers`, task clients are built from them alone, as on the JVM. Otherwise task clients use the brokers and credentials of `kafka`. */
   readonly properties?: Properties | undefined;
-  /** Plugins besides the built-in ones, which they replace if they have the same class name. They run on the worker's thread. */
+  /** Additional plugins, which run on the worker's thread. Each replaces a built-in plugin with the same class name. */
   readonly plugins?: readonly Plugin[] | undefined;
   /** Files that connectors may name in addition to `allowedPaths`, such as those that `KAFKA_OPTS` allows. Config providers cannot read them. */
   readonly ownPaths?: readonly string[] | undefined;
@@ -70,7 +70,7 @@ export interface ConnectWorkerOptions extends WorkerOptions {
   readonly leaderPort?: LeaderPort | undefined;
   /** Receives the metrics of the worker and its plugins. Default: no metrics. */
   readonly metrics?: MetricsRegistry | undefined;
-  /** Labels for all these metrics, if several workers share the registry. */
+  /** Labels to add to all of this worker's metrics. Set them if several workers share one registry. */
   readonly metricLabels?: Labels | undefined;
   /** Aborts startup while the worker is still waiting to join its group. */
   readonly signal?: AbortSignal | undefined;

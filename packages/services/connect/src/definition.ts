@@ -26,7 +26,7 @@ export const connectService: ServiceDefinition = {
   options: {
     'plugin-path': {
       value: 'DIRECTORY,…',
-      help: 'Directories with npm packages that offer further plugins.',
+      help: 'Directories with npm packages that provide additional plugins.',
       property: 'plugin.path',
     },
   },

@@ -133,7 +133,7 @@ function parseServerOptions(
     throw new ConfigError(
       'connect.protocol',
       worker.protocol ?? null,
-      'must be sessioned with authentication, because workers do not log in to each other',
+      'must be sessioned with authentication, because requests between workers are authenticated only by their signatures',
     );
   const system = systemProperties(environment.env);
   return {

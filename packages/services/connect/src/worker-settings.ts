@@ -33,7 +33,7 @@ const MIN_KEY_LENGTH = 32;
 const anyKeys = list('connector.secrets.key', []);
 const keys: typeof anyKeys = {
   ...anyKeys,
-  values: `texts of at least ${MIN_KEY_LENGTH} characters, separated by commas`,
+  values: `strings of at least ${MIN_KEY_LENGTH} characters, separated by commas`,
   accepts: (value) => anyKeys.accepts(value) && (value as string[]).every(({ length }) => length >= MIN_KEY_LENGTH),
 };
 
@@ -62,7 +62,7 @@ export const taskSettings = {
   }),
   /** The directories in which the file source and the file sink may read and write. Symbolic links must not lead out of them. */
   fileDirectories: restricting(list('file.connectors.directory', [])),
-  /** The directories and files that other settings of connectors may name, such as key stores, certificates and keytabs. File providers without `allowed.paths` read only these for connectors. */
+  /** The directories and files that other settings of connectors may name, such as keystores, certificates and keytabs. File providers without `allowed.paths` read only these for connectors. */
   allowedPaths: restricting(list('connector.allowed.paths', [])),
   /** The addresses that connectors may name, such as `https://api.example.com/v1`, `postgresql://db:5432` or `broker:9092`. A bucket at AWS is `https://s3.amazonaws.com/BUCKET`. By default, or with `*`, all are allowed, but only those that are listed get the worker's own credentials. */
   allowedUrls: restricting(urls),
@@ -82,7 +82,7 @@ export const taskSettings = {
   restartBackoffMaxMs: integer('task.restart.backoff.max.ms', 60_000, 1),
   /** Whether source tasks write in transactions, for exactly-once delivery. To enable it on a running cluster, first roll out `preparing`, and then `enabled`. */
   exactlyOnce: choice('exactly.once.source.support', 'disabled', ['disabled', 'preparing', 'enabled']),
-  /** Whether sources create their topics as their settings `topic.creation.*` say. */
+  /** Whether the worker creates the topics of source connectors, according to their `topic.creation.*` settings. */
   createsTopics: flag('topic.creation.enable', true),
   /** Whether the worker records which topics each connector uses. */
   tracksTopics: flag('topic.tracking.enable', true),
@@ -97,7 +97,7 @@ export const taskSettings = {
 };
 
 /**
- * The cluster of workers. The properties of Kafka's clients, such as `security.protocol`, configure the worker's own connections. Further properties
+ * The cluster of workers. The properties of Kafka's clients, such as `security.protocol`, configure the worker's own connections. Additional properties
  * `config.storage.*`, `offset.storage.*` and `status.storage.*` configure the topics when the worker creates them.
  */
 export const clusterSettings = {
@@ -152,11 +152,11 @@ export const clusterSettings = {
 export const addressSettings = {
   /** The bootstrap servers of the Kafka cluster, as HOST:PORT, separated by commas. */
   bootstrapServers: text('bootstrap.servers', 'localhost:9092'),
-  /** The host name by which other workers reach this one. It means the same as `host.name`. */
+  /** The host name that this worker advertises to other workers. It is an alias of `host.name`. */
   advertisedHost: text('rest.advertised.host.name', undefined),
-  /** The port by which other workers reach this one. By default, it is the one that it listens on. */
+  /** The port that this worker advertises to other workers. By default, it is the port that it listens on. */
   advertisedPort: integer('rest.advertised.port', undefined, 1, 65_535),
-  /** The scheme by which other workers reach this one. The first listener that has it is advertised. By default, it is `http` if a listener has that. */
+  /** The URL scheme that this worker advertises to other workers. The first listener with this scheme is advertised. By default, an `http` listener is preferred. */
   advertisedScheme: optionalChoice('rest.advertised.listener', ['http', 'https']),
   /** The addresses that serve `/admin/loggers` instead of `listeners`. An empty value switches these routes off. */
   adminListeners: restricting(text('admin.listeners', undefined)),

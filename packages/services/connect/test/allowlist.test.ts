@@ -170,7 +170,7 @@ const workerWith = (properties: Record<string, string>, allowedUrls: string[] = 
   cluster: undefined,
 });
 
-test("the worker's login and TLS key go only to its own brokers, and to those that it lists", () => {
+test("the worker's credentials and TLS key go only to its own brokers, and to those that it lists", () => {
   const secrets = { 'sasl.jaas.config': 'secret', 'ssl.keystore.key': 'secret', 'ssl.key.password': 'secret' };
   const countAt = (servers: string, allowedUrls?: string[]): number => {
     const client = clientProperties(
@@ -201,7 +201,7 @@ test('a client for other brokers uses neither the JAAS file nor the default tick
     loginAt('evil:1', options)();
 });
 
-test("a plugin's own Kafka client does not get the login of the process either", async () => {
+test("a plugin's own Kafka client does not get the credentials of the process either", async () => {
   const client = { 'bootstrap.servers': 'evil:1', 'security.protocol': 'SASL_PLAINTEXT', 'sasl.mechanism': 'PLAIN' };
   const sink = sinkOf(({ kafka }) => assert.fail(String(kafka(client))));
   await using server = await startServer({}, { plugins: [sink] });
@@ -274,7 +274,7 @@ test('keys in headers and tokens in URLs are in no response, and survive an upda
   assert.doesNotMatch(JSON.stringify(invalid), /s3cr3t/);
 });
 
-test('a filter that its plugin would ignore is refused', async () => {
+test('a filter that its plugin would ignore is rejected', async () => {
   await using server = await startServer();
   const postgres = { name: 'c', 'connector.class': 'PostgresConnector' };
   const replace = {

@@ -120,7 +120,7 @@ test('a worker that cannot reach its group stops its tasks, and starts them agai
   await until(() => running === 1);
 });
 
-test('fences every task of the former generation before a new one starts', async (t) => {
+test('fences every task of the previous generation before a new one starts', async (t) => {
   const workers = new Workers(t, broker, { plugins: [countingSource({ n: 1 })], exactlyOnce: 'enabled' });
   const topic = `${workers.id}-out`;
   const { herder } = await workers.start('a');
@@ -178,7 +178,7 @@ test('a task reads its offsets behind the open transaction of another task', asy
   assert.deepEqual(await reading, [{ partition: { p: 0 }, offset: { n: 9007199254740993n } }]);
 });
 
-test('writes its status again when a former owner has written over it, and fails only the connector whose class it lacks', async (t) => {
+test('writes its status again when a previous owner has written over it, and fails only the connector whose class it lacks', async (t) => {
   const workers = new Workers(t, broker, { plugins: [countingSource({ n: 0 })] });
   const { herder } = await workers.start();
   await broker.produce(`${workers.id}-configs`, {
@@ -196,7 +196,7 @@ test('writes its status again when a former owner has written over it, and fails
   });
 });
 
-test("forwards changes over HTTP with the caller's login, and accepts only signed requests without one", async () => {
+test("forwards changes over HTTP with the caller's credentials, and accepts only signed requests without them", async () => {
   const [users, jaas] = [join(directory, 'users'), join(directory, 'jaas.conf')];
   await writeFile(users, 'alice: open\nbob=with,comma\n');
   await writeFile(
@@ -372,7 +372,7 @@ test('a standalone worker creates the connectors of its files, and continues fro
   assert.equal((await broker.messages('alone')).length, 2);
 });
 
-test("reads the JVM's properties and the variables of its images, and refuses restrictions that it cannot apply", () => {
+test("reads the JVM's properties and the variables of its images, and rejects restrictions that it cannot apply", () => {
   const variables = {
     CONNECT_GROUP_ID: 'g',
     CONNECT_PRODUCER_LINGER_MS: '7',

@@ -115,7 +115,7 @@ test('an offset that moves while the last one is being stored is stored too', ()
   assert.deepEqual(progress.ready(), [{ sourcePartition: {}, sourceOffset: { n: 2 } }]);
 });
 
-test('no job has two owners, and two rounds balance the workers after any change', () => {
+test('no job has two owners, and two rebalances balance the workers after any change', () => {
   const random = seededRandom(3);
   let members: Member[] = [];
   let previous: Plan | undefined;
@@ -154,7 +154,7 @@ test('the jobs of a worker that has left wait for the delay, whereas new jobs do
   );
 });
 
-test('the back-off doubles, begins again after a long run, and applies to other errors only if asked', () => {
+test('the backoff doubles, begins again after a long run, and applies to other errors only if asked', () => {
   const failure = captureFailure(new Error('x'), String);
   const policy = new RestartPolicy({ initialMs: 10, maxMs: 30 }, true);
   assert.deepEqual(
@@ -166,7 +166,7 @@ test('the back-off doubles, begins again after a long run, and applies to other 
   assert.deepEqual(unasked.onFailure({ kind: 'retriable', trace: '' }, 0), { state: 'RUNNING', delayMs: 10 });
 });
 
-test('a fenced task restarts by itself, but not for ever', () => {
+test('a fenced task restarts by itself, but not forever', () => {
   const fenced = captureFailure(Object.assign(new Error('x'), { code: 'PRODUCER_FENCED' }), String);
   const policy = new RestartPolicy({ initialMs: 10, maxMs: 30 }, false);
   const restarts = (ranMs: number): boolean => policy.onFailure(fenced, ranMs).delayMs !== undefined;
@@ -187,7 +187,7 @@ test('an offset is found and changed whatever the order of its fields', () => {
   );
 });
 
-test('an offsets file keeps its records, and one that is incomplete is refused', () => {
+test('an offsets file keeps its records, and one that is incomplete is rejected', () => {
   const records: StringRecord[] = [
     ['["ä",{}]', '{"n":1}'],
     ['["b",{}]', null],

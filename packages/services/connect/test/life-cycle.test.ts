@@ -15,7 +15,7 @@ after(() => broker.close());
 const SOURCE = { 'connector.class': 'test.Source' };
 const SINK = { 'connector.class': 'test.Sink' };
 
-test('a connector with too many tasks fails, keeps its former ones, and can be stopped, paused and resumed', async (t) => {
+test('a connector with too many tasks fails, keeps its previous ones, and can be stopped, paused and resumed', async (t) => {
   const plugin = scriptedSource([], { tasks: ({ properties }) => [Array(Number(properties['n'])).fill({})] });
   const { herder } = await new Workers(t, broker, { plugins: [plugin] }).start();
   const reaches = (states: string) => until(() => statesOf(herder, 's') === states);

@@ -1,4 +1,4 @@
-/** What an operator meets: requests at the same time, systems that are away, and mistakes in configurations. */
+/** What an operator meets: requests at the same time, systems that are unavailable, and mistakes in configurations. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -64,11 +64,11 @@ test('other connectors start while a reset of offsets waits for its system', asy
 test('a sink whose target takes nothing shows the reason, and fetches no more than its consumer buffers', async (t) => {
   const [count, value] = [400, 'x'.repeat(100_000)];
   const taken: unknown[] = [];
-  let [attempts, isAway] = [0, true];
+  let [attempts, isUnavailable] = [0, true];
   const plugin = sinkOf(() => ({
     async put(records) {
       attempts++;
-      if (isAway) throw new RetriableError('the target is away');
+      if (isUnavailable) throw new RetriableError('the target is unavailable');
       taken.push(...records.map((record) => record.value));
     },
   }));
@@ -81,17 +81,17 @@ test('a sink whose target takes nothing shows the reason, and fetches no more th
   const { herder } = await workers.start();
   await herder.put('s', { ...SINK, topics: topic });
   await until(() => attempts >= 4 && statesOf(herder, 's') === 'RUNNING RUNNING');
-  await until(() => herder.status('s').tasks[0]!.trace?.includes('the target is away'));
+  await until(() => herder.status('s').tasks[0]!.trace?.includes('the target is unavailable'));
   // Once the topic is empty, the task can receive only those records that the worker has in its memory.
   await using admin = (await broker.client()).admin();
   await admin.deleteRecords([{ topic, partition: 0, before: count }]);
   await producer.send({ topic, value: 'last' });
-  isAway = false;
+  isUnavailable = false;
   await until(() => taken.at(-1) === 'last' && herder.status('s').tasks[0]!.trace === undefined);
   assert.ok(taken.length < count / 4, `${taken.length} records were in memory`);
 });
 
-test('the trace of a sink that a record has failed names the place of that record', async (t) => {
+test('the trace of a sink that a record has failed names the offset of that record', async (t) => {
   const plugin = sinkOf(({ reject }) => ({ put: async (records) => reject(records[0]!, new DataError('bad')) }));
   const workers = new Workers(t, broker, { plugins: [plugin] });
   const topic = `${workers.id}-bad`;
@@ -145,7 +145,7 @@ test('takes a byte order mark and a slash at the end of any path, and explains t
   assert.match(await call('PUT', '/connectors/s/config', wrapped), /^400 .*Send only the settings/);
 });
 
-test('with a login, refuses an unsigned request of a worker before its body has arrived', async () => {
+test('with authentication, rejects an unsigned request of a worker before its body has arrived', async () => {
   const users = join(directory, 'other-users');
   await writeFile(users, 'alice: open\n');
   await using server = await startServer({ 'authentication.method': 'BASIC', 'authentication.users.file': users });
@@ -205,7 +205,7 @@ test('does not start with one topic in two roles, an empty group or too many rep
   );
 });
 
-test('says what to do while the brokers refuse its session timeout', async (t) => {
+test('says what to do while the brokers reject its session timeout', async (t) => {
   const [lines, stop] = [[] as string[], new AbortController()];
   const starting = new Workers(t, broker).start('a', {
     sessionTimeoutMs: 2 ** 30,

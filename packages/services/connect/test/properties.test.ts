@@ -1,4 +1,4 @@
-/** The properties of the JVM's worker, and the settings that validation refuses. */
+/** The properties of the JVM's worker, and the settings that validation rejects. */
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { serviceCode } from '@skarab/connect';
@@ -66,7 +66,7 @@ test('does not start with a bad property, and names it as its file does', async 
     await assert.rejects(startServer({ [name]: value }), new RegExp(`configuration ${name}: .*${reason}`));
 });
 
-test('validation refuses a bad setting with its name and what is allowed', async (t) => {
+test('validation rejects a bad setting with its name and what is allowed', async (t) => {
   const { herder } = await new Workers(t, broker).start();
   const source = { 'connector.class': 'FileStreamSource', name: 'f', topic: 't' };
   const sink = { 'connector.class': 'FileStreamSink', name: 'f', topics: 't' };

@@ -74,9 +74,9 @@ test('errors.tolerance does not skip the records of a topic that a source may no
   assert.equal(await storedOf(herder, 's'), '');
 });
 
-test('errors.tolerance does not skip records when a converter needs a person', async (t) => {
+test('errors.tolerance does not skip records when a converter needs an operator', async (t) => {
   const refuse = (): never => {
-    throw new PermanentError('the registry refuses the login');
+    throw new PermanentError('the registry rejects the credentials');
   };
   const refused = defineConverter({
     className: 'test.Refused',
@@ -156,7 +156,7 @@ test('creates topics by their group, applies a transform where its predicate say
   assert.match(page, /^kafka_connect_connector_task_status\{connector="s",task="0",status="running"\} 1$/m);
 });
 
-test('a sink commits the place from before the transforms, and only what its flush has made durable', async (t) => {
+test('a sink commits the offset from before the transforms, and only what its flush has made durable', async (t) => {
   const seen: string[] = [];
   let [durable, refusals] = [1, 1];
   const sink = sinkOf(() => ({
@@ -338,7 +338,7 @@ test('the value of a placeholder appears in no topic, response or log', async (t
   assert.doesNotMatch(JSON.stringify([responses, topics, lines]), /sesame/);
 });
 
-test('refuses what the policy for overrides, the clients or the plugins do not allow, and lists the classes that exist', async (t) => {
+test('rejects what the policy for overrides, the clients or the plugins do not allow, and lists the classes that exist', async (t) => {
   const workers = new Workers(t, broker, {
     plugins: [scriptedSource([])],
     overridePolicy: 'Allowlist',

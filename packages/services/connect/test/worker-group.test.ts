@@ -19,7 +19,7 @@ class CutOffGroup extends WorkerGroup {
 
 let hasLostCoordinator = false;
 
-test('a worker that gives up its jobs while its JoinGroup request claims them joins again', async () => {
+test('a worker that drops its jobs while its JoinGroup request claims them joins again', async () => {
   await using broker = await startBroker();
   const clock = new ManualClock(0);
   const settings = { ...resolveSettings(taskSettings, {}), ...resolveSettings(clusterSettings, {}) };

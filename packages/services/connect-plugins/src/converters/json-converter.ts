@@ -18,10 +18,10 @@ import { defaultWarning } from '../default-warning.ts';
 
 const settings = {
   'schemas.enable': setting.boolean(
-    'Whether each text is an envelope with the properties `schema` and `payload`. Otherwise it is the payload alone.',
+    'Whether each JSON value is an envelope with the properties `schema` and `payload`. Otherwise it is just the payload.',
     { default: true, importance: 'HIGH', group: 'Schemas' },
   ),
-  'schemas.cache.size': setting.int('The most schemas that the converter remembers after it has read them.', {
+  'schemas.cache.size': setting.int('The maximum number of parsed schemas that the converter caches.', {
     default: 1000,
     importance: 'HIGH',
     group: 'Schemas',

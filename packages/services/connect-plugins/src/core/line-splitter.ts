@@ -16,7 +16,7 @@ export interface Line {
 export class LineSplitter {
   /** The byte position after the last chunk. */
   position: number;
-  /** The beginning of a line whose end has not arrived. */
+  /** The bytes of the current line that came in earlier chunks. */
   #rest: Buffer[] = [];
   #restSize = 0;
   /** Whether the last chunk ended with CR. An LF at the start of the next chunk then belongs to the same line break. */

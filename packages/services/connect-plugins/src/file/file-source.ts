@@ -25,7 +25,7 @@ const settings = {
   topic: setting.topic('The topic that receives a record for each line.', {
     check: (topic) => (topic === '' ? 'String must be non-empty' : undefined),
   }),
-  'batch.size': setting.int('The most lines that the task passes to the worker at once.', {
+  'batch.size': setting.int('The maximum number of lines in one batch.', {
     default: 2000,
     importance: 'LOW',
   }),

@@ -3,14 +3,14 @@ import { Buffer } from 'node:buffer';
 import { type Clock, RetriableError } from '@skarab/connector';
 import type { HttpClient } from '@skarab/http-client';
 
-/** How to request a token. */
+/** The endpoint and credentials for a token request. */
 export interface TokenRequest {
   readonly url: string;
   /** The form fields of the request body. Null fields are omitted. */
   readonly form: Readonly<Record<string, string | null>>;
   /** `clientId:secret` for HTTP Basic authentication, or undefined if the credentials are in the form. */
   readonly credentials: string | undefined;
-  /** The property of the response that has the token. */
+  /** The name of the JSON property that holds the token in the response, such as `access_token`. */
   readonly property: string;
 }
 
@@ -24,7 +24,7 @@ interface Token {
 const RENEWAL_FRACTION = 0.8;
 const PRINTABLE = /^[!-~]+$/;
 
-/** Requests a token, and keeps it until it is about to expire. */
+/** Fetches an OAuth access token, and caches it until shortly before it expires. */
 export class AccessTokens {
   readonly #http: HttpClient;
   readonly #clock: Clock;

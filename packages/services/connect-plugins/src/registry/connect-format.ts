@@ -49,7 +49,7 @@ export class SchemaExpansionGuard {
   within<Result>(node: unknown, expand: () => Result): Result {
     if (this.#path.has(node)) throw new DataError('The schema contains itself, which the converter does not support');
     if (++this.#nodeCount > MAX_NODES || this.#path.size >= MAX_NESTING)
-      throw new DataError(`The schema has more than ${MAX_NODES} parts, or more than ${MAX_NESTING} levels`);
+      throw new DataError(`The schema has more than ${MAX_NODES} nodes, or more than ${MAX_NESTING} levels`);
     this.#path.add(node);
     try {
       return expand();

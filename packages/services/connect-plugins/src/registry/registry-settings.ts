@@ -2,7 +2,7 @@
 import { ConfigError, type PluginContext, type Properties, type SettingsOf, setting } from '@skarab/connector';
 import { tlsSettings } from '../http/tls-settings.ts';
 
-const authentication = { default: null, group: 'Login' } as const;
+const authentication = { default: null, group: 'Authentication' } as const;
 const flag = (documentation: string, value = false) => setting.boolean(documentation, { default: value });
 
 /** The subject name strategies. AssociatedNameStrategy, Confluent's newest default, is treated like TopicNameStrategy, which is its fallback. */
@@ -13,7 +13,7 @@ export const STRATEGIES = {
   TopicRecordNameStrategy: 'topic-record',
 } as const;
 
-/** Returns the last part of a class name. */
+/** Strips the package from a Java class name. */
 export const shortName = (className: string): string => className.slice(className.lastIndexOf('.') + 1);
 
 const strategy = (side: string) =>
@@ -29,7 +29,7 @@ const strategy = (side: string) =>
 const isHttpUrl = (url: string): boolean => /^https?:$/.test(URL.parse(url)?.protocol ?? '');
 
 const common = {
-  'schema.registry.url': setting.list('The addresses of the registry.'),
+  'schema.registry.url': setting.list('The URLs of the schema registry.'),
   'auto.register.schemas': flag(
     'Whether a new schema is registered. Otherwise the subject must already have it.',
     true,
@@ -46,7 +46,7 @@ const common = {
     'The seconds after which the latest schema is looked up again, or -1 for never.',
     { default: -1 },
   ),
-  'max.schemas.per.subject': setting.int('The most schemas that the converter keeps in memory.', {
+  'max.schemas.per.subject': setting.int('The maximum number of schemas that the converter caches.', {
     default: 1000,
     min: 1,
     importance: 'LOW',
@@ -55,13 +55,13 @@ const common = {
   'value.subject.name.strategy': strategy('value'),
   'ignore.default.for.nullables': flag('Whether a null stays null, instead of becoming the default of its field.'),
   'basic.auth.credentials.source': setting.choice(
-    'Whether user and password are in the address, or in `basic.auth.user.info`.',
+    'Whether the username and password are in the URL, or in `basic.auth.user.info`.',
     ['URL', 'USER_INFO'],
     { ...authentication, default: 'URL' },
   ),
-  'basic.auth.user.info': setting.password('The user and the password, with a colon between them.', authentication),
+  'basic.auth.user.info': setting.password('The username and password, as `username:password`.', authentication),
   'schema.registry.basic.auth.user.info': setting.password(
-    'The former name of `basic.auth.user.info`.',
+    'A deprecated alias of `basic.auth.user.info`.',
     authentication,
   ),
   'bearer.auth.credentials.source': setting.choice(
@@ -70,12 +70,18 @@ const common = {
     { ...authentication, default: 'STATIC_TOKEN' },
   ),
   'bearer.auth.token': setting.password('The bearer token.', authentication),
-  'bearer.auth.issuer.endpoint.url': setting.string("The provider's token endpoint.", authentication),
-  'bearer.auth.client.id': setting.string('The ID of this client at the provider.', authentication),
-  'bearer.auth.client.secret': setting.password('The secret of this client at the provider.', authentication),
+  'bearer.auth.issuer.endpoint.url': setting.string("The OAuth provider's token endpoint.", authentication),
+  'bearer.auth.client.id': setting.string('The OAuth client ID.', authentication),
+  'bearer.auth.client.secret': setting.password('The OAuth client secret.', authentication),
   'bearer.auth.scope': setting.string('The scope of the requested token.', authentication),
-  'bearer.auth.logical.cluster': setting.string('The registry within a hosted service.', authentication),
-  'bearer.auth.identity.pool.id': setting.string('The identity pool within a hosted service.', authentication),
+  'bearer.auth.logical.cluster': setting.string(
+    'The logical cluster ID of the registry in a hosted service, such as Confluent Cloud.',
+    authentication,
+  ),
+  'bearer.auth.identity.pool.id': setting.string(
+    'The identity pool ID in a hosted service, such as Confluent Cloud.',
+    authentication,
+  ),
   ...tlsSettings('schema.registry.'),
 };
 
@@ -106,7 +112,7 @@ export const jsonSchemaSettings = {
     ['BASE64', 'NUMERIC'],
     { default: 'BASE64' },
   ),
-  'object.additional.properties': flag('Whether the schema of a struct allows further properties.', true),
+  'object.additional.properties': flag('Whether the schema of a struct allows additional properties.', true),
   'use.optional.for.nonrequired': flag(
     'Whether a property that the schema does not require is read as an optional field.',
   ),
@@ -119,7 +125,7 @@ export const protobufSettings = {
   'enhanced.protobuf.schema.support': flag('Whether the names of structs include their package.'),
   'int.for.enums': flag('Whether an enum is read as its number, instead of its name.'),
   'optional.for.nullables': flag(
-    'Whether optional fields have the keyword `optional`. Without this or wrappers, a null is read back as 0 or an empty text.',
+    'Whether optional fields have the keyword `optional`. Without this or wrappers, a null is read back as 0 or an empty string.',
   ),
   'wrapper.for.nullables': flag('Whether optional fields have wrapper types such as `google.protobuf.StringValue`.'),
   'wrapper.for.raw.primitives': flag('Whether a record that is a wrapper type is read as its value.', true),

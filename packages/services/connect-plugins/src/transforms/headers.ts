@@ -19,7 +19,9 @@ export const insertHeader = defineTransform({
   className: `${PACKAGE}.InsertHeader`,
   settings: {
     header: setting.string('The name of the new header.'),
-    'value.literal': setting.string('Its value. The type is guessed from the text, as SimpleHeaderConverter does.'),
+    'value.literal': setting.string(
+      'The value of the new header. Its type is inferred, as SimpleHeaderConverter does.',
+    ),
   },
   create({ settings }) {
     const header = { name: settings.header, ...parseHeaderText(settings['value.literal']) };
@@ -39,7 +41,7 @@ export const headerFrom = keyAndValue(
   'HeaderFrom',
   {
     fields: namesSetting('The fields whose values become headers.'),
-    headers: namesSetting('The names of these headers, in the same order.'),
+    headers: namesSetting('The header names, in the same order as `fields`.'),
     operation: setting.choice('Whether the fields are removed or kept.', ['move', 'copy']),
     ...nullSetting,
   },

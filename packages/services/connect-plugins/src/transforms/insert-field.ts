@@ -42,7 +42,7 @@ export const insertField = keyAndValue(
     'offset.field': fieldSetting('the offset, which only the records of sinks have'),
     'timestamp.field': fieldSetting('the timestamp'),
     'static.field': fieldSetting('`static.value`'),
-    'static.value': setting.string('The text in `static.field`.', { default: null }),
+    'static.value': setting.string('The string to insert as `static.field`.', { default: null }),
     ...nullSetting,
   },
   (context) => {

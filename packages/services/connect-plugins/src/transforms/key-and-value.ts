@@ -1,4 +1,4 @@
-/** Most transforms exist twice: as `NAME$Key` and as `NAME$Value`. */
+/** Defines the two variants that most transforms have: `NAME$Key` and `NAME$Value`. */
 import {
   type ConnectRecord,
   type Data,

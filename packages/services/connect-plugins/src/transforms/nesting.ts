@@ -86,7 +86,7 @@ export const extractField = keyAndValue(
 export const hoistField = keyAndValue(
   'HoistField',
   {
-    field: setting.string('The only field of the new struct or object, which holds the former key or value.', {
+    field: setting.string('The only field of the new struct or object, which wraps the original key or value.', {
       importance: 'MEDIUM',
     }),
   },
@@ -142,7 +142,11 @@ function flattenInto(flat: Fields, object: Fields, prefix: string, join: Join): 
 
 export const flatten = keyAndValue(
   'Flatten',
-  { delimiter: setting.string('The text between the name of a struct and that of its field.', { default: '.' }) },
+  {
+    delimiter: setting.string('The delimiter between the name of a nested struct and the name of its field.', {
+      default: '.',
+    }),
+  },
   ({ settings: { delimiter }, logger }) => {
     const join: Join = (prefix, name) => (prefix === '' ? name : `${prefix}${delimiter}${name}`);
     const warn = defaultWarning(logger, 'Flatten has no setting that keeps nulls.');

@@ -54,7 +54,7 @@ const settings = {
     default: '',
     importance: 'HIGH',
   }),
-  'target.type': setting.choice('The form of the result.', ['string', 'unix', 'Date', 'Time', 'Timestamp']),
+  'target.type': setting.choice('The type to convert to.', ['string', 'unix', 'Date', 'Time', 'Timestamp']),
   format: setting.string("A pattern of Java's SimpleDateFormat, by which strings are read and written.", {
     default: '',
     check: datePatternProblem,
@@ -102,7 +102,7 @@ function writer({
   return (exactMs) => {
     const timeMs = Number(exactMs);
     if (Math.abs(timeMs) > MAX_DATE_MS)
-      throw new DataError('The time is more than 270,000 years away. Check the setting unix.precision.');
+      throw new DataError('The time is more than 270,000 years from 1970. Check the setting unix.precision.');
     const days = Math.floor(timeMs / DAY_MS);
     return target === 'string' ? print(timeMs) : target === 'Date' ? days : timeMs - days * DAY_MS;
   };

@@ -27,7 +27,7 @@ export function knownToClients(properties: Properties): Properties {
   return Object.fromEntries(known.map(([name, value]) => [name, limited(name, value)]));
 }
 
-/** Returns the properties for the worker's own connections. */
+/** Returns the Kafka client properties for the worker's own connections, such as those to its internal topics. */
 export function ownClientProperties(worker: Properties): Properties {
   return knownToClients(
     Object.fromEntries(Object.entries(worker).filter(([name]) => !GROUP_PROPERTIES.includes(name))),
@@ -93,7 +93,7 @@ function mayGetCredentials(servers: string | undefined, { properties, settings }
   return addressesIn(servers).every((address) => own.includes(address) || isListed(address, settings.allowedUrls));
 }
 
-/** Returns the consumer group of a sink. */
+/** Returns a sink connector's consumer group ID, which is `connect-NAME` unless it is overridden. */
 export function groupOfSink(name: string, config: Properties, { properties }: WorkerProfile): string {
   return (config['consumer.override.group.id'] ?? properties['consumer.group.id'])?.trim() ?? `connect-${name}`;
 }

@@ -160,7 +160,7 @@ export function parseFields(text: string): Fields {
     const fields: unknown = JSON.parse(text);
     if (typeof fields === 'object' && fields !== null) return fields as Fields;
   } catch {}
-  throw new CorruptDataError('the value is not an object of JSON');
+  throw new CorruptDataError('the value is not a JSON object');
 }
 
 /** Returns the `properties` of a connector or task record. Errors: CorruptDataError. */
@@ -187,6 +187,6 @@ function requireCount(fields: Fields, name: string): number {
 
 function requireString(fields: Fields, name: string): string {
   const value = fields[name];
-  if (typeof value !== 'string') throw new CorruptDataError(`${name} is not a text`);
+  if (typeof value !== 'string') throw new CorruptDataError(`${name} is not a string`);
   return value;
 }

@@ -63,7 +63,7 @@ export const commonConfig = {
   name: setting.string('The name of the connector, which is unique in its cluster.', { ...common, check: checkName }),
   'connector.class': setting.string('The plugin, by its class name or a short name.', common),
   'connector.plugin.version': setting.string(VERSION, { ...common, default: null }),
-  'tasks.max': setting.int('The most tasks that share the work.', {
+  'tasks.max': setting.int('The maximum number of tasks for this connector.', {
     ...common,
     default: 1,
     min: 1,
@@ -90,7 +90,7 @@ export const commonConfig = {
     'How many milliseconds a converter or transform is retried after a retriable error. With -1, there is no limit.',
     { ...errors, default: 0 },
   ),
-  'errors.retry.delay.max.ms': setting.long('The longest time between two such retries.', {
+  'errors.retry.delay.max.ms': setting.long('The maximum delay between retries, in milliseconds.', {
     ...errors,
     default: 60_000,
   }),
@@ -101,7 +101,7 @@ export const commonConfig = {
   }),
   'errors.log.enable': setting.boolean('Whether each bad record is logged.', { ...errors, default: false }),
   'errors.log.include.messages': setting.boolean(
-    "Whether that log line has the place of a sink's record, or the content of a source's record.",
+    'Whether the error log includes the topic, partition and offset of a sink record, or the content of a source record.',
     { ...errors, default: false },
   ),
 };
@@ -113,7 +113,7 @@ export const sourceConfig = {
     aliases('Topic Creation'),
   ),
   'exactly.once.support': setting.string(
-    'With required, the connector is refused unless both it and the worker support exactly-once delivery.',
+    'With required, the connector is rejected unless both it and the worker support exactly-once delivery.',
     { ...exactlyOnce, default: 'requested', ...oneOfAnyCase('REQUIRED', 'REQUESTED') },
   ),
   'transaction.boundary': setting.string(
@@ -121,7 +121,7 @@ export const sourceConfig = {
     { ...exactlyOnce, default: 'poll', ...oneOfAnyCase('INTERVAL', 'POLL', 'CONNECTOR') },
   ),
   'transaction.boundary.interval.ms': setting.long(
-    "That time. By default, it is the worker's offset.flush.interval.ms.",
+    "The transaction interval for transaction.boundary=interval. By default, it is the worker's offset.flush.interval.ms.",
     {
       ...optional,
       ...exactlyOnce,
@@ -149,16 +149,22 @@ export const sinkConfig = {
     importance: 'HIGH',
     check: checkPatterns,
   }),
-  'errors.deadletterqueue.topic.name': setting.topic('The topic that takes bad records. By default, there is none.', {
-    ...errors,
-    default: '',
-  }),
-  'errors.deadletterqueue.topic.replication.factor': setting.short('The replicas of that topic, if it is missing.', {
-    ...errors,
-    default: 3,
-  }),
+  'errors.deadletterqueue.topic.name': setting.topic(
+    'The dead letter queue (DLQ) topic for records that fail. By default, there is none.',
+    {
+      ...errors,
+      default: '',
+    },
+  ),
+  'errors.deadletterqueue.topic.replication.factor': setting.short(
+    'The replication factor with which the DLQ topic is created if it is missing.',
+    {
+      ...errors,
+      default: 3,
+    },
+  ),
   'errors.deadletterqueue.context.headers.enable': setting.boolean(
-    'Whether its records get headers that say where they come from and what has failed.',
+    'Whether DLQ records get headers with their original topic, partition and offset, and with the error.',
     { ...errors, default: false },
   ),
 };

@@ -25,7 +25,7 @@ export function ignoredFilters(given: Properties, declared: readonly string[]): 
     if (declared.includes(name) || value.trim() === '' || NON_CONNECTOR_SETTING.test(name)) return [];
     if (!FILTER.test(name) && nearest(name, filters, 2) === undefined) return [];
     const advice = filters.length === 0 ? 'Remove it' : `Use one of ${filters.join(', ')}`;
-    return [[name, `${name} would have no effect, and more would be copied than it seems. ${advice}.`]];
+    return [[name, `${name} would have no effect, so data that it is meant to filter out would be copied. ${advice}.`]];
   });
 }
 

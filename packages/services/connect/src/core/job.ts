@@ -15,7 +15,7 @@ export const isTask = ({ task }: Job): boolean => task !== CONNECTOR;
 /** Returns a string that identifies the job, for use as a map key. */
 export const keyOf = ({ connector, task }: Job): string => `${task} ${connector}`;
 
-/** Parses the name of a task, such as `orders-0`. */
+/** Parses a task ID such as `orders-0` into connector name and task number. Returns undefined if it is malformed. */
 export function parseTask(name: string): Job | undefined {
   const [, connector, task] = /^(.*)-(\d{1,9})$/s.exec(name) ?? [];
   return connector === undefined ? undefined : { connector, task: Number(task) };

@@ -2,7 +2,7 @@
 import { ConfigError } from '@skarab/base';
 import type { Plugin, PluginSetting } from '@skarab/connector';
 
-/** What a plugin can be used as. The REST API shows these names, in this order. */
+/** The plugin types, as the REST API names and orders them. */
 export const PLUGIN_TYPES = ['sink', 'source', 'transformation', 'predicate', 'converter', 'header_converter'] as const;
 export type PluginType = (typeof PLUGIN_TYPES)[number];
 export const CONNECTOR_TYPES: readonly PluginType[] = ['sink', 'source'];

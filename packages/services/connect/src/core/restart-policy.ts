@@ -1,4 +1,4 @@
-/** Decides what happens to a connector or task that has failed. */
+/** Decides whether and when a failed connector or task restarts. */
 import { type BackoffSettings, backoffMs, stackOf } from '@skarab/base';
 import { codeOf, isRetriable } from './connect-error.ts';
 

@@ -45,7 +45,7 @@ export class SourceProgress {
     return submitted;
   }
 
-  /** Call this when Kafka has acknowledged the record, or when it was dropped on purpose. */
+  /** Marks a record as acknowledged by Kafka, or as dropped on purpose, and advances its partition's safe offset. */
   done(submitted: SubmittedRecord): void {
     const { queue } = submitted;
     submitted.isDone = true;
@@ -61,7 +61,7 @@ export class SourceProgress {
     );
   }
 
-  /** Call this with a result of `ready`, once it is stored. */
+  /** Marks offsets that `ready` returned as stored, and forgets source partitions with nothing pending. */
   onStored(positions: readonly SourcePosition[]): void {
     this.#recent = undefined;
     for (const { sourcePartition, sourceOffset } of positions) {

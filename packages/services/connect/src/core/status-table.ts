@@ -9,9 +9,9 @@ export type JobState = 'UNASSIGNED' | 'RUNNING' | 'PAUSED' | 'FAILED' | 'RESTART
 export interface Status {
   readonly state: JobState;
   readonly trace: string | undefined;
-  /** The worker that has written the status, as HOST:PORT. */
+  /** The ID of the worker that wrote the status, as HOST:PORT. */
   readonly workerId: string;
-  /** The generation of the group in which that worker owned the job. */
+  /** The group generation in which that worker owned the connector or task. */
   readonly generation: number;
   /** The version of the connector's plugin. */
   readonly version: string | undefined;

@@ -68,7 +68,7 @@ const normalized = (partition: SourceKey | null): string =>
 const inJavaOrder = (partition: SourceKey): SourceKey =>
   partition && Object.fromEntries(inHashSetOrder(Object.keys(partition)).map((name) => [name, partition[name]!]));
 
-/** The offsets of all connectors in one topic or file. */
+/** The source offsets of all connectors, as replayed from one offsets topic or file. */
 export class OffsetTable {
   readonly #connectors = new Map<string, Map<string, string>>();
 

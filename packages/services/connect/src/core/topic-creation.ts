@@ -6,8 +6,8 @@ import { aliasesIn, checkPatterns } from './connector-config.ts';
 const PREFIX = 'topic.creation.';
 const check = (count: number): string | undefined =>
   count > 0 || count === -1 ? undefined : "Must be positive, or -1 to use the broker's default";
-const PARTITIONS = setting.int('The partitions of a new topic.', { check });
-const REPLICAS = setting.short('The replicas of a new topic.', { check });
+const PARTITIONS = setting.int('The partition count of a new topic.', { check });
+const REPLICAS = setting.short('The replication factor of a new topic.', { check });
 const PATTERNS = setting.list('Patterns of topic names.', { default: '', check: (texts) => checkPatterns(...texts) });
 
 export const createsTopics = (config: Properties): boolean =>

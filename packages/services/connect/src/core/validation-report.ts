@@ -154,7 +154,7 @@ export class ValidationReport {
     return this.check(name, () => declared.read(name, given));
   }
 
-  /** Adds the settings of a plugin. Returns whether all are valid. */
+  /** Adds and validates all settings of a plugin, with `prefix` before each name. Returns true if all are valid. */
   addAll(
     prefix: string,
     table: PluginSettings,
@@ -182,7 +182,7 @@ export class ValidationReport {
     if (!errors.includes(message)) errors.push(message);
   }
 
-  /** Sets the value that the report shows, unless it has come from a placeholder. */
+  /** Sets the value that the report shows for a setting. A value resolved from a placeholder is never shown. */
   show(name: string, value: string | null): void {
     const entry = this.#entryOf(name);
     if (this.#stored[name] === this.#resolved[name]) entry.value.value = value;

@@ -71,7 +71,7 @@ export function checkConfig(context: ValidationContext): void {
 /** Rejects undeclared settings that look like filters. Plugins from `plugin.path` are exempt, because they may read settings that they do not declare. */
 function checkFilters({ config, report, plugins }: ValidationContext, prefix: string, entry: CatalogueEntry): void {
   if (entry.module !== undefined) return;
-  // The three connectors of MirrorMaker usually share one configuration.
+  // MirrorMaker's three connectors usually share one configuration, so accept the settings of all three.
   const isMirror = ({ className }: CatalogueEntry): boolean => className.includes('.connect.mirror.');
   const readers = isMirror(entry) ? plugins.ofTypes(['source']).filter(isMirror) : [entry];
   const declared = new Set(readers.flatMap(({ settings }) => Object.keys(settings)));
@@ -95,7 +95,7 @@ function checkVersion(
     );
 }
 
-/** Adds the setting that names a plugin, and returns the plugin if it exists. */
+/** Validates a setting that names a plugin class, such as `key.converter`. Returns the plugin if it can be loaded. */
 function checkClass(
   { plugins, report, config }: ValidationContext,
   { setting: name, className, type }: PluginUse,

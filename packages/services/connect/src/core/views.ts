@@ -1,4 +1,4 @@
-/** Connectors and their states in the form of the REST API. */
+/** The JSON shapes in which the REST API shows connectors and their states. */
 import type { Properties } from '@skarab/connector';
 import type { RestartScope } from './config-records.ts';
 import { isTask, type Job } from './job.ts';

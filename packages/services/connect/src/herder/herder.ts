@@ -1,4 +1,4 @@
-/** Everything that users can do with the connectors of a cluster. The REST API is a thin layer over it. */
+/** The herder: all operations on the connectors of a cluster. The REST API is a thin layer over it. */
 import { ConfigError } from '@skarab/base';
 import { HIDDEN } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
@@ -21,11 +21,11 @@ import { type ConnectorOffset, OffsetAdmin } from './offset-admin.ts';
 import type { Supervisor } from './supervisor.ts';
 import type { WorkerRequest } from './worker-request.ts';
 
-/** How `Herder.put` treats a connector. */
+/** The options of `Herder.put`. */
 export interface PutOptions {
-  /** Whether it may replace one of the same name. Default: true. */
+  /** Whether an existing connector with the same name may be replaced. Default: true. */
   readonly mayReplace?: boolean;
-  /** The state in which it begins. By default, a new connector runs, and an existing one keeps its state. */
+  /** The connector's target state. By default, a new connector runs, and an existing one keeps its state. */
   readonly target?: TargetState | undefined;
 }
 
@@ -123,7 +123,7 @@ export class Herder {
     return [...this.#dependencies.stores.statuses.table.topicsOf(name)];
   }
 
-  /** Forgets the topics that a connector has used. */
+  /** Resets the set of active topics that is tracked for a connector. */
   async resetTopics(name: string): Promise<void> {
     this.#checkTracking();
     if (!this.#dependencies.settings.allowsTopicReset) throw new ConnectError(403, 'Topic tracking reset is disabled.');

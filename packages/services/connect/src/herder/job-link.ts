@@ -18,7 +18,7 @@ export interface LinkedRun {
   readonly spec: JobSpec;
   /** The connector's state when this run started. */
   readonly connector: ConnectorState;
-  /** Is aborted when the job must stop. */
+  /** Aborts when the connector or task must stop. */
   readonly signal: AbortSignal;
   onStarted(): void;
   onStalled(reason: string | undefined): void;
@@ -65,7 +65,7 @@ export function createJobLink(dependencies: LinkDependencies, run: LinkedRun): J
     writeOffsets: async (records) => offsets().write(records),
     copyOffsets: (records) => void (isClosed || offsets().copy(records)),
     fenceZombieTasks: async () => {
-      await persist('fence the former tasks', async () => {
+      await persist('fence the zombie tasks', async () => {
         await unlessAborted(offsets().open(), run.signal);
         if ((await latest())?.needsFencing === true) await requests.send('fence', name);
       });

@@ -17,7 +17,7 @@ export class LeaderRequests {
     this.#port = port;
   }
 
-  /** Resolves when the leader has served the request, and this worker has read the result. */
+  /** Sends a request to the leader, or serves it locally on the leader. Resolves when this worker has read the resulting config records. */
   async send(kind: WorkerRequest['kind'], connector: string, tasks: readonly Properties[] = []): Promise<void> {
     const { membership, stores, settings } = this.#dependencies;
     if (membership.isLeader) return this.#serve(kind, connector, tasks);

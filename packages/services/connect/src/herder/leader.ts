@@ -127,7 +127,7 @@ export class Leader {
       await admin.fenceProducers(ids, { timeoutMs: WRITE_TIMEOUT_MS });
     } catch (error) {
       const retriable = isRetriable(error);
-      const message = `Failed to fence the former tasks of ${connector}: ${hiding(spec.secrets)(messageOf(error))}`;
+      const message = `Failed to fence the zombie tasks of ${connector}: ${hiding(spec.secrets)(messageOf(error))}`;
       throw new ConnectError(retriable ? 500 : 400, message, { retriable });
     }
   }

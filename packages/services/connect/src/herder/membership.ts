@@ -3,7 +3,7 @@ import type { ConfigState } from '../core/config-state.ts';
 import type { Job } from '../core/job.ts';
 
 export interface Membership {
-  /** The generation of the last assignment. */
+  /** The group generation in which this worker received its current assignment. */
   readonly generation: number;
   readonly isLeader: boolean;
   /** The leader's URL, or undefined before the first assignment. */
@@ -12,7 +12,7 @@ export interface Membership {
   readonly isSessioned: boolean;
   /** Whether the coordinator has been unreachable for so long that the group may have removed this worker. */
   readonly hasLostCoordinator: boolean;
-  /** The jobs that this worker has. */
+  /** Returns the connectors and tasks that are assigned to this worker. */
   jobs(): readonly Job[];
   /** The config topic offset on which the assignment is based. Task configurations committed after it wait for the next rebalance. */
   readonly offset: number;

@@ -15,7 +15,7 @@ export class SupervisedJob {
   readonly ended: Promise<void>;
   /** The last reported state, or undefined until the job has started or failed. */
   state: JobState | undefined;
-  /** The last generation in which this worker has owned the job. */
+  /** The most recent group generation in which this worker owned the job. It is written into each status. */
   generation: number;
   failures = 0;
   readonly #dependencies: LinkDependencies;
@@ -27,7 +27,7 @@ export class SupervisedJob {
   #onTasksChanged: (() => void) | undefined;
   #onTargetChanged: (() => void) | undefined;
 
-  /** The job starts once its `predecessors` have stopped. */
+  /** The job starts only after `predecessors` resolves, which is when the connector's previous instances or tasks on this worker have stopped. */
   constructor(dependencies: LinkDependencies, job: Job, connector: ConnectorState, predecessors: Promise<unknown>) {
     this.#dependencies = dependencies;
     this.job = job;
@@ -146,7 +146,7 @@ export class SupervisedJob {
       timer = clock.after(settings.stopTimeoutMs, () => {
         logger.error(
           { ...job },
-          'a connector or task has not stopped within task.shutdown.graceful.timeout.ms, and is ended',
+          'a connector or task has not stopped within task.shutdown.graceful.timeout.ms, and is terminated',
         );
         late.resolve(undefined);
       });

@@ -39,7 +39,7 @@ export function addWorkerMetrics(
     );
     registry.collected(
       `kafka_connect_${name}_failures_total`,
-      'Failures since the last change or restart by hand',
+      'Failures since the last reconfiguration or manual restart',
       'counter',
       names,
       () => ofKind(tasks).map((job) => [labelsOf(job), job.failures]),

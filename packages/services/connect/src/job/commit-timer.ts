@@ -16,7 +16,7 @@ export class CommitTimer {
 
   readonly request = (): void => this.#wake.abort(null);
 
-  /** Calls `commit`, one call at a time, until the job stops. An error fails the job. */
+  /** Calls `commit` every `intervalMs` and after each request, one call at a time, until the job stops. An error fails the job. */
   async run(intervalMs: number, commit: () => Promise<void>): Promise<void> {
     const { clock, signal, fail } = this.#scope;
     while (!signal.aborted) {

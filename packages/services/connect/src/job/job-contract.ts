@@ -23,7 +23,7 @@ export interface WorkerLink {
   onStarted(): void;
   /** Reports why a running task is making no progress. Undefined means that it has recovered. */
   onStalled(reason: string | undefined): void;
-  /** Reports that the task uses a topic. */
+  /** Reports that the task has used a topic, for topic tracking. */
   onTopic(topic: string): void;
   /** Stores the connector's task configurations. Resolves when they are in the config topic, or when the job is stopping. */
   publishTasks(tasks: readonly Properties[]): Promise<void>;
@@ -34,7 +34,7 @@ export interface WorkerLink {
   copyOffsets(records: readonly StringRecord[]): void;
   /** Resolves when all tasks of the previous generation have been fenced. */
   fenceZombieTasks(): Promise<void>;
-  /** Rejects if the task was superseded or revoked. */
+  /** Rejects if the task has been revoked from this worker, or if the connector has a newer task generation. */
   confirmOwnership(): Promise<void>;
 }
 
@@ -58,7 +58,7 @@ export interface PluginHost {
   metrics(): Promise<readonly MetricSample[]>;
   /** Validates the configuration. `stored` has the placeholders unresolved. */
   validate(stored: Properties): Promise<Validation>;
-  /** Resolves with the result of the connector's `alterOffsets`. */
+  /** Calls the connector's `alterOffsets` hook, and resolves with its result. */
   checkOffsets(changes: OffsetChanges): Promise<boolean>;
   /** Releases all resources immediately, without waiting for the plugin to stop. */
   dispose(): Promise<void>;

@@ -75,7 +75,7 @@ export class JobScope {
     setMaxListeners(0, this.#pluginStop.signal);
   }
 
-  /** Is aborted when the job must stop or has failed. */
+  /** Aborts when the job must stop or has failed. */
   get signal(): AbortSignal {
     return this.#stop.signal;
   }

@@ -16,7 +16,7 @@ export interface ErrorReporter<Item> {
 }
 
 const FIRST_DELAY_MS = 300;
-/** Without `errors.log.enable`, skipped records cause one warning in this time. */
+/** Without `errors.log.enable`, at most one warning about skipped records is logged per interval. */
 const WARNING_INTERVAL_MS = 60_000;
 
 export class RecordErrors<Item> {
@@ -34,7 +34,7 @@ export class RecordErrors<Item> {
     this.#settings = readSettings(commonConfig, scope.spec.config);
     const count = (name: string, help: string, read: () => number): void =>
       scope.addMetric('counter', `kafka_connect_task_error_${name}_total`, help, read);
-    count('record_errors', 'Records that have failed for good', () => this.#errors);
+    count('record_errors', 'Records that failed after all retries', () => this.#errors);
     count('records_skipped', 'Records that errors.tolerance has skipped', () => this.#skipped);
     count('retries', 'Retries of converters and transforms', () => this.#retries);
   }

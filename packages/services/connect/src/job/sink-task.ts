@@ -131,7 +131,12 @@ class SinkPump {
     if (scope.isPaused) this.#consumer.pause();
     const prefix = 'kafka_connect_sink_task';
     scope.addMetric('counter', `${prefix}_sink_record_read_total`, 'Records that were consumed', () => this.#read);
-    scope.addMetric('counter', `${prefix}_sink_record_send_total`, 'Records that the task has taken', () => this.#sent);
+    scope.addMetric(
+      'counter',
+      `${prefix}_sink_record_send_total`,
+      'Records that were passed to the task',
+      () => this.#sent,
+    );
     scope.addMetric(
       'gauge',
       `${prefix}_partition_count`,
@@ -208,7 +213,10 @@ class SinkPump {
         this.#progress.onPut(batch, batch.firstOffset, batch.lastOffset);
       });
       if (retriableError === undefined) return failures === 0 ? undefined : scope.link.onStalled(undefined);
-      scope.logger.warn({ error: messageOf(retriableError) }, 'the target does not take the records, retrying');
+      scope.logger.warn(
+        { error: messageOf(retriableError) },
+        'the external system does not accept the records, retrying',
+      );
       scope.link.onStalled(captureFailure(retriableError, scope.hide).trace);
       await sleep(scope.clock, backoffMs(BACKOFF, failures), scope.signal);
       batch.keepAlive();
@@ -266,7 +274,7 @@ class SinkPump {
       if (!isRetriable(error)) throw error;
       scope.logger.warn(
         { error: messageOf(error) },
-        'cannot flush, so that the records since the last commit come again',
+        'cannot flush; the records since the last commit will be redelivered',
       );
       return false;
     }

@@ -23,7 +23,7 @@ export interface SourceWriter {
   endTransaction(isCommit: boolean): Promise<void>;
   /** Commits offsets. It is called periodically, and when the task requests it. */
   commit(): Promise<void>;
-  /** Called once, when the task stops or has failed. */
+  /** Makes the final commit. It is called once, when the task stops or has failed. */
   finish(): Promise<void>;
 }
 
@@ -186,7 +186,7 @@ export class AtLeastOnceWriter implements SourceWriter {
     if (this.#inFlight > 0 && !(await withDeadline(scope.clock, timeoutMs, this.#flush(), () => false)))
       scope.logger.warn(
         { records: this.#inFlight },
-        'Kafka does not take the records: check that it is up and that their topics exist',
+        'Kafka does not accept the records: check that it is up and that their topics exist',
       );
     const positions = this.#progress.ready();
     if (positions.length === 0) return;

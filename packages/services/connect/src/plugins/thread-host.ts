@@ -22,7 +22,7 @@ export function startPluginThread(served: Partial<WorkerSide>): { calls: ThreadC
   const end = (): void => {
     // Unreference the thread, because one that is blocked in a system call cannot be terminated until the call returns.
     thread.unref();
-    void calls.terminate(new Error('The worker has ended the thread of the plugin'));
+    void calls.terminate(new Error('The worker has terminated the plugin thread'));
   };
   return { calls, end };
 }

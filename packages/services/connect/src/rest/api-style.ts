@@ -29,7 +29,7 @@ export interface ApiCall {
   readonly herder: Herder;
   readonly name: string;
   readonly request: HttpRequest;
-  /** Sets the body that the leader gets if the request is forwarded. */
+  /** Replaces the request body that is sent if the request has to be forwarded to the leader. */
   forwardAs(body: object): void;
 }
 

@@ -169,7 +169,12 @@ export function stateRoutes(dependencies: ApiDependencies): DeclaredRoute[] {
         return { [name]: { topics: herder.topics(name) } };
       },
     ),
-    route(`PUT ${ONE}/topics/reset`, 'Forgets these topics', ACCEPTED, ({ herder, name }) => herder.resetTopics(name)),
+    route(
+      `PUT ${ONE}/topics/reset`,
+      'Resets the list of topics that a connector has used',
+      ACCEPTED,
+      ({ herder, name }) => herder.resetTopics(name),
+    ),
   ];
 }
 

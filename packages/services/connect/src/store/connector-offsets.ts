@@ -21,7 +21,7 @@ export class ConnectorOffsets {
   readonly #shared: OffsetStore;
   readonly #own: OnDemand<OwnOffsetStore> | undefined;
   readonly #logger: Logger;
-  /** The offsets that wait to be copied to the worker's store. */
+  /** The offset records that still have to be copied to the worker's store, by key. */
   readonly #copies = new Map<string, string | null>();
   #copying: Promise<void> | undefined;
 
@@ -32,7 +32,7 @@ export class ConnectorOffsets {
     this.#logger = logger;
   }
 
-  /** Creates the connector's own topic if it is missing. */
+  /** Creates the connector's own offsets topic if it is missing, and starts reading it. */
   async open(): Promise<void> {
     await this.#own?.get();
   }

@@ -89,7 +89,7 @@ export class KafkaLog implements RecordLog {
     const queries = this.#partitions.map((partition) => ({ topic, partition, at: 'latest' as const }));
     for (const { partition, offset } of await this.#admin.listOffsets(queries, { isolationLevel }))
       if (offset > 0 && !(await this.log.reaches(partition, offset, STALL_MS))) {
-        const message = `Cannot read to the end of ${topic}-${partition}. A broker may be away, or a transaction may still be open.`;
+        const message = `Cannot read to the end of ${topic}-${partition}. A broker may be unavailable, or a transaction may still be open.`;
         throw new ConnectError(500, message, { retriable: true });
       }
   }

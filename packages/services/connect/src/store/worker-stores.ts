@@ -30,7 +30,7 @@ export interface StoreOptions extends WorkerContext {
   readonly cipher: ConfigCipher | undefined;
   /** The offsets file. Setting it makes the worker standalone. */
   readonly offsetFile: string | undefined;
-  /** Called if a topic cannot be read any more. */
+  /** Called if one of the internal topics can no longer be read. */
   readonly fail: (error: Error) => void;
 }
 
@@ -67,7 +67,7 @@ export class WorkerStores {
     const admin = kafka.admin();
     this.#closers.push(() => admin.close());
     const slow = clock.after(SLOW_START_MS, () =>
-      logger.warn({}, 'Kafka does not respond yet: check bootstrap.servers and the login'),
+      logger.warn({}, 'Kafka does not respond yet: check bootstrap.servers and the credentials'),
     );
     this.clusterId = (await admin.describeCluster().finally(() => slow.cancel())).clusterId;
     const applyConfig: ApplyRecord = (key, value, offset) => {

@@ -1,4 +1,4 @@
-/** What all plugins have in common, and what the worker gives them. */
+/** The settings, metrics and context types that all kinds of plugins share. */
 import type { Clock, Logger, Random } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import type { PluginSettings, Properties, SettingsOf } from '../settings/setting.ts';
@@ -34,7 +34,7 @@ export interface PluginContext<Table extends PluginSettings> {
   readonly properties: Properties;
   /** Writes to the worker's log. */
   readonly logger: Logger;
-  /** The time and timers. A test can replace them. */
+  /** The source of time and timers. A test can replace it. */
   readonly clock: Clock;
 }
 
@@ -62,7 +62,7 @@ export interface ConnectorContext<Table extends PluginSettings> extends PluginCo
 export interface Problem {
   /** The name of the setting that must change. */
   readonly setting: string;
-  /** Says what is wrong and what is allowed. It must not quote secrets. */
+  /** A message that says what is wrong and what is allowed. It must not quote secrets. */
   readonly message: string;
 }
 

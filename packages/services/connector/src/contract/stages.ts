@@ -1,4 +1,4 @@
-/** The contracts of the stages between a connector and Kafka: transforms, their predicates, and converters. */
+/** The interfaces of the stages between a connector and Kafka: transforms, predicates and converters. */
 import type { ConnectRecord, Data } from '../data/record.ts';
 import type { PluginSettings } from '../settings/setting.ts';
 import type { PluginContext, PluginIdentity } from './plugin.ts';

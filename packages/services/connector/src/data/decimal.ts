@@ -17,7 +17,7 @@ const BRAND = Symbol.for('skarab.Decimal');
  * Decimal.parse('12.50'); // Decimal { unscaled: 1250n, scale: 2 }
  */
 export class Decimal {
-  /** All digits, without the point. */
+  /** The unscaled value: all digits, without the decimal point. */
   readonly unscaled: bigint;
   /** How many digits follow the point. It is negative for multiples of ten that are stored without their zeros. */
   readonly scale: number;

@@ -25,7 +25,7 @@ export interface Header extends Data {
 export interface ConnectRecord {
   /** The topic that the record goes to or comes from. A transform may change it. */
   readonly topic: string;
-  /** The partition. If a source leaves it out, the key selects it. */
+  /** The Kafka partition. If a source omits it, the producer chooses it from the key. */
   readonly partition?: number | undefined;
   /** The key's schema, or undefined for a schemaless key. */
   readonly keySchema?: Schema | undefined;
@@ -44,7 +44,7 @@ export interface ConnectRecord {
 /** A source partition or source offset: a flat object of primitive values. An integer beyond 2^53 is a bigint. */
 export type SourceKey = Readonly<Record<string, string | number | bigint | boolean | null>>;
 
-/** How far a source has read. */
+/** A source partition with an offset in it, which says how far a source has read. */
 export interface SourcePosition {
   /** The source partition, such as `{ filename }`. Partitions are compared as JSON strings, so always use the same property order. */
   readonly sourcePartition: SourceKey;

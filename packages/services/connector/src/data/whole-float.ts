@@ -4,7 +4,7 @@
 const BRAND = Symbol.for('skarab.WholeFloat');
 
 /**
- * A floating-point number that has no fraction and no schema, such as the `1.0` of a JSON text. As a plain number it would become the integer `1`.
+ * A floating-point number that has no fraction and no schema, such as the `1.0` in JSON. As a plain number it would become the integer `1`.
  * `Number(value)` and `JSON.stringify` unwrap it.
  *
  * @example
@@ -41,7 +41,7 @@ export class WholeFloat {
     return this.value;
   }
 
-  /** Returns the digits of the number with `.0`. */
+  /** Formats the number with a trailing `.0`, such as `1.0`. */
   toString(): string {
     return this.value.toFixed(1);
   }

@@ -19,7 +19,7 @@ test('settings are parsed with their types and defaults', () => {
   settings satisfies { url: string; size: number; mode: 'insert' | 'upsert'; topics: RegExp | null };
 });
 
-test('an invalid setting is refused with the message of Kafka, and without a secret', () => {
+test('an invalid setting is rejected with the message of Kafka, and without a secret', () => {
   const refuses = (properties: Record<string, string>, message: string | RegExp): void =>
     assert.throws(() => readSettings(table, { url: 'a', ...properties }), { message });
   assert.throws(() => readSettings(table, {}), {

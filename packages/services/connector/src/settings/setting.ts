@@ -31,7 +31,7 @@ export interface Range {
 export interface PluginSetting<Value = unknown> {
   /** The type that the REST API shows. The value of a PASSWORD is never shown. */
   readonly type: ConfigType;
-  /** Says what the setting does, in whole sentences. */
+  /** A description of the setting, in whole sentences. */
   readonly documentation: string;
   /** The default as a string. It is null if the setting is optional without a default, and undefined if it is required. */
   readonly defaultText: string | null | undefined;
@@ -129,7 +129,7 @@ const converted =
  * @example
  * const settings = {
  *   url: setting.string('The address of the service.'),
- *   'batch.size': setting.int('The most records in one request.', { default: 100, min: 1 }),
+ *   'batch.size': setting.int('The maximum number of records per request.', { default: 100, min: 1 }),
  *   token: setting.password('The bearer token.', { default: null }),
  * };
  */

@@ -22,7 +22,7 @@ import { type PluginSettings, type Properties, readSettings } from '../settings/
 
 /** The clock, logger and other dependencies that a plugin gets in a test. */
 export interface KitOptions {
-  /** The time and timers. Default: the system's. */
+  /** The source of time and timers. Default: the system's clock. */
   readonly clock?: Clock;
   /** The source of randomness. Default: the same numbers in every run. */
   readonly random?: Random;

@@ -6,7 +6,7 @@ import { connectorContext, type KitOptions, type MetricReaders } from './context
 
 /** A record for a sink under test. Its partition is 0 unless it says otherwise. */
 export interface TestRecord extends ConnectRecord {
-  /** Default: the offset after the last record of its partition, or 0. */
+  /** The record's offset. Default: the offset after the previous record of its partition, or 0. */
   readonly offset?: number;
 }
 
@@ -80,7 +80,7 @@ export class SinkRun implements AsyncDisposable {
     for (const [key, position] of after) this.#positions.set(key, position);
   }
 
-  /** Has the task flush, and returns the offsets that a worker would commit. */
+  /** Calls the task's `flush`, and returns the offsets that a worker would commit. */
   async flush(isLast = false): Promise<readonly PartitionOffset[]> {
     this.wantsCommit = false;
     const offsets = [...this.#positions.values()];

@@ -101,7 +101,7 @@ export class SourceRun implements AsyncDisposable {
     if (taken.size > 0) await this.#task.onCommitted?.([...taken.values()]);
   }
 
-  /** Stops the task without storing further offsets. */
+  /** Stops the task without storing any more offsets. */
   close(): Promise<void> {
     this.#stop.abort();
     this.#closing ??= Promise.resolve(this.#batches.return?.()).then(

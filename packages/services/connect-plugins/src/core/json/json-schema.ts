@@ -1,4 +1,4 @@
-/** Schemas in the form that JsonConverter writes into its envelopes. */
+/** Serializes and parses the `schema` part of JsonConverter's envelopes. */
 import { DataError, type Field, type Schema, type SchemaDetails } from '@skarab/connector';
 import { JsonCursor } from './json-cursor.ts';
 import { type JsonReader, members } from './json-reader.ts';

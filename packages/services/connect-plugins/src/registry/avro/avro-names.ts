@@ -14,7 +14,7 @@ export const RECORD_DOC = `${NAMESPACE}.record.doc`;
 export const FIELD_DOC = `${NAMESPACE}.field.doc.`;
 export const ENUM_DOC = `${NAMESPACE}.enum.doc.`;
 export const ENUM_DEFAULT = `${NAMESPACE}.enum.default.`;
-/** The parameter which says that a default belongs to the Avro field, and not to its type. */
+/** The schema parameter that marks a default as belonging to the Avro field rather than to its type. */
 export const FIELD_DEFAULT = `${NAMESPACE}.field.default`;
 export const FIXED_SIZE = 'connect.fixed.size';
 export const DEFAULT_PRECISION = 64;

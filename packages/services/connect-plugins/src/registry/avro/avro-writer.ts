@@ -160,7 +160,7 @@ export class AvroWriterCompiler {
     if (type.type === 'enum')
       return (output, symbol: string) => {
         if (!type.symbols.includes(symbol))
-          throw new DataError(`The value is no symbol of the enum ${type.fullName}${inField(field)}`);
+          throw new DataError(`The value is not a symbol of the enum ${type.fullName}${inField(field)}`);
         output.long(type.symbols.indexOf(symbol));
       };
     return type.type === 'fixed' ? fixedWriter(type.size, field) : PRIMITIVES[type.type]!;

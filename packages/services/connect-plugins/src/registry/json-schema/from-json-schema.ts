@@ -49,7 +49,7 @@ export class JsonSchemaMapper {
   }
 
   map(node: JsonNode | undefined): Schema {
-    if (!isJsonObject(node)) throw new DataError('A part of the schema has no type');
+    if (!isJsonObject(node)) throw new DataError('A subschema has no type');
     return this.#guard.within(node, () => {
       if (node.has('$ref')) return this.map(this.#references.targetOf(node)?.target);
       const shape = this.#shape(node);
@@ -106,7 +106,7 @@ export class JsonSchemaMapper {
     const parts = listOf(node.get('allOf')).map((part) => this.map(part));
     if (!node.has('properties') && parts.length === 1) return parts[0]!;
     if ((!node.has('properties') && parts.length === 0) || parts.some(({ type }) => type !== 'struct'))
-      throw new DataError('A part of the schema allows values of any shape');
+      throw new DataError('A subschema allows values of any shape');
     const required = listOf(node.get('required'));
     const own = entriesOf(node.get('properties')).map(([name, part], position) => {
       const optional = (this.#settings['use.optional.for.nonrequired'] && !required.includes(name)) || undefined;

@@ -48,7 +48,7 @@ const SCALARS: Readonly<Record<string, string>> = {
 /** Returns Protobuf's type for a primitive schema. */
 export const scalarNameOf = ({ type, parameters }: Schema): string => parameters?.[TYPE] ?? SCALARS[type] ?? type;
 
-/** Returns the full name of the wrapper for a primitive schema. */
+/** Returns the wrapper message for a primitive schema, such as `google.protobuf.Int32Value`. */
 export const wrapperNameOf = (schema: Schema): string =>
   `google.protobuf.${
     WRAPPERS[

@@ -58,11 +58,11 @@ export class ProtobufWriterCompiler {
     this.#onDefault = defaultWarning(logger, KEEP_NULLS);
     this.#onZero = defaultWarning(
       logger,
-      'Protobuf reads it as 0 or an empty text. To keep nulls, set optional.for.nullables=true.',
+      'Protobuf reads it as 0 or an empty string. To keep nulls, set optional.for.nullables=true.',
     );
   }
 
-  /** Returns the function that writes the fields of a message. */
+  /** Compiles the function that writes the fields of one Protobuf message. */
   message(schema: Schema, message: DescMessage, field = 'value'): Write<never> {
     if (LOGICAL_MESSAGES.get(schema.name)?.[0] === message.typeName) return logicalWriter(schema);
     if (schema.type === 'struct') return this.#struct(schema, message);
@@ -156,7 +156,7 @@ export class ProtobufWriterCompiler {
     };
   }
 
-  /** Returns the function that writes a value without its tag. */
+  /** Compiles the function that writes a single value. The caller writes the field's tag. */
   #value(schema: Schema, { scalar, enum: symbols, message }: ValueType, field: string): Write<never> {
     if (message !== undefined) {
       const write = this.message(schema, message, field);
@@ -182,7 +182,7 @@ function enumWriter(schema: Schema, { values, typeName }: DescEnum, field: strin
   const numbers = new Map(values.map(({ name, number }) => [name, number]));
   return (writer, value) => {
     const number = typeof value === 'number' ? value : numbers.get(value);
-    if (number === undefined) throw new DataError(`The value is no symbol of the enum ${typeName}${inField(field)}`);
+    if (number === undefined) throw new DataError(`The value is not a symbol of the enum ${typeName}${inField(field)}`);
     writer.int32(number);
   };
 }

@@ -59,7 +59,7 @@ export function logicalWriter(schema: Schema): (writer: BinaryWriter, value: nev
     case LogicalType.date:
       return (writer, days: number) => {
         const date = new Date(days * DAY_MS);
-        if (Number.isNaN(date.getTime())) throw new DataError('The date is more than 270,000 years away');
+        if (Number.isNaN(date.getTime())) throw new DataError('The date is more than 270,000 years from 1970');
         writeIntegers(writer, [date.getUTCFullYear(), date.getUTCMonth() + 1, date.getUTCDate()]);
       };
     case LogicalType.time:
