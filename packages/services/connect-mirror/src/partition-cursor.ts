@@ -10,7 +10,7 @@ export interface CursorOptions {
   readonly isolationLevel: 'read_committed' | 'read_uncommitted';
 }
 
-/** The records of one batch. */
+/** The decoded records of one record batch. */
 export interface CursorBatch {
   readonly records: readonly DecodedRecord[];
   /** Whether the batch has producer timestamps (CreateTime) rather than broker timestamps (LogAppendTime). */

@@ -29,7 +29,7 @@ import {
 import type { SessionWindows, SlidingWindows, TableOptions, TimeWindows, WindowedOptions, Windows } from './options.ts';
 import { storedTable, TABLE_OPTIONS, type TableFlow, tableStore } from './table-flow.ts';
 
-/** A stream or table that is ready to be aggregated. */
+/** A grouped stream or table, which is the input of an aggregation. */
 export interface Grouping {
   readonly flow: Flow;
   /** The name of the repartition topic that all aggregations of this grouping share. Without it, each aggregation has its own topic, named after its store. */

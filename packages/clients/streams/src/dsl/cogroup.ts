@@ -10,7 +10,7 @@ export class Cogroup<K, Result, W extends Windows | undefined> {
   readonly #options: { readonly windows?: W };
   readonly #members: readonly (readonly [Grouping, Adder])[];
 
-  /** @internal `Topology.cogroup` creates it. */
+  /** @internal Use `Topology.cogroup` instead. */
   constructor(options: { readonly windows?: W }, members: readonly (readonly [Grouping, Adder])[]) {
     this.#options = options;
     this.#members = members;

@@ -9,7 +9,7 @@ export class GlobalTable<Key, Value> {
   /** @internal */
   readonly spec: StoreSpec;
 
-  /** @internal `Topology.globalTable` creates it. */
+  /** @internal Use `Topology.globalTable` instead. */
   constructor(graph: Graph, spec: StoreSpec) {
     this.store = graph.registerStore(spec, []);
     this.spec = spec;

@@ -35,7 +35,7 @@ export interface Named {
   readonly name?: string | undefined;
 }
 
-/** The options of a source. */
+/** The options for reading a topic as a stream or table. */
 export interface SourceOptions<Key, Value> extends Named {
   /** The timestamp extractor. It returns the event time in milliseconds since the epoch, and a negative result drops the record. Default: the record's Kafka timestamp, which is the third argument. */
   readonly timestamp?: ((value: Value, key: Key, timestamp: number) => number) | undefined;
@@ -101,7 +101,7 @@ export interface TimeWindows extends GraceOptions {
 
 /** Sliding windows: one window for each distinct set of records whose timestamps are within `sliding` of each other. */
 export interface SlidingWindows extends GraceOptions {
-  /** The greatest difference between the times of two records in a window. */
+  /** The maximum time difference between two records in the same window. */
   readonly sliding: Duration;
 }
 
@@ -130,7 +130,7 @@ export type ResultKey<Key, W> = W extends Windows ? Windowed<Key> : Key;
 
 /** The initializer and the serde of an aggregate. */
 export interface InitializerOptions<Result> {
-  /** The serde of the aggregate, which also gives its type. */
+  /** The serde of the aggregate. The aggregate's TypeScript type is inferred from it. */
   readonly value: Serde<Result>;
   /** Returns the initial aggregate, to which the first record of a key is added. */
   readonly initial: () => NoInfer<Result>;

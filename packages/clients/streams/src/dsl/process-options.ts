@@ -18,9 +18,9 @@ export type OpenStores<S extends Stores> = {
 export interface TimerContext {
   /** The time of the record, or the time at which the timer fires, in milliseconds since the epoch. */
   readonly timestamp: number;
-  /** The greatest timestamp that the task has seen; -1 if it has seen none. */
+  /** The stream time: the highest timestamp that the task has seen, or -1 if it has seen none. */
   readonly streamTime: number;
-  /** The partition of the task. */
+  /** The input partition that the task processes. */
   readonly partition: number;
 }
 

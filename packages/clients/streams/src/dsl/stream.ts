@@ -639,7 +639,7 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
   readonly grouping: Grouping;
   readonly #windows: W;
 
-  /** @internal `groupBy` and `groupByKey` create it. */
+  /** @internal Use `groupBy` or `groupByKey` instead. */
   constructor(grouping: Grouping, windows: W) {
     this.grouping = grouping;
     this.#windows = windows;
@@ -710,7 +710,7 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
 export class GroupedTable<K, V> {
   readonly #grouping: Grouping;
 
-  /** @internal `Table.groupBy` creates it. */
+  /** @internal Use `Table.groupBy` instead. */
   constructor(grouping: Grouping) {
     this.#grouping = grouping;
   }

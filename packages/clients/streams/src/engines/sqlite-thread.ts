@@ -112,7 +112,7 @@ export class SqliteThread {
     return outcome;
   }
 
-  /** Ends the thread after the pending jobs. */
+  /** Terminates the SQLite thread once its pending jobs have finished. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.allSettled([this.#lastJob]);

@@ -37,7 +37,7 @@ export class GlobalTables {
     return undefined;
   }
 
-  /** Returns undefined while the table is being loaded. */
+  /** Returns the store of a global table, or undefined while it is still being loaded. */
   store(name: string): StoreState | undefined {
     return this.#loaded.get(name)?.stores.get(name);
   }

@@ -46,7 +46,7 @@ export class GroupSession {
     this.#loop = new ConsumeLoop(context, timeoutMs, (nowMs) => this.#step(nowMs));
   }
 
-  /** What a transaction needs to commit offsets as this member. */
+  /** The group metadata with which a transaction commits offsets on behalf of this member. */
   get metadata(): GroupMetadata {
     const { memberId, epoch } = this.member.identity;
     return { groupId: this.#coordinator.key, memberId, generationId: epoch };

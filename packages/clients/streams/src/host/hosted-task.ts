@@ -103,7 +103,7 @@ export class HostedTask {
     const { sourceTopics, repartitionSources } = this.#subtopology;
     const { partition } = this.id;
     const all = [...sourceTopics, ...repartitionSources.map(({ name }) => name)];
-    // Inputs that are merged may have different partition counts.
+    // Merged input topics may have different partition counts.
     const counts = await Promise.all(all.map((topic) => this.#partitionCountOf(topic)));
     const topics = all.filter((_, index) => partition < counts[index]!);
     const committed = await this.#committed(topics, signal);

@@ -7,7 +7,7 @@ import type { StreamsSettings } from './streams-settings.ts';
 export interface InputStart extends TopicPartition {
   readonly offset: number;
   readonly endOffset: number;
-  /** The committed offset, if that is no longer in the log. */
+  /** The committed offset, if it is out of range because the log no longer contains it. */
   readonly lostOffset: number | undefined;
 }
 

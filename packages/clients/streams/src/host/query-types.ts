@@ -15,11 +15,11 @@ export interface QueryOptions {
 export interface KeyOwner {
   /** The partition of the key, which is also that of its task. It is -1 for a global table. */
   readonly partition: number;
-  /** Whether this member has the active task. */
+  /** Whether this member hosts the active task for the key. */
   readonly isLocal: boolean;
-  /** The member that has the active task. */
+  /** The member that hosts the active task for the key. */
   readonly active: MemberAddress | undefined;
-  /** The members that have a standby. */
+  /** The members that host a standby task for the key. */
   readonly standbys: readonly MemberAddress[];
 }
 
@@ -55,7 +55,7 @@ export interface StoreQuery<Key> {
 
 /** Queries a key-value store or a table. */
 export interface KeyValueQuery<Key, Value> extends StoreQuery<Key> {
-  /** Returns the value of a key; undefined if it has none. */
+  /** Returns the value of a key, or undefined if it has none. */
   get(key: Key): Promise<Value | undefined>;
   /** Yields the entries that this member has, one partition after the other. Each partition is in the order of the keys' bytes. */
   entries(range?: KeyRange<Key>): AsyncIterable<[Key, Value]>;

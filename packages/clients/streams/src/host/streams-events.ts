@@ -5,7 +5,7 @@ import type { TaskEvent } from '../core/task/task-ports.ts';
 /** `restoring`: an active task loads its state. `running`: it processes records, or a standby follows its changelogs. `closed`: the member no longer has it. */
 export type TaskPhase = 'restoring' | 'running' | 'closed';
 
-/** How far a store has read one partition of its changelog. */
+/** The progress of restoring a store from one partition of its changelog. */
 export interface RestoreProgress {
   /** The ID of the task, such as `1_0`, or `global-NAME` for a global table. */
   readonly task: string;
@@ -27,13 +27,13 @@ export interface RestoreProgress {
 export type StreamsEvent = { readonly message: string } & (
   | (TaskEvent & { readonly task: string })
   | { readonly type: 'task'; readonly task: string; readonly role: TaskRole; readonly phase: TaskPhase }
-  /** A restore reports its start, its progress once a second, and its end. */
+  /** Emitted when a restoration starts, once a second while it runs, and when it ends. */
   | ({ readonly type: 'restore' } & RestoreProgress)
   /** The local state was corrupted or did not match its changelog, and is restored from the beginning. */
   | { readonly type: 'state-dropped'; readonly task: string }
-  /** The work since the last commit was discarded, and is done again. */
+  /** Emitted when the work since the last commit was discarded, and will be reprocessed. */
   | { readonly type: 'aborted'; readonly error: Error }
-  /** The position of an input was no longer in its log. */
+  /** Emitted when the offset of an input partition was out of range, and was reset. */
   | { readonly type: 'offset-reset'; readonly topic: string; readonly partition: number; readonly offset: number }
   /** The member is waiting for its group, or is retrying after an error. */
   | { readonly type: 'waiting' }

@@ -1,4 +1,4 @@
-/** The options of `startStreams`, and their checks. */
+/** The options of `startStreams`, and their validation. */
 import { ConfigError, reasonInvalidTopicName } from '@skarab/base';
 import type { ConsumerOptions, ProducerOptions } from '@skarab/client';
 import { checkNames } from '@skarab/client/parts';

@@ -3,7 +3,7 @@ import { checkedText, choice, integer, type OptionsOf, type SettingsOf, text } f
 
 const MAX_BYTES = Number.MAX_SAFE_INTEGER;
 
-/** Applications. */
+/** The settings of a Streams application. */
 export const streamsSettings = {
   /**
    * With `exactly-once`, outputs, changelogs and offsets are committed in one transaction, so that a crash changes no result. With `at-least-once`, outputs
@@ -47,11 +47,11 @@ export const streamsSettings = {
 export type StreamsSettings = SettingsOf<typeof streamsSettings>;
 export type StreamsSettingOptions = OptionsOf<typeof streamsSettings>;
 
-/** Where a member serves queries. */
+/** The address at which a member serves interactive queries. */
 export interface MemberAddress {
-  /** The host of its `applicationServer`. */
+  /** The host from the member's `applicationServer` option. */
   readonly host: string;
-  /** The port of its `applicationServer`. */
+  /** The port from the member's `applicationServer` option. */
   readonly port: number;
 }
 

@@ -11,7 +11,7 @@ import type { KeyValueQuery, QueryOptions, VersionedQuery, WindowQuery } from '.
 import type { RestoreProgress, TaskPhase } from './streams-events.ts';
 import { type StreamsOptions, streamsConfig } from './streams-options.ts';
 
-/** A task that this member has now. */
+/** The status of a task that is currently assigned to this member. */
 export interface TaskStatus {
   /** The task ID: the subtopology and the partition, such as `1_0`. */
   readonly task: string;
@@ -55,7 +55,7 @@ export class Streams implements AsyncDisposable {
     return new MemberQuery(this.#member, name, options);
   }
 
-  /** The tasks that this member has now. */
+  /** Returns the status of each task that is currently assigned to this member. */
   tasks(): TaskStatus[] {
     const restores = this.restores();
     return [...this.#member.loop.tasks.values()].map(({ name: task, id: { role }, phase, run }) => {

@@ -77,7 +77,7 @@ export class TaskRun {
     return this.#task.needsCommit;
   }
 
-  /** When `step` or `prepareCommit` has work without new input, in milliseconds since the epoch. */
+  /** The wall-clock time at which `step` or `prepareCommit` next has work to do even without new input, such as a timer. */
   get deadlineMs(): number {
     return this.#task.deadlineMs;
   }
@@ -122,7 +122,7 @@ export class TaskRun {
     this.#dependencies.stateManager.commit(state);
   }
 
-  /** Discards all that is not committed. */
+  /** Closes the task, and discards its uncommitted state changes. */
   close(): void {
     this.#task.close();
     this.#start.state?.abort();

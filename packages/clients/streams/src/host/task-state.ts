@@ -8,7 +8,7 @@ import { CorruptedStateError, type Database } from '../engines/engine.ts';
 /** The offset up to which a store's committed state reflects one changelog partition. */
 export interface Checkpoint {
   readonly partition: number;
-  /** Undefined until the store has been restored for the first time. */
+  /** The ID of the changelog topic, or undefined until the store has been restored for the first time. */
   topicId: Uuid | undefined;
   offset: number;
 }

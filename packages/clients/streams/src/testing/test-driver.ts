@@ -26,7 +26,7 @@ export interface TestDriverOptions {
   readonly deadLetters?: string | undefined;
 }
 
-/** A record for `send`. */
+/** An input record for `TestDriver.send`. */
 export interface TestInput<Key, Value> {
   /** The record's key. Default: null. */
   readonly key?: Key | null | undefined;
@@ -40,7 +40,7 @@ export interface TestInput<Key, Value> {
   readonly partition?: number | undefined;
 }
 
-/** A record that `read` returns. */
+/** An output record that `TestDriver.read` returns. */
 export interface TestOutput<Key, Value> {
   /** The deserialized key, or null if the record has none. */
   readonly key: Key | null;

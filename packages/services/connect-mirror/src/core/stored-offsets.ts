@@ -6,7 +6,7 @@ const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (val
 /** Checks that each source partition has the keys `fields` and a valid offset. `isZero` is for the checkpoint and heartbeat connectors, whose offset is always 0. Errors: DataError. */
 export function checkOffsets(changes: readonly SourceOffsetChange[], fields: readonly string[], isZero: boolean): true {
   for (const { sourcePartition, sourceOffset } of changes) {
-    // Any offset may be deleted, so that one with a wrong key can be removed.
+    // Allow deleting any offset without validation, so that one with a malformed key can be removed.
     if (sourceOffset === null) continue;
     for (const field of fields) {
       const value = sourcePartition?.[field];

@@ -31,7 +31,7 @@ export class MirroredPartition implements TopicPartition {
   topicId: Uuid | undefined;
   /** Whether the next item begins a replication from the start of the partition. */
   isAtStart = false;
-  /** The end of the source partition, as last seen. */
+  /** The end offset of the source partition, as last seen. */
   endOffset = 0;
   /** A lower bound on the end offset of the remote partition. */
   downstreamEndOffset = 0;

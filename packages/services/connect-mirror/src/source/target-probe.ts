@@ -5,7 +5,7 @@ import { nameOf } from '../core/checkpoint-plan.ts';
 import type { MirroredPartition } from './mirrored-partition.ts';
 import { RoundTrip } from './round-trip.ts';
 
-/** The default of `max.message.bytes`. */
+/** The broker's default for the topic configuration `max.message.bytes`. */
 const DEFAULT_MAX_BYTES = 1_048_588;
 /** The upper limit on a merged batch. Five such batches in flight saturate any link, and still fit into the producer's buffer. */
 const MAX_MERGED_BYTES = 4 * 1024 * 1024;

@@ -129,7 +129,7 @@ export class Connection implements AsyncDisposable {
     await withDeadline(this.#clock, CLOSE_TIMEOUT_MS, this.#ended, () => this.destroy());
   }
 
-  /** Ends the connection at once. Pending queries reject. */
+  /** Closes the connection immediately. Pending queries reject. */
   destroy(): void {
     this.#isClosing = true;
     this.client.connection.stream.destroy();

@@ -14,7 +14,7 @@ export interface CopyListener<Item> {
 
 /** A streaming query, implemented as a `Submittable` of `pg`. The library calls `submit` and the `handle…` methods. */
 export class CopyOut<Item> implements Submittable {
-  /** Why the command has failed. */
+  /** The error with which the COPY command failed, if any. */
   error: Error | undefined;
   /** Whether the command has completed or failed. Items may still be queued. */
   hasEnded = false;
@@ -25,7 +25,7 @@ export class CopyOut<Item> implements Submittable {
   #queuedBytes = 0;
   #isDiscarding = false;
 
-  /** Starts the command. No query may be pending on the connection. */
+  /** Starts the COPY command. No query may be pending on the connection. */
   constructor(connection: Connection, sql: string, listener: CopyListener<Item>) {
     this.#connection = connection;
     this.#sql = sql;
@@ -37,7 +37,7 @@ export class CopyOut<Item> implements Submittable {
     return this.#queuedBytes >= MAX_QUEUED_BYTES;
   }
 
-  /** Returns all queued items, and lets the socket read again. */
+  /** Removes and returns all queued items, and resumes the socket if backpressure had paused it. */
   take(): Item[] {
     const items = this.#items;
     if (this.isFull) this.#connection.client.connection.stream.resume();
@@ -46,7 +46,7 @@ export class CopyOut<Item> implements Submittable {
     return items;
   }
 
-  /** Drops all data from now on. */
+  /** Drops the queued items, and all data that arrives later. */
   discard(): void {
     this.#isDiscarding = true;
     this.take();

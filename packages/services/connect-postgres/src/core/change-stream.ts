@@ -31,7 +31,7 @@ import type { UnreadRows } from './unread-rows.ts';
 export interface StreamStart {
   /** The stream contains the transactions that commit at or after this LSN. */
   readonly lsn: Lsn;
-  /** Whether `lsn` comes from a stored offset. */
+  /** Whether `lsn` comes from a stored source offset. */
   readonly isStored: boolean;
   readonly resume: ResumePoint | undefined;
   /** The end of the WAL when the task started. The transaction in `resume` committed before this LSN. */

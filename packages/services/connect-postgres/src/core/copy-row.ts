@@ -1,4 +1,4 @@
-/** The text format of COPY. */
+/** Parses rows in the text format of PostgreSQL's COPY command. */
 import type { Buffer } from 'node:buffer';
 import type { Tuple } from './pgoutput.ts';
 

@@ -1,8 +1,8 @@
-/** The schemas of Debezium's records. */
+/** The schemas of Debezium's change events, such as the envelope and its `source` block. */
 import { type Schema, type StructSchema, schemaOf } from '@skarab/connector';
 import { debezium, OPTIONAL } from './types/column-type.ts';
 
-/** The version of Debezium whose records the source writes. */
+/** The Debezium version whose record format this connector reproduces. */
 export const DEBEZIUM_VERSION = '3.7.1.Final';
 
 const [string, optionalString] = [schemaOf.string(), schemaOf.string(OPTIONAL)];

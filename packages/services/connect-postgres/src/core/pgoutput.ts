@@ -66,14 +66,14 @@ export type Message =
   | Begin
   | LogicalMessage
   | Truncate
-  /** `lsn` is where the commit record ends. */
+  /** The end of a transaction. `lsn` is the position just after its commit record. */
   | { readonly kind: 'COMMIT'; readonly lsn: Lsn }
   | { readonly kind: 'origin'; readonly name: string; readonly originLsn: Lsn }
-  /** The server has sent all transactions that committed before `lsn`. */
+  /** A keepalive, which says that the server has sent all transactions that committed before `lsn`. */
   | { readonly kind: 'keepalive'; readonly lsn: Lsn; readonly wantsReply: boolean }
   | { readonly kind: 'type' };
 
-/** PostgreSQL counts microseconds from the year 2000. */
+/** PostgreSQL's epoch, 2000-01-01, in microseconds since the Unix epoch. */
 const EPOCH_US = 946_684_800_000_000n;
 /** The size of the XLogData header before each pgoutput message: a type byte, two LSNs and a timestamp. */
 const XLOG_DATA_HEADER_SIZE = 25;

@@ -52,7 +52,7 @@ const NO_OFFSET: SourceKey = {};
 
 export class RecordFactory {
   readonly partition: SourceKey;
-  /** The slot's `catalog_xmin`, if the task reads it. */
+  /** The replication slot's `catalog_xmin`, or null if the task does not fetch it. */
   xmin: bigint | null = null;
   readonly #settings: SourceSettings;
   readonly #prefix: string;

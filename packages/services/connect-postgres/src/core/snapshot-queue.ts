@@ -70,7 +70,7 @@ export class SnapshotQueue {
     this.lastKey = listIn(offset, 'incremental_snapshot_last_key');
   }
 
-  /** The table that the incremental snapshot reads. */
+  /** The table that the incremental snapshot is currently reading, if any. */
   get current(): SnapshotRequest | undefined {
     return this.#incremental[0];
   }

@@ -21,7 +21,7 @@ export interface Chunk {
   /** The tuple indexes of the columns that define chunk boundaries. `keyIndexes` are those that identify a row. */
   readonly pageIndexes: readonly number[];
   readonly keyIndexes: readonly number[];
-  /** The end of the WAL after the query. */
+  /** The database's current WAL position, read after the chunk's query. */
   readonly lsn: Lsn;
   readonly isLast: boolean;
 }

@@ -15,10 +15,10 @@ export interface ColumnInfo {
 }
 
 export interface TableInfo extends TableName {
-  /** The oid of the table. */
+  /** The table's OID. */
   readonly id: number;
   readonly columns: readonly ColumnInfo[];
-  /** The columns of the primary key, or else of a unique index. */
+  /** The names of the key columns: those of the primary key, or else of a unique index. */
   readonly key: readonly string[];
   /** Whether the key constraint is DEFERRABLE, so two rows can share a key until the statement or transaction ends. */
   readonly isKeyDeferrable?: boolean;

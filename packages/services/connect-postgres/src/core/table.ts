@@ -17,7 +17,7 @@ export class Table {
   readonly isSignalTable: boolean;
   readonly key: RowDecoder;
   readonly value: RowDecoder;
-  /** Undefined if the records of the table have no key. */
+  /** The key schema, or undefined if the table's records have no key. */
   readonly keySchema: StructSchema | undefined;
   readonly envelopeSchema: StructSchema;
   readonly #capture: CaptureConfig;

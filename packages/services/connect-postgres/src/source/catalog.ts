@@ -10,7 +10,7 @@ import type { CatalogType } from '../core/types/column-type.ts';
 export interface ListedTable extends TableName {
   readonly id: number;
   readonly estimatedRows: number;
-  /** Whether its changes are written to the WAL. */
+  /** Whether the table's changes are written to the WAL. It is false for an UNLOGGED table. */
   readonly isLogged: boolean;
   /** Whether the table is partitioned or is a partition. A publication reports either the parent or its partitions, never both. */
   readonly isPartitioned: boolean;

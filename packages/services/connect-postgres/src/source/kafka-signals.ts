@@ -32,7 +32,7 @@ export class KafkaSignals {
     void this.#read(onSignal).catch(onError);
   }
 
-  /** Lets the next signal be read. */
+  /** Marks the current signal as handled, so that the next one can be read. */
   release(): void {
     this.next = undefined;
     this.#taken.notify();
@@ -59,7 +59,7 @@ export class KafkaSignals {
 
   async #read(onSignal: () => void): Promise<void> {
     for await (const { key, value, offset } of this.#consumer) {
-      // The topic may also have the signals of other connectors.
+      // Skip the signals of other connectors that share this topic. The record key names the connector's `topic.prefix`.
       if (String(key) !== this.#dependencies.context.settings['topic.prefix']) continue;
       this.next = { row: parseKafkaSignal(String(value)), offset: offset + 1 };
       onSignal();

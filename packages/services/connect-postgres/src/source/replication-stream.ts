@@ -14,7 +14,7 @@ const MISSING_PUBLICATION =
   'The slot has changes from a time at which the publication did not exist, and creating it now does not help. ' +
   'Name an older one in publication.name, or create it, drop the slot, and set snapshot.mode=when_needed to read all tables again.';
 
-/** The part of pg's protocol layer that its types lack. */
+/** The internal methods of `pg`'s connection that its type declarations omit. */
 interface CopyWriter {
   sendCopyFromChunk(bytes: Buffer): void;
 }
@@ -87,7 +87,7 @@ export class ReplicationStream {
     return stream;
   }
 
-  /** Throws if the stream has ended. */
+  /** Throws the error that ended the replication stream, if it has ended. */
   check(): void {
     if (this.#failure !== undefined) throw this.#failure;
     if (!this.#copy.hasEnded) return;
@@ -97,7 +97,7 @@ export class ReplicationStream {
     throw lacksPublication ? new PermanentError(MISSING_PUBLICATION, { cause: error }) : error;
   }
 
-  /** Returns the messages that have arrived. */
+  /** Removes and returns the replication messages that have arrived so far. */
   take(): Message[] {
     return this.#copy.take();
   }

@@ -4,7 +4,7 @@ import { inSession, type SourceContext } from './connections.ts';
 import { readSlot, type Slot } from './slot.ts';
 
 const REPEAT_WARNING_MS = 300_000;
-/** The guard warns when this share of `max_slot_wal_keep_size` is used. */
+/** The guard warns when the slot retains this fraction of `max_slot_wal_keep_size`. */
 const WARN_SHARE = 0.75;
 
 function describeRisk(slot: Slot, warnBytes: number): string | undefined {

@@ -37,7 +37,7 @@ import { Wakeup } from './wakeup.ts';
 
 const BEGIN = 'begin isolation level repeatable read, read only';
 const OVERRIDES = 'snapshot.select.statement.overrides';
-/** The SQLSTATEs of an unknown table and an unknown column. */
+/** The SQLSTATEs `undefined_table` and `undefined_column`. */
 const UNKNOWN_NAME = /^(42P01|42703)$/;
 
 /** Rows with equal sort keys must share a Kafka transaction, because an offset cannot point between them. Above this many, they are split and may be duplicated after a crash. */

@@ -18,7 +18,7 @@ import type { Wakeup } from './wakeup.ts';
 
 /** The connections and objects that `startTask` has opened for the task. */
 export interface TaskResources {
-  /** The session for the catalog and other short queries. */
+  /** The connection for catalog lookups and other short queries. */
   readonly session: Connection;
   readonly replication: ReplicationStream;
   readonly stream: ChangeStream;

@@ -94,7 +94,7 @@ const UNITS_PER_MS = new Map([
 ]);
 const MAX_SCHEMAS = 1000;
 
-/** Routes the events of one version of the outbox table. */
+/** Routes the events of an outbox table. There is one instance per table schema. */
 class Outbox {
   readonly #schema: Schema;
   readonly #given: Settings;

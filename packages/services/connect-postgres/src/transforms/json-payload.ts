@@ -16,7 +16,7 @@ const SYNTAX: JsonSyntax = {
   error: (expected, position) => new SyntaxError(`expected ${expected} at character ${position}`),
 };
 
-/** An integer becomes a bigint, so that `1` and `1.0` differ. */
+/** Parses a JSON payload. Integers become bigints, so that `1` and `1.0` get different schemas. */
 const parse = (text: string): unknown => parseJsonTree(text, SYNTAX, toBigintOrDouble);
 
 const fieldsOf = (node: object, { names }: ExpansionOptions): [string, unknown][] =>

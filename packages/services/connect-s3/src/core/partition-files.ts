@@ -17,7 +17,7 @@ export interface FileLayout {
   readonly formats: Formats;
 }
 
-/** Files that are ready to be uploaded. */
+/** The files of one partition that have been closed, and are ready to be uploaded. */
 export interface ClosedFiles {
   readonly fromOffset: number;
   /** The plan to store before uploading the files. It is undefined if the files complete a plan that is already stored. */
@@ -28,7 +28,7 @@ export interface ClosedFiles {
 
 interface OpenFiles {
   readonly fromOffset: number;
-  /** The time of the first record, if the partitioner uses times. */
+  /** The timestamp of the first record, if the partitioner is time-based. */
   readonly firstTimeMs: number | undefined;
   /** The wall-clock time at which the files are rotated. */
   readonly dueMs: number;

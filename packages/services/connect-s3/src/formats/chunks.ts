@@ -11,7 +11,7 @@ export interface Chunk {
 }
 
 export class Chunks {
-  /** The memory of all chunks, in bytes. */
+  /** The memory used by all chunks, in bytes. */
   size = 0;
   readonly #full: Chunk[] = [];
   #last = Buffer.alloc(0);

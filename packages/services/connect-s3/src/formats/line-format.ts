@@ -1,4 +1,4 @@
-/** Files whose rows are followed by a separator: JSON lines and byte arrays. */
+/** The line-based file formats, JSON lines and byte arrays, in which each row ends with a separator. */
 import { Buffer } from 'node:buffer';
 import { Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';

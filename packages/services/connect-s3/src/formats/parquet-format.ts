@@ -9,7 +9,7 @@ import { mapSchema, type SchemaElement } from './parquet-schema.ts';
 
 type Codec = S3Settings['parquet.codec'];
 
-/** A file for the thread to write. */
+/** The input from which the worker thread builds one Parquet file. */
 export interface ParquetRequest {
   readonly codec: Codec;
   readonly elements: SchemaElement[];
@@ -19,7 +19,7 @@ export interface ParquetRequest {
 }
 
 export interface ParquetThread {
-  /** Returns the bytes of the file. */
+  /** Builds a Parquet file, and returns its bytes. */
   write(request: ParquetRequest): Uint8Array;
 }
 
@@ -68,7 +68,7 @@ export class ParquetFormat implements Format<unknown[]> {
     };
   }
 
-  /** Ends the thread. A file that is being written fails. */
+  /** Terminates the worker thread. A file that is still being written fails. */
   close(): void {
     this.#closed.abort();
     void this.#thread?.terminate(this.#closed.signal.reason);

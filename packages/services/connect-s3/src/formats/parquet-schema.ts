@@ -9,15 +9,15 @@ type Leaf = Omit<SchemaElement, 'name'>;
 /** The Parquet schema elements and value converter for one field, including its nested fields. */
 interface Node {
   readonly elements: SchemaElement[];
-  /** Checks a value and converts it for the writer. Errors: `DataError`. */
+  /** Validates a Connect value and converts it for the Parquet writer. Errors: `DataError`. */
   readonly convert: (value: unknown) => unknown;
 }
 
-/** The columns of a file. */
+/** The Parquet schema of a file, with the function that splits a value into its columns. */
 export interface Table {
   readonly elements: SchemaElement[];
   readonly names: string[];
-  /** Returns the values of a row's columns. Errors: `DataError`. */
+  /** Converts a record value to one value per column. Errors: `DataError`. */
   readonly rowOf: (value: unknown) => unknown[];
 }
 

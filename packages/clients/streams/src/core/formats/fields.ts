@@ -41,7 +41,7 @@ export function timeKey(timeMs: number): ByteKey {
   const time = Math.min(Math.max(timeMs, 0), Number.MAX_SAFE_INTEGER);
   const high = Math.floor(time / TWO_32);
   const low = time >>> 0;
-  // biome-ignore format: the eight bytes
+  // biome-ignore format: keep the eight bytes of the integer on one line
   return String.fromCharCode(0, high >>> 16, (high >>> 8) & 255, high & 255, low >>> 24, (low >>> 16) & 255, (low >>> 8) & 255, low & 255);
 }
 

@@ -14,7 +14,7 @@ class Word {
     this.low = low | 0;
   }
 
-  /** Reads eight bytes, little-endian, with zeros after the end. */
+  /** Loads eight little-endian bytes starting at `from`. Bytes past the end of the array count as zeros. */
   load(bytes: Uint8Array, from: number): this {
     this.high = this.low = 0;
     for (let at = Math.min(from + 8, bytes.length) - 1; at >= from; at--) {

@@ -1,4 +1,4 @@
-/** The serdes that stream processing adds to those of the client. */
+/** The serdes that Streams provides in addition to the client's. */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, type Duration, durationMs, readInt64, writeInt64 } from '@skarab/base';
 import type { Serde, SerdeContext, Serializer } from '@skarab/client';

@@ -5,7 +5,7 @@ import { createRecord, type RecordContext, type StreamRecord } from '../task/str
 import type { PendingCalls } from '../task/task-context.ts';
 import type { Header } from '../task/task-ports.ts';
 
-/** What an asynchronous function gets besides the value. */
+/** The context that a `mapAsync` function receives in addition to the value. */
 export interface CallContext<Key> {
   /** The key of the record. */
   readonly key: Key;

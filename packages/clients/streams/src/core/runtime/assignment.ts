@@ -19,7 +19,7 @@ interface TaskLists {
   readonly warmupTasks: TaskIds[];
 }
 
-/** Returns the ID as Java writes it, such as `1_0`. */
+/** Formats a task ID as Kafka Streams does: subtopology and partition, such as `1_0`. */
 export function taskName({ subtopology, partition }: TaskId): string {
   return `${subtopology}_${partition}`;
 }

@@ -50,7 +50,7 @@ interface Entry {
 /** The estimated memory of an entry in bytes, without its key and value: an object, two string headers and a map slot. */
 const ENTRY_BYTES = 160;
 const [MIN_LOAD, MAX_LOAD] = [16, 1024];
-/** Up to this size, a loop copies faster than a native call. */
+/** Up to this many bytes, copying with a loop is faster than a native call. */
 const SHORT_BYTES = 40;
 
 function sizeOf(key: ByteKey, value: { readonly length: number } | null | undefined): number {

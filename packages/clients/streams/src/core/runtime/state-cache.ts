@@ -32,7 +32,7 @@ export class StateCache {
     return this.unwrittenBytes > this.#limitBytes / 4;
   }
 
-  /** Whether processing and restoring must wait for the disk. */
+  /** Whether processing and restoration must pause until more changes have been written to disk. */
   get isFull(): boolean {
     return this.unwrittenBytes > this.#limitBytes / 2;
   }

@@ -3,7 +3,7 @@
 /** A byte sequence held as a Latin-1 string, one character per byte. Such strings compare in byte order with `<`, and work as `Map` keys. An ASCII key needs no conversion. */
 export type ByteKey = string;
 
-/** A key with its value. */
+/** A serialized key with its serialized value. */
 export type ByteEntry = readonly [key: ByteKey, value: Uint8Array];
 
 /** A synchronous, sorted map from bytes to bytes. Keys and values may be empty. Neither the store nor its caller may mutate a value after passing it to the other. */

@@ -7,7 +7,7 @@ import type { ByteKey } from './byte-store.ts';
 
 const WITHOUT_HEADERS: HeaderSource = { header: () => undefined };
 
-/** A serde for the keys or the values of one store. */
+/** Serializes and deserializes the keys or the values of one store. */
 export class Codec {
   readonly #serde: Serde<unknown>;
   readonly #context: SerdeContext;

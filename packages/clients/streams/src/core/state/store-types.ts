@@ -8,7 +8,7 @@ export interface Store<Reader, Writer = never> {
   readonly types?: { readonly reader: Reader; readonly writer: Writer };
 }
 
-/** A value with the timestamp of the record that has set it. */
+/** A value with the timestamp of the record that wrote it. */
 export interface Timestamped<Value> {
   /** The stored value. */
   readonly value: Value;
@@ -16,7 +16,7 @@ export interface Timestamped<Value> {
   readonly timestamp: number;
 }
 
-/** A range of keys, in the order of their bytes. */
+/** A range of keys. Keys are ordered by their serialized bytes. */
 export interface KeyRange<Key> {
   /** The first key, inclusive. Default: the smallest key. */
   readonly from?: Key;
@@ -30,7 +30,7 @@ export interface KeyRange<Key> {
 
 /** Reads a key-value store or a table. */
 export interface KeyValueReader<Key, Value> {
-  /** Returns the value of a key; undefined if it has none. */
+  /** Returns the value of a key, or undefined if it has none. */
   get(key: Key): Value | undefined;
   /** Iterates lazily over the entries in a key range, or over all entries. */
   entries(range?: KeyRange<Key>): Iterable<[Key, Value]>;
@@ -74,7 +74,7 @@ export interface WindowReader<Key, Value> {
 
 /** Reads and writes a window store inside `process`. */
 export interface WindowWriter<Key, Value> extends WindowReader<Key, Value> {
-  /** Returns the value of the window with this start; undefined if it has none. */
+  /** Returns the value of the key's window that begins at `start`, or undefined if there is none. */
   get(key: Key, start: number): Value | undefined;
   /** Sets the value of a window. Null deletes it. */
   set(key: Key, start: number, value: Value | null): void;

@@ -1,4 +1,4 @@
-/** What a task and its host pass to each other. */
+/** The records, events and callbacks that pass between a task and the runtime that hosts it. */
 import type { ByteStore } from '../state/byte-store.ts';
 
 /** Identifies a task. Its string form is `SUBTOPOLOGY_PARTITION`, such as `1_0`. */
@@ -70,7 +70,7 @@ export interface RecordFailure extends RecordMetadata {
   readonly stage: 'decode' | 'process' | 'produce';
   /** The name of the processor node, as `describe()` prints it. */
   readonly processorNodeId: string;
-  /** What was thrown. */
+  /** The exception that was thrown. */
   readonly error: unknown;
   /** The key of the input record; null if it has none or is no longer known. */
   readonly key: Uint8Array | null;
@@ -90,7 +90,7 @@ export interface TaskPorts {
   globalStore(name: string): ByteStore;
   /** Produces a record. Returns an error if only this record cannot be written, for example because it is too large. A thrown error is fatal: it bypasses the error handler and propagates from `process` or `prepareCommit`. */
   send(record: OutgoingRecord): Error | undefined;
-  /** Calls `work`, which processes a record, in a span of the record's trace. */
+  /** Runs `work`, which processes one record, inside a tracing span that continues the record's trace. */
   readonly trace?: ((record: InputRecord, work: () => void) => void) | undefined;
   report(event: TaskEvent): void;
   /** Asks the host to call `process` or `prepareCommit` again, because an asynchronous operation has finished. It is never called from inside those methods. */

@@ -76,7 +76,7 @@ export class Task {
     if (lag !== 0) this.#schedule.endIdling();
   }
 
-  /** Whether the host should stop fetching this input. */
+  /** Whether this input topic's queue is full, so the runtime should pause fetching it. */
   isFull(topic: string): boolean {
     return this.#queueOf(topic).length >= this.#context.settings.maxQueuedRecords;
   }

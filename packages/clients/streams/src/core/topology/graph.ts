@@ -13,7 +13,7 @@ export class Graph {
   readonly declared = new Map<string, StoreSpec>();
   /** The table stores for which the user has obtained a handle, by name, with the source nodes that determine their partitioning. */
   readonly tables = new Map<string, { readonly spec: StoreSpec; readonly sources: readonly GraphNode[] }>();
-  /** Whether stores and topics may have generated names, as in Java. */
+  /** Whether stores and internal topics may get generated names, as in Kafka Streams, instead of requiring explicit ones. */
   readonly generatesNames: boolean;
   #counter = 0;
 

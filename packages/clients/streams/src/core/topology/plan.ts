@@ -4,7 +4,7 @@ import type { StorePlan, TopicConfigs } from './store-plan.ts';
 
 export type { StorePlan, TopicConfigs };
 
-/** A topic that the application owns. */
+/** An internal topic of the application: a changelog or a repartition topic. */
 export interface InternalTopic {
   readonly name: string;
   /** The partition count, or undefined if the group coordinator derives it from the input topics. */

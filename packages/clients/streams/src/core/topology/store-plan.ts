@@ -3,7 +3,7 @@ import type { Serde } from '@skarab/client';
 /** Topic configurations, such as `{ 'retention.ms': '60000' }`. */
 export type TopicConfigs = Readonly<Record<string, string>>;
 
-/** How a store arranges its entries. All times are in milliseconds. */
+/** The kind of a store, such as key-value or window, with its parameters. All times are in milliseconds. */
 export type StoreLayout =
   | { readonly kind: 'key-value'; readonly ttlMs?: number | undefined }
   | { readonly kind: 'versioned'; readonly historyMs: number }

@@ -10,7 +10,7 @@ function endOfQuotes(text: string, start: number): number {
 }
 
 function parseArray(text: string, delimiter: string, parse: (text: string) => unknown): unknown[] {
-  // Bounds such as `[5:6]=` may precede the elements.
+  // Skip to the opening brace, because explicit bounds such as `[5:6]=` may precede the elements.
   let at = text.indexOf('{') + 1;
   if (text[at] === '{') throw new DataError('An array with several dimensions does not fit the schema of its column');
   const values: unknown[] = [];

@@ -1,6 +1,6 @@
 /** Parses and formats dates and times in PostgreSQL's ISO style. `Date` is not used, because it lacks microseconds and PostgreSQL's range of years. */
 
-/** A date and a time of day. The year 1 BC is 0. */
+/** A date and a time of day. Years use astronomical numbering, so 1 BC is year 0. */
 export interface DateTimeFields {
   year: number;
   month: number;

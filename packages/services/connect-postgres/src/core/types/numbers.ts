@@ -1,4 +1,4 @@
-/** Decimals, money, and the vectors of pgvector. */
+/** Mappings for the `numeric` and `money` types, and for pgvector's vector types. */
 import { Buffer } from 'node:buffer';
 import { DataError, Decimal, schemaOf } from '@skarab/connector';
 import { type ColumnType, debezium, type TypeMapper } from './column-type.ts';

@@ -1,4 +1,4 @@
-/** Dates, times and timestamps in each `time.precision.mode`. */
+/** Mappings for date, time and timestamp types, in each `time.precision.mode`. */
 import { DataError, type Schema, schemaOf } from '@skarab/connector';
 import type { SourceSettings } from '../settings.ts';
 import {

@@ -15,7 +15,7 @@ const hex = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteO
 const float = (value: number): string => (Object.is(value, -0) ? '-0' : String(value));
 const point = ({ x, y }: Point): string => `(${x},${y})`;
 const vector = (numbers: number[]): string => `[${numbers.join(',')}]`;
-/** Quotes an element of an array or of hstore. */
+/** Quotes and escapes an element of an array literal or an hstore literal. */
 const element = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
 
 /** The bit in the type of PostGIS's extended WKB which says that an SRID follows. */

@@ -5,7 +5,7 @@ import type { TableShape } from './changes.ts';
 import { columnTypeOf } from './column-values.ts';
 import type { SinkOptions } from './sink-options.ts';
 
-/** A column as the catalog describes it. */
+/** A column of the target table, as PostgreSQL's catalog describes it. */
 export interface Column {
   readonly name: string;
   /** The type as `format_type` prints it, such as `numeric(10,2)`. */
