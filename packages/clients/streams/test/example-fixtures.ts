@@ -26,7 +26,12 @@ export function createFixtures() {
   const topicOf = <Value>(name: string) => topic(`fixture-${name}`, { key: text, value: json<Value>() });
 
   return {
-    ...{ json, long, startStreams, text, Topology, topic },
+    json,
+    long,
+    startStreams,
+    text,
+    Topology,
+    topic,
     app,
     kafka: undefined as unknown as Kafka,
     console: { log: (..._values: unknown[]): void => {} },
