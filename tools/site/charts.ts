@@ -1,8 +1,8 @@
-/** Draws the tables of benchmarks as bars, so that no figure is written down twice. */
+/** Draws the tables of benchmarks as bars, so that no number is written down twice. */
 
 const TABLE = /^\|.*\|\n\|[-:| ]+\|\n(?:\|.*\|(?:\n|$))+/gm;
-/** The figure with which a cell begins, such as `1.46 M` or `5,458`, before its spread. */
-const FIGURE = /^([\d,]+(?:\.\d+)?) ?([kM])?(?= \(|$)/;
+/** The number with which a cell begins, such as `1.46 M` or `5,458`, before its spread. */
+const MEDIAN = /^([\d,]+(?:\.\d+)?) ?([kM])?(?= \(|$)/;
 const FACTORS: Readonly<Record<string, number>> = { k: 1e3, M: 1e6 };
 const OURS = /skarab/i;
 
@@ -15,7 +15,7 @@ const escaped = (text: string): string => text.replaceAll('&', '&amp;').replaceA
 
 function rowOf(names: readonly string[], cells: readonly string[], firstColumn: number): string {
   const results = cells.flatMap((cell, column) => {
-    const [text, digits, unit = ''] = (column >= firstColumn && FIGURE.exec(cell)) || [];
+    const [text, digits, unit = ''] = (column >= firstColumn && MEDIAN.exec(cell)) || [];
     if (text === undefined) return [];
     return [{ name: names[column]!, text, value: Number(digits!.replaceAll(',', '')) * (FACTORS[unit] ?? 1) }];
   });
@@ -28,7 +28,7 @@ function rowOf(names: readonly string[], cells: readonly string[], firstColumn: 
   return `<div class="chart-row"><b>${escaped(cells.slice(0, firstColumn).join(': '))}</b>${bars.join('')}</div>`;
 }
 
-/** Puts a chart before each table that has plain figures of Skarab beside those of others, and folds the table. Each row has its own scale. */
+/** Puts a chart before each table that has Skarab's results beside those of others, and folds the table. Each row has its own scale. */
 export function withCharts(markdown: string): string {
   return markdown.replaceAll(TABLE, (table) => {
     const [names, , ...rows] = table.trim().split('\n').map(cellsOf);
@@ -37,7 +37,7 @@ export function withCharts(markdown: string): string {
     if (drawn.every((row) => row === '')) return table;
     const caption = names![0]!.includes(',') ? `<b>${escaped(names![0]!)}</b>` : '';
     // A row without bars must stay in sight.
-    const details = `<details${drawn.includes('') ? ' open' : ''}><summary>All figures, as a table</summary>`;
+    const details = `<details${drawn.includes('') ? ' open' : ''}><summary>All results, as a table</summary>`;
     return `<div class="chart">${caption}${drawn.join('')}</div>\n\n${details}\n\n${table}\n</details>\n`;
   });
 }

@@ -13,7 +13,7 @@ export default {
   icon: '/icon.svg',
   globalStyles: join(import.meta.dirname, 'site.css'),
   llms: false,
-  markdown: { shiki: { fallbackLanguage: 'text' } },
+  markdown: { defaultWrapCode: true, shiki: { fallbackLanguage: 'text' } },
   themeConfig: {
     nav: [
       { text: 'Manuals', link: '/docs/', activeMatch: '^/docs/(index.*)?$' },
