@@ -10,9 +10,12 @@ test('the guides deploy, upgrade, repair, back up and restore a cluster of three
   await follow(deployment);
   await follow(readSteps('docs/upgrades.md'));
 
+  const recovery = readSteps('docs/disaster-recovery.md');
+  const failure = recovery.findIndex(({ section }) => section === 'Replace a failed node');
+  await follow(recovery.slice(0, failure));
   nodes[2]!.powerOff();
   await nodes[2]!.shell('rm -r "$DATA_DIR"');
-  await follow(readSteps('docs/disaster-recovery.md'));
+  await follow(recovery.slice(failure));
 });
 
 test('the security guide gives a cluster with TLS, SASL and ACLs', async (t) => {

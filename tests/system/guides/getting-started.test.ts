@@ -8,6 +8,8 @@ for (const page of ['README.md', 'docs/getting-started.md', 'docs/deploy/http-se
     const [port, controllerPort] = await freePorts(2);
     const options = `--listen-addr 127.0.0.1:${port} --controller-listener 127.0.0.1:${controllerPort} --log-dir ~/data`;
     const machine = machineFactory(t)('laptop', [
+      // The clone is installed already, and other tests are using it.
+      ['npm ci\n', ''],
       [/npm start( --(?= ))?/g, `npm start -- ${options}`],
       [/\b9092\b/g, `${port}`],
     ]);
