@@ -256,8 +256,8 @@ const rows: Readonly<Record<string, readonly Panel[]>> = {
       series: { '{{instance}}': 'process_resident_memory_bytes{NODES}' },
     },
     {
-      title: 'Processor time',
-      about: 'Processors in use; more than one for compression and file access.',
+      title: 'CPU usage',
+      about: 'CPU cores in use; more than one for compression and file access.',
       series: { '{{instance}}': 'rate(process_cpu_seconds_total{NODES}[$__rate_interval])' },
     },
     {
