@@ -10,7 +10,7 @@ import { type Job, keyOf } from '../src/core/job.ts';
 import { decodeOffsetFile, encodeOffsetFile } from '../src/core/offset-file-format.ts';
 import { hasVersion } from '../src/core/plugin-catalogue.ts';
 import { captureFailure, RestartPolicy } from '../src/core/restart-policy.ts';
-import { hiding } from '../src/core/secrets.ts';
+import { createRedactor } from '../src/core/secrets.ts';
 import { SourceProgress } from '../src/core/source-progress.ts';
 import { type JobState, StatusTable, statusRecord } from '../src/core/status-table.ts';
 import { changeRecords, lookUp } from '../src/core/stored-offsets.ts';
@@ -206,10 +206,10 @@ test('compares versions with the ranges of Maven', () => {
 });
 
 test('a password that is a plain word is hidden, but not within a longer word, which would show it', () => {
-  const hide = hiding(new Map(['postgres', 'S3cret'].map((value) => [value, HIDDEN])));
-  assert.equal(hide('io.debezium.connector.postgresql'), 'io.debezium.connector.postgresql');
+  const redact = createRedactor(new Map(['postgres', 'S3cret'].map((value) => [value, HIDDEN])));
+  assert.equal(redact('io.debezium.connector.postgresql'), 'io.debezium.connector.postgresql');
   assert.equal(
-    hide('u:postgres@h u%3apostgres "\\npostgres" xS3cretx'),
+    redact('u:postgres@h u%3apostgres "\\npostgres" xS3cretx'),
     'u:[hidden]@h u%3a[hidden] "\\n[hidden]" x[hidden]x',
   );
 });

@@ -26,8 +26,8 @@ const MAX_FENCES = 10;
 const HEALTHY_RUN_MS = 3_600_000;
 
 /** Classifies an error, and captures its stack trace with secrets redacted. */
-export function captureFailure(error: unknown, hide: (text: string) => string): Failure {
-  return { kind: kindOf(error), trace: hide(stackOf(error)).slice(0, MAX_TRACE_LENGTH) };
+export function captureFailure(error: unknown, redact: (text: string) => string): Failure {
+  return { kind: kindOf(error), trace: redact(stackOf(error)).slice(0, MAX_TRACE_LENGTH) };
 }
 
 function kindOf(error: unknown): Failure['kind'] {

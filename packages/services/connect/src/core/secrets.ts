@@ -42,7 +42,7 @@ export function addPasswords(
 }
 
 /** Returns a function that redacts secrets in a string. It also matches their trimmed and JSON-escaped forms. */
-export function hiding(secrets: Secrets): (text: string) => string {
+export function createRedactor(secrets: Secrets): (text: string) => string {
   const variants = [...secrets].flatMap(([value, mask]) =>
     [value, value.trim(), JSON.stringify(value).slice(1, -1)].map((variant) => [variant, mask] as const),
   );

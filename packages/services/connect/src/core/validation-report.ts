@@ -188,11 +188,11 @@ export class ValidationReport {
     if (this.#stored[name] === this.#resolved[name]) entry.value.value = value;
   }
 
-  result(className: string, hide: (text: string) => string): Validation {
+  result(className: string, redact: (text: string) => string): Validation {
     const configs = [...this.#entries.values()].map(({ definition, value }) => {
       return {
         definition,
-        value: { ...value, errors: value.errors.map((error) => this.#withoutResolvedValue(value.name, hide(error))) },
+        value: { ...value, errors: value.errors.map((error) => this.#withoutResolvedValue(value.name, redact(error))) },
       };
     });
     const groups = [...new Set(configs.flatMap(({ definition }) => definition?.group ?? []))];

@@ -8,7 +8,7 @@ import { configRecords, type StringRecord } from '../core/config-records.ts';
 import type { ConnectorState } from '../core/config-state.ts';
 import { ConnectError, isRetriable, messageOf, WrongWorkerError } from '../core/connect-error.ts';
 import { connectorJob, transactionalIdOf } from '../core/job.ts';
-import { hiding } from '../core/secrets.ts';
+import { createRedactor } from '../core/secrets.ts';
 import { createKafka } from '../job/worker-context.ts';
 import type { WorkerDependencies } from './worker-dependencies.ts';
 
@@ -127,7 +127,7 @@ export class Leader {
       await admin.fenceProducers(ids, { timeoutMs: WRITE_TIMEOUT_MS });
     } catch (error) {
       const retriable = isRetriable(error);
-      const message = `Failed to fence the zombie tasks of ${connector}: ${hiding(spec.secrets)(messageOf(error))}`;
+      const message = `Failed to fence the zombie tasks of ${connector}: ${createRedactor(spec.secrets)(messageOf(error))}`;
       throw new ConnectError(retriable ? 500 : 400, message, { retriable });
     }
   }

@@ -8,7 +8,7 @@ import type { ConnectorState } from '../core/config-state.ts';
 import { ConnectError, codeOf, messageOf, WrongWorkerError } from '../core/connect-error.ts';
 import { connectorJob, transactionalIdOf } from '../core/job.ts';
 import { CONNECTOR_TYPES } from '../core/plugin-catalogue.ts';
-import { hiding } from '../core/secrets.ts';
+import { createRedactor } from '../core/secrets.ts';
 import { changeRecords, positionsIn } from '../core/stored-offsets.ts';
 import type { JobSpec, OffsetChanges } from '../job/job-contract.ts';
 import { createKafka } from '../job/worker-context.ts';
@@ -111,7 +111,7 @@ export class OffsetAdmin {
     } catch (error) {
       if (error instanceof ConnectError) throw error;
       const advice = HAS_MEMBERS.test(codeOf(error) ?? '') ? ZOMBIES : '';
-      throw new ConnectError(500, hiding(spec.secrets)(messageOf(error)) + advice);
+      throw new ConnectError(500, createRedactor(spec.secrets)(messageOf(error)) + advice);
     }
   }
 

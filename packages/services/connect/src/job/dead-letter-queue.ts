@@ -81,7 +81,7 @@ export class DeadLetterQueue {
   }
 
   #context({ topic, partition, offset }: ConsumerRecord, stage: Stage, error: unknown): [string, string][] {
-    const { hide, spec } = this.#scope;
+    const { redact, spec } = this.#scope;
     const context = {
       topic,
       partition,
@@ -91,8 +91,8 @@ export class DeadLetterQueue {
       stage: stage.name,
       'class.name': stage.className,
       'exception.class.name': EXCEPTIONS[codeOf(error) ?? ''] ?? (error as Error | null)?.name ?? 'Error',
-      'exception.message': hide(messageOf(error)).slice(0, MAX_TEXT_LENGTH),
-      'exception.stacktrace': hide(stackOf(error)).slice(0, MAX_TEXT_LENGTH),
+      'exception.message': redact(messageOf(error)).slice(0, MAX_TEXT_LENGTH),
+      'exception.stacktrace': redact(stackOf(error)).slice(0, MAX_TEXT_LENGTH),
     };
     return Object.entries(context).map(([name, value]) => [`__connect.errors.${name}`, String(value)]);
   }

@@ -15,10 +15,10 @@ import { type ClientKind, checkCredentials, clientProperties } from '../core/cli
 import { isTask } from '../core/job.ts';
 import { CONNECTOR_TYPES, isFileConnector, type PluginCatalogue } from '../core/plugin-catalogue.ts';
 import { captureFailure, type Failure } from '../core/restart-policy.ts';
-import { hiding } from '../core/secrets.ts';
+import { createRedactor } from '../core/secrets.ts';
 import { resolveFile } from '../plugins/allowlist.ts';
-import { hidingLogger } from './hiding-logger.ts';
 import type { JobSpec, MetricSample, WorkerLink } from './job-contract.ts';
+import { redactingLogger } from './redacting-logger.ts';
 import { createKafka, type WorkerContext } from './worker-context.ts';
 
 type ReadMetric = () => number | Iterable<Sample>;
@@ -37,7 +37,7 @@ export class JobScope {
   readonly plugins: PluginCatalogue;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly hide: (text: string) => string;
+  readonly redact: (text: string) => string;
   /** Resolves when `signal` is aborted. */
   readonly stopping: Promise<void>;
   /** The error that caused the job to stop, if any. */
@@ -68,8 +68,8 @@ export class JobScope {
     this.link = link;
     this.plugins = workerContext.plugins;
     this.clock = workerContext.clock;
-    this.hide = hiding(secrets);
-    this.logger = hidingLogger(workerContext.logger.child(fields), this.hide);
+    this.redact = createRedactor(secrets);
+    this.logger = redactingLogger(workerContext.logger.child(fields), this.redact);
     this.#workerContext = { ...workerContext, logger: this.logger };
     this.stopping = new Promise((resolve) => this.signal.addEventListener('abort', () => resolve()));
     setMaxListeners(0, this.#pluginStop.signal);
@@ -102,7 +102,7 @@ export class JobScope {
   }
 
   readonly fail = (error: unknown): void => {
-    if (!this.signal.aborted) this.failure = captureFailure(error, this.hide);
+    if (!this.signal.aborted) this.failure = captureFailure(error, this.redact);
     else if ((error as Error | null)?.name !== 'AbortError') this.logger.warn({ error }, 'an error while stopping');
     this.stop();
   };

@@ -68,7 +68,7 @@ export class LocalHost implements PluginHost {
       } catch (error) {
         report.addError((error as { option?: string }).option ?? 'connector.class', messageOf(error));
       }
-    return report.result(stored['connector.class']!, scope.hide);
+    return report.result(stored['connector.class']!, scope.redact);
   }
 
   async checkOffsets(changes: OffsetChanges): Promise<boolean> {
@@ -77,7 +77,7 @@ export class LocalHost implements PluginHost {
       const plugin = requirePluginCode<AnyConnector>(this.#entry());
       return (await plugin.alterOffsets?.(scope.connectorContext(plugin), changes as never)) ?? false;
     } catch (error) {
-      throw new ConnectError(500, scope.hide(messageOf(error)));
+      throw new ConnectError(500, scope.redact(messageOf(error)));
     }
   }
 

@@ -217,7 +217,7 @@ class SinkPump {
         { error: messageOf(retriableError) },
         'the external system does not accept the records, retrying',
       );
-      scope.link.onStalled(captureFailure(retriableError, scope.hide).trace);
+      scope.link.onStalled(captureFailure(retriableError, scope.redact).trace);
       await sleep(scope.clock, backoffMs(BACKOFF, failures), scope.signal);
       batch.keepAlive();
     }

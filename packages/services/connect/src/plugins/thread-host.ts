@@ -4,7 +4,7 @@ import type { Properties } from '@skarab/connector';
 import { CallableThread, type ThreadCalls } from '@skarab/threads/calls';
 import { ConnectError, messageOf } from '../core/connect-error.ts';
 import { captureFailure, type Failure } from '../core/restart-policy.ts';
-import { hiding } from '../core/secrets.ts';
+import { createRedactor } from '../core/secrets.ts';
 import type { Validation } from '../core/validation-report.ts';
 import type { JobSpec, MetricSample, OffsetChanges, PluginHost, WorkerLink } from '../job/job-contract.ts';
 import type { WorkerContext } from '../job/worker-context.ts';
@@ -32,7 +32,7 @@ const WATCH_INTERVAL_MS = 30_000;
 export class ThreadHost implements PluginHost {
   readonly #thread: ReturnType<typeof startPluginThread>;
   readonly #loaded: Promise<void>;
-  readonly #hide: (text: string) => string;
+  readonly #redact: (text: string) => string;
   #sampling: Promise<readonly MetricSample[]> | undefined;
 
   #watch: Timer | undefined;
@@ -40,7 +40,7 @@ export class ThreadHost implements PluginHost {
   constructor(spec: JobSpec, { plugins, clock, logger }: WorkerContext, modules: readonly string[], link: WorkerLink) {
     const log: WorkerSide['log'] = (level, context, fields, message) => logger.child(context)[level](fields, message);
     const descriptions = plugins.entries.map(({ plugin: _, ...described }) => described);
-    this.#hide = hiding(spec.secrets);
+    this.#redact = createRedactor(spec.secrets);
     this.#thread = startPluginThread({ ...link, log });
     this.#loaded = this.#thread.calls.call('load', spec, descriptions, modules);
     this.#loaded.catch(() => {});
@@ -56,7 +56,7 @@ export class ThreadHost implements PluginHost {
   async run(): Promise<Failure | undefined> {
     return this.#loaded
       .then(() => this.#thread.calls.call('run'))
-      .catch((error: unknown) => captureFailure(error, this.#hide));
+      .catch((error: unknown) => captureFailure(error, this.#redact));
   }
 
   setPaused(isPaused: boolean): void {
@@ -93,7 +93,7 @@ export class ThreadHost implements PluginHost {
       await this.#loaded;
       return await call(this.#thread.calls);
     } catch (error) {
-      throw new ConnectError(error instanceof ConnectError ? error.status : 500, this.#hide(messageOf(error)));
+      throw new ConnectError(error instanceof ConnectError ? error.status : 500, this.#redact(messageOf(error)));
     }
   }
 }
