@@ -8,7 +8,7 @@ import { useLoaded } from '../parts/loaded.ts';
 import { useClusterRight } from '../parts/session.ts';
 import { Loading, When } from '../parts/states.tsx';
 
-/** While it is being computed, the response is an empty object. */
+/** The response of `rebalance/proposal`. It is an empty object while the proposal is still being computed. */
 type Proposed = RebalanceProposal | { readonly brokers?: undefined };
 
 const LOADS = [
@@ -19,7 +19,7 @@ const LOADS = [
 
 const send = (method: string, outcome: string) => () => request(method, urlOf(['rebalance'])).then(() => outcome);
 
-/** Each broker's load now, and after the moves. */
+/** Bar charts of each broker's load, now and after the proposed moves. */
 const Picture = ({ brokers }: Pick<RebalanceProposal, 'brokers'>) => (
   <div class="columns">
     {LOADS.map(([load, title, format]) => {

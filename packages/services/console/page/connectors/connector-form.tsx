@@ -1,4 +1,4 @@
-/** The form that creates or changes a connector. Its fields come from the settings that the plugin declares. */
+/** The form that creates or changes a connector. Its fields are generated from the plugin's configuration definition. */
 import { useState } from 'preact/hooks';
 import type { Page } from '../../src/api/common.ts';
 import type { ConnectorDetails, ConnectorRow, Plugin, PluginSetting } from '../../src/api/services.ts';
@@ -9,9 +9,9 @@ import { ONCE, useLoaded } from '../parts/loaded.ts';
 import { When } from '../parts/states.tsx';
 
 const CLASS = 'connector.class';
-/** The name of the field for settings that the plugin does not declare. */
+/** The name of the free-text form field for settings that the plugin does not declare. */
 const FURTHER = 'further settings';
-/** Every connector has these, and few need them. */
+/** The generic settings that every connector has but few use. The form collapses them even if their importance is HIGH. */
 const COMMON = /^(transforms|predicates|errors\.|config\.action|header\.converter|tasks\.max\.enforce)|\.version$/;
 
 type Settings = { readonly settings: readonly PluginSetting[] };
@@ -111,7 +111,7 @@ function NewFields({ errors }: { readonly errors: Values }) {
   );
 }
 
-/** The request that creates a connector would also replace one. */
+/** Throws if a connector of this name exists, because the PUT request that creates a connector would silently replace it. */
 async function refuseExisting(name: string): Promise<void> {
   const { rows } = await request<Page<ConnectorRow>>('GET', urlOf(['connectors'], { search: name, limit: 200 }));
   if (rows.some((row) => row.name === name))

@@ -65,7 +65,7 @@ function Actions({ connector }: Props) {
   );
 }
 
-/** The last cause in a trace usually says most. */
+/** Returns the last "Caused by" line of a stack trace, which is usually the most informative, or else its first line. */
 const reasonIn = (trace: string): string => trace.match(/(?<=^Caused by: ).*/gm)?.at(-1) ?? trace.split('\n', 1)[0]!;
 
 const Trace = ({ of, trace }: { readonly of: string; readonly trace: string | undefined }) =>

@@ -6,7 +6,7 @@ import { RemoteList } from '../parts/list.tsx';
 
 const SHOWN_TOPICS = 3;
 
-/** The age of the oldest record that is not read. */
+/** Shows the time lag: the age of the oldest record that the group has not consumed. */
 export const timeBehind = ({ lag, lagMs }: Pick<GroupRow, 'lag' | 'lagMs'>) =>
   lag === 0 ? <span class="quiet">Up to date</span> : duration(lagMs);
 
@@ -14,7 +14,7 @@ const topicsOf = ({ topics }: GroupRow): string =>
   (topics.slice(0, SHOWN_TOPICS).join(', ') || '–') +
   (topics.length > SHOWN_TOPICS ? ` and ${topics.length - SHOWN_TOPICS} more` : '');
 
-/** All groups, or those that read a topic. */
+/** Lists all groups, or only those that have offsets in `topic`. */
 export const GroupTable = ({ topic }: { readonly topic?: string }) => (
   <RemoteList<GroupRow>
     path="groups"

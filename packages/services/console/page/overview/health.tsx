@@ -1,4 +1,4 @@
-/** What is wrong. A check that has failed is never taken for a healthy one. */
+/** The health panel of the overview: it runs the health checks and lists their problems. A check that could not run is never shown as healthy. */
 import type { CheckName, CheckResult, Problem } from '../../src/api/health.ts';
 import { linkTo } from '../parts/address.ts';
 import { urlOf } from '../parts/api.ts';
@@ -49,7 +49,7 @@ function verdictOf(checks: readonly Check[]): readonly [IconName, string] {
 }
 
 function ProblemRow({ problem: { severity, text, nextStep, link } }: { readonly problem: Problem }) {
-  // What follows a colon is quoted from a log, and may be long.
+  // Show only the text up to the first colon in bold. The rest is a quoted error message, which may be long.
   const [summary, quote] = text.split(/(?<=:) (.*)/s);
   return (
     <li>
@@ -71,7 +71,7 @@ function ProblemRow({ problem: { severity, text, nextStep, link } }: { readonly 
   );
 }
 
-/** Checks that have failed for the same reason share a line. */
+/** Renders the checks that could not run, with one row for each distinct reason. */
 function failedRows(checks: readonly Check[]) {
   const byReason = Map.groupBy(
     checks.filter(({ failure }) => failure),
@@ -92,7 +92,7 @@ function failedRows(checks: readonly Check[]) {
 export function Health() {
   const { hasConnect } = useCluster();
   const checks = CHECKS.filter((name) => hasConnect || name !== 'connectors').map(
-    // The checks of a cluster never change, so the hooks keep their order.
+    // Calling a hook in a loop is safe here, because the list of checks never changes for a cluster.
     (name): Check => ({ name, ...useLoaded<CheckResult>(urlOf(['health', name]), 10_000) }),
   );
   const problems = checks

@@ -1,4 +1,4 @@
-/** The address says what the page shows: `#/CLUSTER/SECTION/NAME/TAB?QUERY`. */
+/** Hash-based routing. The URL fragment determines what the page shows: `#/CLUSTER/SECTION/NAME/TAB?QUERY`. */
 import { useEffect, useState } from 'preact/hooks';
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
@@ -27,7 +27,7 @@ let current = parse(location.hash);
 
 export const address = (): Address => current;
 
-/** The root of the page calls this, so that everything is rendered again when the address changes. */
+/** Subscribes to route changes. The root component calls this, so that the whole page is rendered again when the URL changes. */
 export function useAddress(): Address {
   const [, show] = useState(current);
   useEffect(() => {
@@ -42,7 +42,7 @@ export function useAddress(): Address {
   return current;
 }
 
-/** Leaves out what is undefined, empty or false. */
+/** Formats a query string, leaving out parameters that are undefined, empty or false. */
 export function queryText(query: Query): string {
   const given = Object.entries(query).filter(([, value]) => value !== undefined && value !== '' && value !== false);
   return given.length === 0 ? '' : `?${new URLSearchParams(given.map(([name, value]) => [name, String(value)]))}`;
@@ -51,7 +51,7 @@ export function queryText(query: Query): string {
 export const linkTo = (path: readonly string[], query: Query = {}, cluster = current.cluster): string =>
   `#/${[cluster, ...path].map(encodeURIComponent).join('/')}${queryText(query)}`;
 
-/** Returns the address of this view with other parameters. */
+/** Returns a link to the current view with some query parameters changed. */
 export const linkWith = (changes: Query): string => linkTo(current.path, { ...current.query, ...changes });
 
 export const go = (link: string): void => location.assign(link);

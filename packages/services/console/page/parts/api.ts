@@ -1,4 +1,4 @@
-/** Requests to the console's server. */
+/** The browser's HTTP client for the console's API. */
 import type { Failure } from '../../src/api/common.ts';
 import { address, type Query, queryText } from './address.ts';
 
@@ -7,7 +7,7 @@ export class Failed extends Error implements Failure {
   readonly status: number;
 
   constructor({ message, advice }: Failure, status = 0) {
-    // The messages of the client begin in lower case.
+    // Capitalize the message, because those of the Kafka client start in lower case.
     super(message.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase()));
     this.advice = advice;
     this.status = status;
@@ -16,14 +16,14 @@ export class Failed extends Error implements Failure {
 
 const UNREACHABLE = { message: 'The console does not respond.', advice: 'Check that it runs and that you reach it.' };
 
-/** It has the event `login` when a login is needed, and `change` after each change. */
+/** The page's event bus. It fires `login` when the session may have ended, and `change` after the user has changed something in the cluster. */
 export const events = new EventTarget();
 
-/** Returns the URL of something in the cluster that the page shows. */
+/** Returns the API URL for a path below the currently selected cluster. */
 export const urlOf = (path: readonly (string | number)[], query: Query = {}): string =>
   `api/clusters/${[address().cluster, ...path].map(encodeURIComponent).join('/')}${queryText(query)}`;
 
-/** `fetch` and its streams report a lost connection as a TypeError. */
+/** Converts any error to a `RequestError`. A TypeError means a lost connection, because that is how `fetch` and its streams report one. */
 export function failureOf(error: unknown): Failed {
   if (error instanceof Failed) return error;
   return new Failed(error instanceof TypeError ? UNREACHABLE : { message: (error as Error).message });
@@ -52,7 +52,7 @@ export async function request<Result>(
   return text === '' ? (undefined as Result) : JSON.parse(text);
 }
 
-/** Yields the events of a long response, up to its `end`. Errors: Failed, also if the response breaks off. */
+/** Yields the events of a streaming NDJSON response, up to the `end` event. Errors: RequestError, also if the response breaks off. */
 export async function* eventsOf<Progress extends { readonly type: 'progress' | 'end' }>(
   method: string,
   url: string,
@@ -67,7 +67,7 @@ export async function* eventsOf<Progress extends { readonly type: 'progress' | '
     for (const line of lines) {
       const event: Progress | ({ readonly type: 'failure' } & Failure) = JSON.parse(line);
       if ('message' in event) {
-        // The login may have ended.
+        // The stream may have failed because the session has ended, so have the app check it.
         events.dispatchEvent(new Event('login'));
         throw new Failed(event);
       }

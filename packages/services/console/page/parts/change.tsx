@@ -1,4 +1,4 @@
-/** The only way to change something: a button, and a dialog that names the effect and asks for a confirmation. */
+/** A button that opens a confirmation dialog, which describes the action's effect. Every change that the page makes goes through it. */
 import type { ComponentChildren } from 'preact';
 import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { address } from './address.ts';
@@ -9,21 +9,21 @@ import { Alert } from './states.tsx';
 import { announce } from './toast.tsx';
 
 interface ChangeProps {
-  /** The text of the button. */
+  /** The text of the button that opens the dialog. */
   readonly label: string;
   readonly title: string;
-  /** The text of the button that confirms. Default: `label`. */
+  /** The text of the dialog's confirm button. Default: `label`. */
   readonly confirm?: string;
   readonly effect: ComponentChildren;
   readonly look?: 'primary' | 'danger';
   readonly isWide?: boolean;
-  /** Whether the ACLs allow it. Default: true. */
+  /** Whether the user's ACLs allow the action. If not, the button is hidden. Default: true. */
   readonly isAllowed?: boolean;
-  /** Why it is not possible now. */
+  /** Why the action is impossible right now. The dialog then shows this instead of `effect`, and cannot be confirmed. */
   readonly obstacle?: string | undefined;
-  /** The fields. */
+  /** The form fields of the dialog. */
   readonly children?: ComponentChildren;
-  /** Resolves with a sentence on what has happened. The signal is aborted when the dialog closes. */
+  /** Performs the action, and resolves with the sentence to show as a notification. `signal` is aborted when the dialog closes. */
   run(values: Values, signal: AbortSignal): Promise<string>;
 }
 

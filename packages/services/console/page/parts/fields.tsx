@@ -1,8 +1,8 @@
-/** The fields of forms. They keep their own values, which a form reads when it is submitted. */
+/** Form fields. They are uncontrolled inputs: each keeps its own value, and the form reads the values on submit. */
 import type { ComponentChildren } from 'preact';
 import { useId, useLayoutEffect } from 'preact/hooks';
 
-/** The values of a form by their names. An empty field has an empty text. */
+/** The values of a form, by field name. An empty field has an empty string. */
 export type Values = Readonly<Record<string, string>>;
 
 export const valuesOf = (form: HTMLFormElement): Values => Object.fromEntries(new FormData(form)) as Values;
@@ -20,18 +20,18 @@ interface FieldProps {
   readonly type?: 'text' | 'number' | 'password' | 'datetime-local' | 'lines';
   readonly min?: number | undefined;
   readonly autocomplete?: 'username' | 'current-password';
-  /** Makes it a choice. They are the labels by the values, or values that are their own labels. */
+  /** Renders the field as a select. Pass a map from values to labels, or a list of values that are their own labels. */
   readonly options?: Values | readonly string[] | undefined;
   onInput?(value: string): void;
 }
 
 export function Field(props: FieldProps) {
   const { label, name, hint, error, placeholder, options, type = 'text', min } = props;
-  // Browsers ignore `off` for a password, and would fill in that of the login.
+  // Browsers ignore `autocomplete="off"` on password fields, and would fill in the user's console password.
   const { autocomplete = type === 'password' ? 'new-password' : 'off' } = props;
   const id = useId();
   const initial = String(props.initial ?? '');
-  // A field whose value is in the address follows it, such as when the user goes back.
+  // Update the input when `initial` changes, as it does for a field that mirrors the URL when the user navigates back.
   useLayoutEffect(() => {
     const element = document.getElementById(id) as HTMLInputElement;
     if (options === undefined || props.initial !== undefined) element.value = initial;
@@ -73,7 +73,7 @@ export function Field(props: FieldProps) {
   );
 }
 
-/** Returns the lines `name=value` of a text, in their order. The value is null in a line without `=`. */
+/** Parses `name=value` lines into pairs, in their order. A line without `=` has the value null. */
 export const pairsOf = (text = ''): [string, string | null][] =>
   text
     .split(/\r?\n/)
@@ -83,7 +83,7 @@ export const pairsOf = (text = ''): [string, string | null][] =>
       return at < 0 ? [line.trim(), null] : [line.slice(0, at).trim(), line.slice(at + 1)];
     });
 
-/** Errors: Error if a line has no `=`. */
+/** Parses `name=value` lines into an object. Errors: Error if a line has no `=`. */
 export function settingsOf(text: string | undefined): Values {
   const pairs = pairsOf(text).map(([name, value]) => {
     if (value === null) throw new Error(`The line "${name}" has no value. Write it as name=value.`);

@@ -1,4 +1,4 @@
-/** Figures as people read them. An unknown one is a dash. */
+/** Formats numbers, sizes and times for display. An unknown value is shown as a dash. */
 
 const UNKNOWN = '–';
 const WHOLE = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
@@ -37,13 +37,13 @@ export const duration = known((ms) => {
 
 export const counted = (number: number, noun: string): string => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 
-/** Returns the local time, such as `2026-03-01 14:05:09.120`. A timestamp that is no date stays a number. */
+/** Formats a timestamp in local time, such as `2026-03-01 14:05:09.120`. A value outside the range of dates is shown as a number. */
 export function time(ms: number): string {
   if (ms < 0 || ms > 2.5e14) return String(ms);
   return new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, -1).replace('T', ' ');
 }
 
-/** Turns `PreparingRebalance` and `DYNAMIC_TOPIC_CONFIG` into words. */
+/** Converts a name such as `PreparingRebalance` or `DYNAMIC_TOPIC_CONFIG` to words in sentence case. */
 export function words(name: string): string {
   const text = name.replace(/([a-z])([A-Z])/g, '$1 $2').replaceAll('_', ' ');
   return text.charAt(0).toUpperCase() + text.slice(1).toLowerCase();

@@ -1,11 +1,11 @@
-/** Lays out JSON by its tokens. Parsing it would round long numbers, and drop repeated names. */
+/** Pretty-prints JSON from its tokens. Parsing it would round long numbers and drop duplicate keys. */
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:"]+/g;
 const MAX_DEPTH = 40;
-/** Each coloured token is an element. */
+/** Larger documents are shown without syntax highlighting, because each highlighted token is a DOM element. */
 const MAX_COLOURED = 10_000;
 
-/** Returns the tokens, and the white space between them. */
+/** Returns the JSON's tokens, with line breaks and indentation inserted between them. */
 function laidOut(json: string): string[] {
   let depth = 0;
   const newLine = (step: number): string => {

@@ -1,4 +1,4 @@
-/** The pieces of which every view is made. */
+/** The layout components that all views use. */
 import type { ComponentChildren } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { address, linkTo } from './address.ts';
@@ -6,9 +6,9 @@ import { words } from './format.ts';
 
 interface HeadingProps {
   readonly title: string;
-  /** The title of the list that this view belongs to. */
+  /** The title of the parent list, such as "Topics", which is shown as a link above the heading. */
   readonly parent?: string;
-  /** The actions. */
+  /** The action buttons to show next to the heading. */
   readonly children?: ComponentChildren;
 }
 
@@ -25,7 +25,7 @@ export function Heading({ title, parent, children }: HeadingProps) {
   );
 }
 
-/** The first tab has the address `base`. Each other one adds its name in lower case. */
+/** A tab bar with the selected tab's content. The first tab has the path `base`, and each other tab appends its lowercased name to it. */
 export function Tabs({
   base,
   tabs,
@@ -56,7 +56,7 @@ export function Tabs({
   );
 }
 
-/** Leaves out the facts that are undefined. */
+/** A list of labelled values. Entries whose value is undefined are left out. */
 export const Facts = ({ facts }: { readonly facts: Record<string, ComponentChildren> }) => (
   <dl class="facts">
     {Object.entries(facts)
@@ -86,17 +86,17 @@ const TONES: readonly (readonly [RegExp, Tone])[] = [
   [/^(empty|paused|stopped)$/i, 'neutral'],
 ];
 
-/** The state of a group, a connector or a task. */
+/** A coloured badge for the state of a group, a connector or a task. */
 export const State = ({ state }: { readonly state: string }) => (
   <Badge tone={TONES.find(([pattern]) => pattern.test(state))?.[1] ?? 'warning'}>{words(state)}</Badge>
 );
 
-/** A decoration for a figure that is also there as text. */
+/** A bar that is filled to `part` of `whole`. It is decorative, so the number must also be shown as text. */
 export const Bar = ({ part, whole, tone }: { readonly part: number; readonly whole: number; readonly tone?: Tone }) => (
   <span class={`bar ${tone ?? ''}`}>
     <span style={{ width: `${whole > 0 ? Math.min(100, (100 * part) / whole) : 0}%` }} />
   </span>
 );
 
-/** Long lines wrap, so that nothing needs to be scrolled sideways. */
+/** A code block. Long lines wrap, so that no horizontal scrolling is needed. */
 export const Code = ({ children }: { readonly children: ComponentChildren }) => <pre class="code">{children}</pre>;

@@ -1,4 +1,4 @@
-/** Tables with a search and pages, both of which are in the address. */
+/** Tables with search and pagination. The search term and the page position are kept in the URL. */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { Page } from '../../src/api/common.ts';
@@ -13,9 +13,9 @@ const LIMIT = 50;
 const TYPING_MS = 150;
 
 interface ListProps<Row> extends TableProps<Row> {
-  /** What to do if there are no rows. */
+  /** The hint to show if the list is empty. */
   readonly advice: ComponentChildren;
-  /** Further controls beside the search. */
+  /** Additional controls to show next to the search box. */
   readonly children?: ComponentChildren;
 }
 
@@ -24,7 +24,7 @@ function wanted(): { search: string; skip: number } {
   return { search, skip: Math.max(0, Math.trunc(Number(skip)) || 0) };
 }
 
-/** A list of which the server sends one page at a time. */
+/** A list that the server searches and paginates. */
 export function RemoteList<Row>({
   path,
   query,
@@ -41,7 +41,7 @@ export function RemoteList<Row>({
   );
 }
 
-/** A list that the page has as a whole. The search looks at the keys of the rows. */
+/** A list whose rows are all in the browser. The search matches the row keys. */
 export function LocalList<Row>({ rows, ...props }: ListProps<Row> & { readonly rows: readonly Row[] }) {
   const { search, skip } = wanted();
   const found = rows.filter((row) => String(props.keyOf(row)).toLowerCase().includes(search.toLowerCase()));
@@ -122,7 +122,7 @@ function Toolbar({
   );
 }
 
-/** A check box that is a parameter of the address. */
+/** A checkbox that toggles a query parameter in the URL. */
 export const Switch = ({ name, label }: { readonly name: string; readonly label: string }) => (
   <label class="check">
     <input

@@ -2,17 +2,17 @@ import { useEffect, useState } from 'preact/hooks';
 import { events, type Failed, failureOf, request } from './api.ts';
 
 export interface Loaded<Data> {
-  /** It stays while another URL loads, and when a repeated request fails, unless its subject is gone. */
+  /** The latest response. It is kept while a new URL loads, and when a refresh fails with any status but 404. */
   readonly data?: Data | undefined;
   readonly failure?: Failed | undefined;
-  /** Whether the data belongs to an earlier URL. */
+  /** Whether `data` is still the response for a previous URL. */
   readonly isStale: boolean;
   retry(): void;
 }
 
 export const ONCE = Number.POSITIVE_INFINITY;
 
-/** Loads a URL, and again after each change and each pause. There is one request at a time, and none while the tab is hidden. */
+/** Loads a URL, and reloads it every `pauseMs` and after each change by the user. Requests never overlap, and polling pauses while the browser tab is hidden. */
 export function useLoaded<Data>(
   url: string | undefined,
   pauseMs: number | ((data: Data) => number) = 5000,

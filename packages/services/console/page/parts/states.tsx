@@ -1,4 +1,4 @@
-/** What a view shows when it is empty, loading or has failed. */
+/** The components for a view's empty, loading and error states. */
 import type { ComponentChildren } from 'preact';
 import type { Failure } from '../../src/api/common.ts';
 import { Icon } from './icon.tsx';
@@ -40,9 +40,9 @@ interface WhenProps<Data> {
   children(data: Data): ComponentChildren;
 }
 
-/** Shows the data when it has arrived. If a later request fails, the data stays, so that an open dialog is not lost. */
+/** Renders `children` once the data has arrived. If a refresh fails, the old data stays on screen, so that an open dialog is not lost. */
 export function When<Data>({ loaded: { data, failure, retry }, children }: WhenProps<Data>) {
-  // A missing right, or a feature that is switched off, is no fault.
+  // A missing permission (403) or a disabled feature (409) is shown as an empty state, not as an error.
   if (data === undefined && (failure?.status === 403 || failure?.status === 409))
     return <Empty title={failure.message}>{failure.advice}</Empty>;
   const advice = `${failure?.advice ?? ''}${data === undefined ? '' : ' What you see below may be stale.'}`;

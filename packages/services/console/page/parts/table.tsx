@@ -2,13 +2,13 @@ import type { ComponentChildren } from 'preact';
 
 export interface Column<Row> {
   readonly title: string;
-  /** Figures are aligned to the right. Only readers of the screen get the title of `actions`. */
+  /** `number` columns are right-aligned, and `code` columns are monospaced. The title of an `actions` column is only visible to screen readers. */
   readonly kind?: 'figure' | 'code' | 'actions';
   cell(row: Row): ComponentChildren;
 }
 
 export interface TableProps<Row> {
-  /** What the rows are, in the plural. */
+  /** The plural noun for the rows, such as "topics", for labels and messages. */
   readonly noun: string;
   readonly columns: readonly (Column<Row> | false)[];
   keyOf(row: Row): string | number;

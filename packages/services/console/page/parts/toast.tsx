@@ -4,7 +4,7 @@ const SHOWN_MS = 6000;
 
 let show: (text: string) => void = () => {};
 
-/** Shows the outcome of a change for a few seconds. */
+/** Shows a notification with the result of an action for a few seconds. */
 export const announce = (text: string): void => show(text);
 
 export function Toast() {

@@ -1,15 +1,15 @@
 import type { Field } from '../../src/api/records.ts';
 
-/** A cell has room for no more. */
+/** The number of characters to put into a table cell, which cannot show more. */
 const PREVIEW_LENGTH = 240;
 
-/** Returns the word for a field that has no text to show. It is styled so that no stored text looks like it. */
+/** Returns the placeholder (`null`, `hidden` or `empty`) for a field without text, or undefined. It is styled so that record content cannot be mistaken for it. */
 export function absenceOf({ format, text }: Field) {
   const word = format === 'null' || format === 'hidden' ? format : text === '' ? 'empty' : undefined;
   return word && <span class="absent">{word}</span>;
 }
 
-/** The beginning of a field. The tag tells bytes and guessed numbers from text with the same digits. */
+/** Shows the start of a key or value in a table cell. A format tag distinguishes hex bytes and guessed integers from strings with the same digits. */
 export const FieldPreview = ({ field }: { readonly field: Field }) =>
   absenceOf(field) ?? (
     <>

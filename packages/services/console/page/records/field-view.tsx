@@ -17,7 +17,7 @@ const FORMATS: Record<Field['format'], string> = {
   hidden: 'Hidden',
 };
 
-/** The characters or bytes of a field that are shown. A browser needs seconds to lay out a million, and crashes with more. */
+/** The maximum number of characters or bytes of a field to show. A browser needs seconds to lay out a million, and can crash with more. */
 const SHOWN_LENGTH = 200_000;
 
 function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
@@ -25,10 +25,10 @@ function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
   return new Uint8Array(binary.length).map((_, index) => binary.charCodeAt(index));
 }
 
-/** Bytes are often mostly text, such as Protobuf, or XML in another encoding. */
+/** Decodes bytes as UTF-8, with dots for control characters. Binary formats such as Protobuf are often mostly readable. */
 const readable = (bytes: Uint8Array): string => new TextDecoder().decode(bytes).replace(/[^\P{Cc}\t\n\r]/gu, '·');
 
-/** Returns the beginning of a field in a form. */
+/** Returns the start of a field in the chosen display form: Base64, Hex, Text, or else the server's decoded text. */
 function textOf({ text, base64 = '' }: Field, form: string | undefined): string {
   const beginning = base64.slice(0, 4 * Math.ceil(SHOWN_LENGTH / 3));
   if (form === 'Base64') return beginning;
@@ -36,7 +36,7 @@ function textOf({ text, base64 = '' }: Field, form: string | undefined): string 
   return form === 'Text' ? readable(bytesOf(beginning)) : text.slice(0, SHOWN_LENGTH);
 }
 
-/** Saves the stored bytes, or else the text, which may be decoded or masked. */
+/** Downloads the field as a file: its raw bytes if `isStored` is set, otherwise its decoded and possibly masked text. */
 function download(name: string, { text, base64 }: Field, isStored: boolean): void {
   const href = URL.createObjectURL(
     new Blob([isStored ? bytesOf(base64!) : text], { type: 'application/octet-stream' }),
@@ -45,7 +45,7 @@ function download(name: string, { text, base64 }: Field, isStored: boolean): voi
   URL.revokeObjectURL(href);
 }
 
-/** A key or a value, in the form that the user chooses. */
+/** Shows a record's key or value, with buttons to choose the display form. */
 export function FieldView({ title, field }: { readonly title: string; readonly field: Field }) {
   const { format, base64, note } = field;
   const isJson = format === 'json' || format === 'schema';

@@ -15,7 +15,7 @@ const fieldOf = (values: Values, name: string): NewField => ({
   text: values[name] ?? '',
 });
 
-/** Returns the format that the user has chosen, or else the schema if there is one, because its consumers could not read plain JSON. */
+/** Tracks the format of the key or value to produce. It defaults to `schema` if the subject exists, because its consumers could not read plain JSON. */
 function useFormat(subject: string) {
   const [chosen, choose] = useState<string>();
   const { data } = useLoaded(useCluster().hasRegistry ? urlOf(['subjects', subject]) : undefined, ONCE);

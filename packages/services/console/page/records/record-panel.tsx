@@ -15,7 +15,7 @@ import { sentText } from './produce.tsx';
 
 const closed = (): string => linkWith({ record: undefined });
 
-/** One record in full. `place` is `PARTITION-OFFSET`. */
+/** The side panel that shows one whole record. `place` is `PARTITION-OFFSET`. */
 export function RecordPanel({ topic, place }: { readonly topic: TopicDetails; readonly place: string }) {
   const [partition = '', offset = ''] = place.split('-');
   const path = ['topics', topic.name, 'records', partition, offset];
@@ -27,7 +27,7 @@ export function RecordPanel({ topic, place }: { readonly topic: TopicDetails; re
     return () => opener.focus({ preventScroll: true });
   }, [place]);
   const record = loaded.isStale ? undefined : loaded.data;
-  // A live view renders five times a second, and a record may be large.
+  // Memoize the content, because a live view renders five times a second and a record can be large.
   const content = useMemo(() => record && <Content record={record} />, [record]);
   const resend = async ({ to }: Values) =>
     sentText(await request<Produced>('POST', urlOf([...path, 'resend']), { to }));

@@ -35,7 +35,7 @@ function ReadableRecords({ topic }: { readonly topic: TopicDetails }) {
   const { records, progress, failure, phase, restart } = search;
   useEffect(() => {
     if (from !== undefined) return;
-    // The newest records include one that the user has just sent.
+    // When the newest records are shown, repeat the search after a change, so that a record that the user has just produced appears.
     events.addEventListener('change', restart);
     return () => events.removeEventListener('change', restart);
   }, [from]);
@@ -138,7 +138,7 @@ function RecordTable({ records }: { readonly records: readonly ShownRecord[] }) 
             const place = placeOf(record);
             const link = linkWith({ record: place });
             return (
-              // The link in the row serves the keyboard.
+              // Clicking anywhere in the row opens the record. Keyboard users get the link in the offset cell.
               <tr
                 key={place}
                 aria-current={place === address().query['record']}

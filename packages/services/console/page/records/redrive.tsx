@@ -5,7 +5,7 @@ import { Change } from '../parts/change.tsx';
 import { Field, type Values } from '../parts/fields.tsx';
 import { counted } from '../parts/format.ts';
 
-/** Sends the records of a dead-letter topic back. */
+/** The dialog that redrives a dead letter queue (DLQ): it sends the records back to their source topics. */
 export function Redrive({ topic }: { readonly topic: string }) {
   const [progress, setProgress] = useState<RedriveProgress>();
   const [targets, setTargets] = useState<readonly RedriveTarget[]>();
@@ -46,12 +46,12 @@ export function Redrive({ topic }: { readonly topic: string }) {
 
 interface PreviewProps {
   readonly url: string;
-  /** Undefined until the preview has ended. */
+  /** The target topics with their record counts; undefined until the preview has finished. */
   readonly targets: readonly RedriveTarget[] | undefined;
   onTargets(targets: readonly RedriveTarget[] | undefined): void;
 }
 
-/** Lists the topics that the user confirms with the dialog. */
+/** Scans the DLQ and lists the topics that its records would be sent to, so that the user can confirm them. */
 function Preview({ url, targets, onTargets }: PreviewProps) {
   const [state, setState] = useState<{ progress?: RedriveProgress; failure?: Failed }>({});
   useEffect(() => {

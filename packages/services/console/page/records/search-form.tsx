@@ -6,13 +6,13 @@ import { time } from '../parts/format.ts';
 const STARTS = { newest: 'Newest', oldest: 'Oldest', offset: 'Offset', time: 'Time', live: 'Live' };
 const HOUR_MS = 3_600_000;
 
-/** The parameters of the address that make up a search. */
+/** Returns the URL query parameters that define the record search. */
 export function searchQuery(): Query {
   const { from, at, partition, text, cel, uncommitted, cursor } = address().query;
   return { from, at, partition, text, cel, uncommitted, cursor };
 }
 
-/** `onRepeat` is called if the address already has the submitted search. */
+/** The record search form. It navigates to the new search, or calls `onRepeat` if the submitted search is already in the URL. */
 export function SearchForm({ onRepeat }: { onRepeat(): void }) {
   const { path, query } = address();
   const { from = 'newest', at, partition, text, cel, uncommitted } = query;

@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { SearchProgress, ShownRecord } from '../../src/api/records.ts';
 import { eventsOf, type Failed, failureOf } from '../parts/api.ts';
 
-/** A live view keeps only so many records, however fast they arrive. */
+/** The maximum number of records that the live view keeps, however fast they arrive. */
 export const LIVE_LENGTH = 100;
 
 interface SearchState {
@@ -26,7 +26,7 @@ function advanced(last: SearchState, progress: SearchProgress, isLive: boolean):
   return { phase: progress.type === 'end' ? 'ended' : 'running', records, progress };
 }
 
-/** Runs a search until it ends or is stopped, the URL changes, or the view goes away. */
+/** Runs a record search until it ends, the user stops it, the URL changes, or the component unmounts. */
 export function useSearch(url: string, isLive: boolean): Search {
   const [state, setState] = useState(BEGINNING);
   const [round, setRound] = useState(0);

@@ -11,7 +11,7 @@ import { Login } from './login.tsx';
 import { SECTIONS } from './sections.tsx';
 import { Sidebar } from './sidebar.tsx';
 
-/** The key `/` leads to the search of the view. */
+/** The keyboard shortcut `/` focuses the current view's search box. */
 function onKey(event: KeyboardEvent): void {
   if (event.key !== '/' || (event.target as Element).closest('input, textarea, select, dialog')) return;
   event.preventDefault();
@@ -35,7 +35,7 @@ export function App() {
   }, [cluster, first]);
   useEffect(() => {
     scrollTo(0, 0);
-    // The link that led here may be gone, and the focus with it.
+    // If the link that led here has been removed, the focus was lost with it. Move it to the new view.
     if (document.activeElement === document.body) main.current?.focus({ preventScroll: true });
   }, [view]);
   if (session === undefined)

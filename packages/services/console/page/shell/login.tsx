@@ -5,7 +5,7 @@ import { Field, valuesOf } from '../parts/fields.tsx';
 import { Alert } from '../parts/states.tsx';
 import { Brand } from './brand.tsx';
 
-/** The address stays as it is, so the user arrives at the view that was asked for. */
+/** The login form. It leaves the URL unchanged, so that the user arrives at the requested view after logging in. */
 export function Login({ isOidc, onLogin }: { readonly isOidc: boolean; onLogin(): void }) {
   const [failure, setFailure] = useState<Failed>();
   const onSubmit = (event: Event): void => {

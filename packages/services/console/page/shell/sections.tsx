@@ -15,13 +15,13 @@ import { Topic } from '../topics/topic.tsx';
 import { TopicList } from '../topics/topic-list.tsx';
 
 interface Section {
-  /** The part of the address, and the icon. */
+  /** The section's segment in the URL path, which is also the name of its icon. */
   readonly name: IconName;
   readonly title: string;
   readonly View: ComponentType;
-  /** The view of the thing that the next part of the address names. */
+  /** The detail view, shown when the next path segment names an item, such as one topic. */
   readonly Item?: ComponentType<{ readonly name: string }>;
-  /** The service that it needs, and the property that gives it to the console. */
+  /** For a section that needs an external service: the `ClusterSummary` flag that says it is configured, and the property that configures it. */
   readonly needs?: readonly [Exclude<keyof ClusterSummary, 'name'>, string];
 }
 

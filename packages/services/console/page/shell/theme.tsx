@@ -1,7 +1,7 @@
 const KEY = 'skarab-theme';
 const THEMES = { system: 'System theme', light: 'Light theme', dark: 'Dark theme' };
 
-/** Applies a new choice, or else the stored one. */
+/** Applies and stores the chosen theme. Without an argument, it applies the stored one. */
 export function applyTheme(choice?: string): void {
   const { dataset } = document.documentElement;
   dataset['theme'] = choice ?? 'system';
@@ -9,7 +9,7 @@ export function applyTheme(choice?: string): void {
     if (choice === undefined) dataset['theme'] = localStorage.getItem(KEY) ?? 'system';
     else localStorage.setItem(KEY, choice);
   } catch {
-    // A browser that forbids storage keeps the choice until the page is closed.
+    // If the browser forbids local storage, the choice only lasts until the page is closed.
   }
 }
 

@@ -1,9 +1,9 @@
-/** `GET C/brokers`. `GET C/brokers/ID/configs` returns `{ configs: Config[] }`. */
+/** The response of `GET C/brokers`. `GET C/brokers/ID/configs` returns `{ configs: Config[] }`. */
 export interface Brokers {
   readonly clusterId: string;
   readonly brokers: readonly BrokerRow[];
   readonly quorum: Quorum | undefined;
-  /** What the ACLs allow the user on the cluster. Changing ACLs, users, connectors and the balance needs ALTER, and quotas ALTER_CONFIGS. */
+  /** The user's authorized operations on the cluster. Changing ACLs, users and connectors, and rebalancing, need ALTER. Changing quotas needs ALTER_CONFIGS. */
   readonly operations: readonly string[];
 }
 
@@ -20,7 +20,7 @@ export interface Disk {
   readonly error: string | undefined;
   readonly totalBytes: number | undefined;
   readonly usableBytes: number | undefined;
-  /** The size of its replicas. */
+  /** The total size of the replicas in this log directory. */
   readonly size: number;
   readonly replicaCount: number;
 }
@@ -35,22 +35,22 @@ export interface Quorum {
 export interface QuorumMember {
   readonly id: number;
   readonly role: 'leader' | 'follower' | 'observer';
-  /** In offsets of the metadata log. */
+  /** How many offsets of the metadata log the member is behind the high watermark. */
   readonly lag: number;
-  /** How long ago it was last up to date. Undefined if it never was. */
+  /** How long ago the member was last caught up; undefined if it never was. */
   readonly lagMs: number | undefined;
 }
 
-/** `GET C/tiered-storage` returns a `Page` of the topics that use tiered storage. */
+/** A row of `GET C/tiered-storage`, which returns a `Page` of the topics that use tiered storage. */
 export interface TieredTopic {
   readonly name: string;
-  /** The offsets that are only in the object store, and those that are on local disks. */
+  /** The number of offsets that are only in remote storage. `localOffsets` counts those on local disks. */
   readonly remoteOffsets: number;
   readonly localOffsets: number;
   readonly localSize: number | undefined;
 }
 
-/** `GET C/acls` returns a `Page`, whose search looks at principals and resources. `POST` creates one, and `DELETE` deletes the one in its body. */
+/** A row of `GET C/acls`, which returns a `Page` and searches principals and resources. `POST` creates the ACL in its body, and `DELETE` deletes it. */
 export interface AclRow {
   readonly principal: string;
   readonly host: string;
@@ -61,21 +61,21 @@ export interface AclRow {
   readonly permissionType: 'ALLOW' | 'DENY';
 }
 
-/** `GET C/users` returns a `Page`. `PUT C/users/NAME` takes `{ mechanism, password }`, and `DELETE` removes all its passwords. */
+/** A row of `GET C/users`, which returns a `Page`. `PUT C/users/NAME` takes `{ mechanism, password }`, and `DELETE` removes all the user's SCRAM credentials. */
 export interface UserRow {
   readonly name: string;
-  /** SCRAM-SHA-256 or SCRAM-SHA-512. */
+  /** The mechanisms for which the user has a credential: SCRAM-SHA-256, SCRAM-SHA-512, or both. */
   readonly mechanisms: readonly string[];
 }
 
-/** `GET C/quotas` returns a `Page`. `PUT C/quotas` takes one, in which null removes a quota. */
+/** A row of `GET C/quotas`, which returns a `Page`. `PUT C/quotas` takes one row, in which a null value removes that quota. */
 export interface QuotaRow {
-  /** Null stands for the default. */
+  /** The quota entity. A null name stands for the default user, client ID or IP address. */
   readonly entity: {
     readonly user?: string | null | undefined;
     readonly clientId?: string | null | undefined;
     readonly ip?: string | null | undefined;
   };
-  /** By Kafka's names, such as producer_byte_rate. */
+  /** The limits by Kafka's quota names, such as producer_byte_rate. */
   readonly quotas: Readonly<Record<string, number | null>>;
 }

@@ -1,26 +1,24 @@
 /**
- * What the page and the server exchange. The files of this directory have only types, and import nothing else, because the browser's code imports them too.
+ * The request and response types of the console's API. The files in this directory contain only types and import nothing from outside it, because the browser code imports them too.
  *
- * Paths are relative to `api/`, and `C` stands for `clusters/NAME`. Times are in milliseconds since the epoch, and sizes in bytes. A figure is undefined if
- * the user may not see it, or if Kafka has not reported it. Every request but GET changes something: it needs the header `x-skarab-confirmed: true`, and a
- * body of JSON.
+ * Paths are relative to `api/`, and `C` stands for `clusters/NAME`. Times are in milliseconds since the epoch, and sizes in bytes. A number is undefined if the user may not see it, or if Kafka has not reported it. Every method other than GET counts as a change, and needs the header `x-skarab-confirmed: true` and a JSON body.
  */
 
-/** The body of every error. The status 401 asks for a login. */
+/** The body of every error response. The status 401 means that the user must log in. */
 export interface Failure {
   readonly message: string;
   /** What the user can do about it. */
   readonly advice?: string | undefined;
 }
 
-/** A part of a list. The query has `search` (a part of the name), `skip` and `limit` (default 50, at most 200). */
+/** One page of a list. The request's query has `search` (a substring of the name), `skip`, and `limit` (default 50, at most 200). */
 export interface Page<Row> {
   /** How many rows match the search. */
   readonly total: number;
   readonly rows: readonly Row[];
 }
 
-/** `GET session` needs no login. `POST session` logs in with `{ username, password }`, and `DELETE session` logs out. For OIDC, go to `login?return=HASH`. */
+/** The response of `GET session`, which needs no login. `POST session` logs in with `{ username, password }`, and `DELETE session` logs out. An OIDC login starts at `login?return=HASH`. */
 export interface Session {
   readonly login: 'none' | 'kafka' | 'oidc';
   readonly user: string | undefined;
@@ -31,7 +29,7 @@ export interface Session {
 
 /** The response to `DELETE session`. */
 export interface Logout {
-  /** Where the browser must go to log out at the issuer too. Otherwise, the next login would need no password. */
+  /** The identity provider's logout URL, if it has one. Unless the browser goes there, the next login would need no password. */
   readonly location: string | undefined;
 }
 
@@ -45,9 +43,9 @@ export interface ClusterSummary {
 
 export interface Config {
   readonly name: string;
-  /** Null for a secret. */
+  /** Null if the configuration is sensitive or not set. */
   readonly value: string | null;
-  /** Kafka's name, such as DYNAMIC_TOPIC_CONFIG or DEFAULT_CONFIG. */
+  /** Where the value comes from, by Kafka's name, such as DYNAMIC_TOPIC_CONFIG or DEFAULT_CONFIG. */
   readonly source: string;
   readonly isDefault: boolean;
 }

@@ -5,31 +5,31 @@ export interface Problem {
   /** What is wrong, in one sentence. */
   readonly text: string;
   readonly nextStep: string;
-  /** The view that shows more. */
+  /** The view that shows the details. */
   readonly link?: { readonly to: 'topic' | 'group' | 'connector' | 'brokers'; readonly name?: string } | undefined;
 }
 
-/** `GET C/health/CHECK`. Each check is a request of its own, so that a slow or forbidden one does not hide the others. */
+/** The response of `GET C/health/CHECK`. Each check is a separate request, so that a slow or forbidden one does not hide the others. */
 export interface CheckResult {
   /** What was checked, such as "120 partitions of 14 topics". */
   readonly scope: string;
-  /** The worst come first. A last one counts those that are left out. */
+  /** Sorted by severity, worst first. If there are too many, a final entry says how many were left out. */
   readonly problems: readonly Problem[];
 }
 
-/** `GET C/pulse`. Each request takes a sample, unless the last one is fresh. Ask every few seconds. */
+/** The response of `GET C/pulse`, which the overview polls every few seconds. Each request takes a new sample unless the last one is still fresh. */
 export interface Pulse {
   readonly topics: number;
   readonly partitions: number;
   readonly groups: number;
-  /** Of the last ten minutes, oldest first. */
+  /** The samples of the last ten minutes, oldest first. */
   readonly samples: readonly Sample[];
 }
 
 export interface Sample {
   readonly timeMs: number;
-  /** New offsets in all topics but the internal ones. It is null in the first sample. */
+  /** The growth of the end offsets per second, over all non-internal topics. It is null in the first sample. */
   readonly recordsPerSecond: number | null;
-  /** The offsets by which all groups together are behind. */
+  /** The total lag of all groups, in offsets. */
   readonly lag: number;
 }

@@ -1,43 +1,43 @@
 import type { Failure } from './common.ts';
 
-/** A key, a value, or the value of a header. Show its text as it is: parsing it as JSON would round long numbers. */
+/** A record's key, value, or header value. Display `text` as it is, because parsing it as JSON would round long numbers. */
 export interface Field {
-  /** `schema` is JSON that was decoded through the registry. `int32` and `int64` are guesses from the size. `bytes` has hexadecimal digits. */
+  /** How `text` was derived. `schema` is JSON decoded with the schema registry, `int32` and `int64` are guessed from the size, and `bytes` is hexadecimal. */
   readonly format: 'null' | 'text' | 'json' | 'schema' | 'int32' | 'int64' | 'bytes' | 'hidden';
   readonly text: string;
   readonly size: number;
-  /** Whether `text` is only the beginning. The single record has all of it. */
+  /** Whether `text` has been truncated for a list. Requesting the single record returns all of it. */
   readonly isShortened?: boolean | undefined;
-  /** Why it was not decoded through the registry, or why it is hidden. */
+  /** Explains why the field was not decoded with the schema registry, or why it is hidden. */
   readonly note?: string | undefined;
-  /** The stored bytes. Only the single record has them, and only if its topic has no masks. */
+  /** The raw bytes. They are only included for a single record, and only if its topic has no masked fields. */
   readonly base64?: string | undefined;
 }
 
-/** `GET C/topics/TOPIC/records/PARTITION/OFFSET` returns a single one. */
+/** A record as the user may see it. `GET C/topics/TOPIC/records/PARTITION/OFFSET` returns a single one. */
 export interface ShownRecord {
   readonly partition: number;
   readonly offset: number;
   readonly timestamp: number;
   readonly key: Field;
   readonly value: Field;
-  /** In their order. A name may repeat. A list of records has only the last 32, and shortens long names. */
+  /** The headers in their order; a name may repeat. In search results, only the last 32 are included, and long names are truncated. */
   readonly headers: readonly { readonly name: string; readonly value: Field }[];
 }
 
-/** The query of `GET C/topics/TOPIC/records`. The response has a `SearchEvent` on each line. Abort the request to stop the search. */
+/** The query of `GET C/topics/TOPIC/records`. The response is NDJSON, with one `SearchEvent` per line. Abort the request to stop the search. */
 export interface SearchQuery {
-  /** `newest` goes backwards, and `live` never ends. `offset` and `time` go forwards from `at`. Default: newest. */
+  /** Where the search starts. `newest` searches backwards, `live` follows new records forever, and `offset` and `time` search forwards from `at`. Default: newest. */
   readonly from?: 'newest' | 'oldest' | 'offset' | 'time' | 'live' | undefined;
   readonly at?: number | undefined;
   readonly partition?: number | undefined;
-  /** A text that the key, the value or a header must contain. Case matters. */
+  /** A case-sensitive string that the key, the value or a header must contain. */
   readonly text?: string | undefined;
-  /** An expression of CEL over `key`, `value`, `headers`, `partition`, `offset` and `timestamp`, such as `value.amount > 100`. */
+  /** A CEL expression over `key`, `value`, `headers`, `partition`, `offset` and `timestamp`, such as `value.amount > 100`. */
   readonly cel?: string | undefined;
-  /** Default 50, at most 200. */
+  /** The page size. Default: 50, at most 200. */
   readonly limit?: number | undefined;
-  /** From the end of the same search, for its next page. */
+  /** To get the next page, pass the `cursor` from the `end` event of the same search. */
   readonly cursor?: string | undefined;
   /** Whether the records of open and aborted transactions are included. */
   readonly uncommitted?: boolean | undefined;
@@ -45,33 +45,33 @@ export interface SearchQuery {
 
 export type SearchEvent = SearchProgress | ({ readonly type: 'failure' } & Failure);
 
-/** There are at most five each second. */
+/** A progress event of a search. At most five are sent per second. */
 export interface SearchProgress {
-  /** The last one of a search that has ended is `end`. */
+  /** The last event of a completed search has the type `end`. */
   readonly type: 'progress' | 'end';
   /** In a live view, the newest matches since the last event, oldest first. Otherwise, the whole page so far, or undefined if that has not changed. */
   readonly records: readonly ShownRecord[] | undefined;
-  /** The offsets that were passed, and those that the search may have to pass. A live view has no total. */
+  /** The number of offsets scanned so far, out of at most `total`. A live view has no total. */
   readonly scanned: number;
   readonly total: number | undefined;
-  /** The offsets from the first open transaction of each partition on, which a search of committed records cannot read. */
+  /** The number of offsets beyond the last stable offsets, which a search of committed records cannot read yet. */
   readonly withheld?: number;
-  /** It includes the matches that a page or a live view has no room for. */
+  /** The number of matches so far, including those that do not fit on the page or in the live view. */
   readonly matched: number;
-  /** The records for which the expression has failed, such as for a missing field. They do not match. */
+  /** The number of records for which the CEL expression has failed, as it does for a missing field. They count as not matching. */
   readonly failed: number;
   readonly firstFailure: string | undefined;
-  /** In `end`, if there may be a next page. */
+  /** The cursor for the next page. It is only set in the `end` event, and only if there may be more matches. */
   readonly cursor?: string | undefined;
 }
 
-/** `schema` takes JSON, and encodes it with the latest schema of the subject TOPIC-key or TOPIC-value. */
+/** A key or value to produce. With the format `schema`, `text` is JSON, and is serialized with the latest schema of the subject TOPIC-key or TOPIC-value. */
 export interface NewField {
   readonly format: 'null' | 'text' | 'schema' | 'base64';
   readonly text: string;
 }
 
-/** `POST C/topics/TOPIC/records` returns `Produced`. */
+/** The body of `POST C/topics/TOPIC/records`, which returns `Produced`. */
 export interface NewRecord {
   readonly key: NewField;
   readonly value: NewField;
@@ -79,7 +79,7 @@ export interface NewRecord {
   readonly partition?: number | undefined;
 }
 
-/** `POST C/topics/TOPIC/records/PARTITION/OFFSET/resend` with `{ to?: TOPIC }` also returns it. The copy has the same bytes. */
+/** Where a record was written. `POST C/topics/TOPIC/records/PARTITION/OFFSET/resend` with `{ to?: TOPIC }` produces an exact copy of a record, and also returns this. */
 export interface Produced {
   readonly topic: string;
   readonly partition: number;
@@ -87,9 +87,8 @@ export interface Produced {
 }
 
 /**
- * `POST C/topics/TOPIC/redrive` sends the records of a DLQ back: with `{ to: TOPIC }` to that topic, and with `{ targets }` to the topics that their headers name.
- * `GET` of the same path is the preview, whose last event has these `targets`.
- * It continues after the last record that an earlier call has sent. The response has one of these, or a `failure`, on each line.
+ * A progress event of `POST C/topics/TOPIC/redrive`, which sends the records of a DLQ back: with `{ to: TOPIC }` to that topic, and with `{ targets }` to the topics that their headers name. It continues after the last record that an earlier call has sent.
+ * `GET` on the same path is a preview, whose last event has the `targets` to confirm. Both responses are NDJSON, with one of these events or a `failure` per line.
  */
 export interface RedriveProgress {
   readonly type: 'progress' | 'end';

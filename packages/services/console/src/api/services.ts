@@ -1,18 +1,18 @@
-/** `GET C/subjects` returns a `Page` of them. */
+/** A row of `GET C/subjects`, which returns a `Page`. */
 export interface SubjectRow {
   readonly subject: string;
   readonly schemaType: string;
   readonly latestVersion: number;
 }
 
-/** `GET C/subjects/SUBJECT`. */
+/** The response of `GET C/subjects/SUBJECT`. */
 export interface SubjectDetails {
   readonly subject: string;
   readonly compatibility: string;
   readonly versions: readonly number[];
 }
 
-/** `GET C/subjects/SUBJECT/versions/VERSION`. */
+/** The response of `GET C/subjects/SUBJECT/versions/VERSION`. */
 export interface SchemaVersion {
   readonly version: number;
   readonly id: number;
@@ -20,7 +20,7 @@ export interface SchemaVersion {
   readonly schema: string;
 }
 
-/** `GET C/connectors` returns a `Page` of them. */
+/** A row of `GET C/connectors`, which returns a `Page`. */
 export interface ConnectorRow {
   readonly name: string;
   readonly type: string;
@@ -37,25 +37,22 @@ export interface TaskRow {
   readonly trace: string | undefined;
 }
 
-/**
- * `GET C/connectors/NAME`. `PUT` takes `{ config }`, and creates or changes the connector. `DELETE` deletes it, and `POST C/connectors/NAME/ACTION` does
- * `pause`, `resume`, `stop` or `restart`. The last restarts what has failed.
- */
+/** The response of `GET C/connectors/NAME`. `PUT` takes `{ config }` and creates or updates the connector, and `DELETE` deletes it. `POST C/connectors/NAME/ACTION` runs `pause`, `resume`, `stop` or `restart`; the last restarts only what has failed. */
 export interface ConnectorDetails extends ConnectorRow {
-  /** Secrets have the value `[hidden]`. A request that sends this value keeps the secret as it is. */
+  /** The connector configuration, with `[hidden]` in place of secrets. Sending that value back in a `PUT` keeps the secret unchanged. */
   readonly config: Readonly<Record<string, string>>;
 }
 
-/** `GET C/connector-plugins` returns `{ plugins: Plugin[] }`. */
+/** A connector plugin. `GET C/connector-plugins` returns `{ plugins: Plugin[] }`. */
 export interface Plugin {
   readonly class: string;
   readonly type: string;
 }
 
-/** `GET C/connector-plugins/CLASS` returns `{ settings: PluginSetting[] }`. So does `POST C/connector-validation` for `{ config }`, with their errors. */
+/** One setting of a plugin. `GET C/connector-plugins/CLASS` returns `{ settings: PluginSetting[] }`. `POST C/connector-validation` returns the same for `{ config }`, with `errors` filled in. */
 export interface PluginSetting {
   readonly name: string;
-  /** Kafka's type, such as STRING, INT, BOOLEAN, LIST or PASSWORD. */
+  /** Kafka's configuration type, such as STRING, INT, BOOLEAN, LIST or PASSWORD. */
   readonly type: string;
   readonly isRequired: boolean;
   readonly defaultValue: string | null;
@@ -66,12 +63,12 @@ export interface PluginSetting {
   readonly errors: readonly string[];
 }
 
-/** `GET C/rebalance/proposal`. The status 202 means that it is still being computed: ask again. `POST C/rebalance` starts one, and `DELETE` stops it. */
+/** The response of `GET C/rebalance/proposal`. The status 202 means that it is still being computed, so poll again. `POST C/rebalance` starts a rebalance, and `DELETE` stops it. */
 export interface RebalanceProposal {
   readonly replicaMoves: number;
   readonly leaderMoves: number;
   readonly bytesToMove: number;
-  /** From 0 to 100. */
+  /** Cruise Control's balancedness score, from 0 to 100. */
   readonly balance: BeforeAndAfter;
   readonly goals: readonly { readonly name: string; readonly status: string }[];
   readonly brokers: readonly {
@@ -87,7 +84,7 @@ export interface BeforeAndAfter {
   readonly after: number;
 }
 
-/** `GET C/rebalance`. */
+/** The response of `GET C/rebalance`. */
 export interface RebalanceProgress {
   readonly isRunning: boolean;
   readonly moves: number;

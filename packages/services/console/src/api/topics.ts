@@ -1,6 +1,6 @@
 import type { Config } from './common.ts';
 
-/** `GET C/topics` returns a `Page` of them; `internal=true` adds Kafka's own. `POST C/topics` takes a `NewTopic`. */
+/** A row of `GET C/topics`, which returns a `Page`; `internal=true` includes internal topics. `POST C/topics` takes a `NewTopic`. */
 export interface TopicRow {
   readonly name: string;
   readonly isInternal: boolean;
@@ -9,9 +9,9 @@ export interface TopicRow {
   readonly offlineCount: number;
   readonly underReplicatedCount: number;
   readonly cleanupPolicy: string | undefined;
-  /** The number of offsets. Compaction and transactions leave offsets without a record, so show it as an estimate. */
+  /** The number of offsets in the topic. It only estimates the number of records, because compaction and transactions leave offsets without one. */
   readonly estimatedRecords: number | undefined;
-  /** Of one replica of each partition, on local disks. */
+  /** The topic's size on local disks, counting one replica of each partition. */
   readonly size: number | undefined;
 }
 
@@ -22,14 +22,14 @@ export interface NewTopic {
   readonly configs?: Readonly<Record<string, string>> | undefined;
 }
 
-/** `GET C/topics/TOPIC`. `PATCH` takes a `TopicChange`, and `DELETE` deletes the topic. */
+/** The response of `GET C/topics/TOPIC`. `PATCH` on that path takes a `TopicChange`, and `DELETE` deletes the topic. */
 export interface TopicDetails extends TopicRow {
   readonly topicId: string;
   readonly partitions: readonly PartitionRow[];
   readonly configs: readonly Config[] | undefined;
-  /** What the ACLs allow the user, such as READ, WRITE, ALTER, ALTER_CONFIGS and DELETE. */
+  /** The user's authorized operations on the topic, such as READ, WRITE, ALTER, ALTER_CONFIGS and DELETE. */
   readonly operations: readonly string[];
-  /** The names of the fields that the console hides. */
+  /** The field names that the console masks in this topic's records. */
   readonly maskedFields: readonly string[];
 }
 
@@ -40,13 +40,13 @@ export interface PartitionRow {
   readonly inSyncReplicas: readonly number[];
   readonly startOffset: number | undefined;
   readonly endOffset: number | undefined;
-  /** With tiered storage: earlier offsets are only in the object store. */
+  /** The local log start offset, with tiered storage. Earlier offsets are only in remote storage. */
   readonly localStartOffset: number | undefined;
   readonly size: number | undefined;
 }
 
 export interface TopicChange {
-  /** Null restores the default. */
+  /** The configurations to set. A null value restores the default. */
   readonly configs?: Readonly<Record<string, string | null>> | undefined;
   readonly partitions?: number | undefined;
 }

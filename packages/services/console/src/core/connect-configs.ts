@@ -1,8 +1,8 @@
-/** Redacts the records in which Kafka Connect stores connectors. Their topic can have any name, so their form decides. */
+/** Redacts the records of a Kafka Connect config storage topic, which contain connector secrets. That topic can have any name, so the records are recognized by their key and value. */
 import type { Buffer } from 'node:buffer';
 import { HIDDEN } from '@skarab/config';
 
-/** Without its plugin, any other setting of a connector might be a password. */
+/** The connector settings that are known to be safe to show. Without the plugin's definitions, any other setting might be a password. */
 export const NEVER_SECRET = /^(name|connector\.class|task\.class|tasks\.max|topics)$/;
 
 const KEY = /^(connector-|task-|session-key$)/;
@@ -16,7 +16,7 @@ export function isConnectConfig(key: Buffer | null, value: Buffer | null): boole
   );
 }
 
-/** Errors: SyntaxError. */
+/** Replaces every string in the JSON with `[hidden]`, except the `NEVER_SECRET` settings. Errors: SyntaxError. */
 export function redactConnectConfig(text: string): string {
   return JSON.stringify(JSON.parse(text), (name, value: unknown) =>
     typeof value === 'string' && !NEVER_SECRET.test(name) ? HIDDEN : value,

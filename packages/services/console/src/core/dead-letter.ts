@@ -1,6 +1,6 @@
-/** What the headers of a dead letter say. */
+/** Reads the headers that frameworks add to a record when they send it to a dead letter queue (DLQ). */
 
-/** Those of Kafka Connect, Kafka Streams and Spring Kafka. */
+/** The DLQ header conventions of Kafka Connect, Kafka Streams and Spring Kafka. */
 const CONVENTIONS = [
   { prefix: '__connect.errors.', topic: '__connect.errors.topic' },
   { prefix: '__streams.errors.', topic: '__streams.errors.topic' },
@@ -12,10 +12,10 @@ interface Header {
   readonly value: { toString(): string } | null;
 }
 
-/** Returns the topic that a dead letter has come from, or undefined if its headers do not say. */
+/** Returns the source topic that a DLQ record's headers name, or undefined if they name none. */
 export const sourceOf = (headers: readonly Header[]): string | undefined =>
   headers.findLast(({ key }) => CONVENTIONS.some(({ topic }) => topic === key))?.value?.toString();
 
-/** Returns the headers that the record had before it failed. */
+/** Returns a DLQ record's original headers, without those that describe the failure. */
 export const originalHeaders = <Item extends Header>(headers: readonly Item[]): Item[] =>
   headers.filter(({ key }) => !CONVENTIONS.some(({ prefix }) => key.startsWith(prefix)));

@@ -1,19 +1,19 @@
-/** Turns the bytes of keys, values and headers into texts, without a registry. */
+/** Converts the bytes of keys, values and headers to strings for display, without a schema registry. */
 
 import { type Buffer, isUtf8 } from 'node:buffer';
 import { boundedJson } from '@skarab/base';
 import type { Field } from '../api/records.ts';
 import { MASK } from './masks.ts';
 
-/** The characters of a field in a list of records. */
+/** The maximum number of characters of a field in search results. */
 const SHORT_LENGTH = 2000;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: text does not have these, but small numbers do.
 const CONTROL = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 
-/** A compressed batch of a few kilobytes can have a far larger record, whose parsed form would fill the memory. */
+/** Larger fields are not decoded. A compressed batch of a few kilobytes can hold a huge record, whose parsed form would exhaust the memory. */
 export const MAX_DECODED_SIZE = 16 << 20;
 
-/** `parse` throws for a text that is not JSON. */
+/** Guesses a field's format from its bytes: JSON, text, an integer, or raw bytes. `parse` must throw for a string that is not JSON. */
 export function guessField(bytes: Buffer | null, parse: (text: string) => unknown = JSON.parse): Field {
   if (bytes === null) return { format: 'null', text: '', size: 0 };
   const size = bytes.length;
@@ -27,7 +27,7 @@ export function guessField(bytes: Buffer | null, parse: (text: string) => unknow
   return { format: 'bytes', text: bytes.toString('hex'), size };
 }
 
-/** Only objects and arrays count, so that `42` stays a text. */
+/** Whether the string is a JSON object or array. Scalars don't count, so that `42` is shown as plain text. */
 function isJson(text: string, parse: (text: string) => unknown): boolean {
   if (!/^\s*[[{]/.test(text)) return false;
   try {
@@ -43,13 +43,13 @@ export const isStructured = ({ format }: Pick<Field, 'format'>): boolean => form
 export const hidden = ({ format, size }: Field, note: string): Field =>
   format === 'null' ? guessField(null) : { format: 'hidden', text: MASK, size, note };
 
-/** A slice alone would keep the whole text in memory. */
+/** Returns the first `SHORT_LENGTH` characters as a copy. A plain slice would keep the whole string in memory. */
 export const beginningOf = (text: string): string =>
   text.length <= SHORT_LENGTH ? text : structuredClone(text.slice(0, SHORT_LENGTH)).toWellFormed();
 
 export const shortened = (field: Field): Field =>
   field.text.length <= SHORT_LENGTH ? field : { ...field, text: beginningOf(field.text), isShortened: true };
 
-/** Returns the ID of the schema that the bytes name in Confluent's format, or undefined. */
+/** Returns the schema ID if the bytes start with Confluent's wire format header, otherwise undefined. */
 export const schemaIdOf = (bytes: Buffer): number | undefined =>
   (bytes.length >= 5 && bytes[0] === 0 && bytes.readInt32BE(1)) || undefined;

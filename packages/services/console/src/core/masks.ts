@@ -1,17 +1,17 @@
-/** Which fields of which topics the console hides. */
+/** Data masking: which fields of which topics the console hides, as configured in `mask.fields`. */
 import { ConfigError } from '@skarab/base';
 import { parseExactJson } from '@skarab/serde';
 
 export const MASK = '***';
 
-/** The names of the hidden fields of one topic, in lower case. */
+/** The lowercase names of the masked fields of one topic. */
 export type MaskedNames = ReadonlySet<string>;
 
-/** Any other character in a name is more likely a mistake, such as a wrong separator, than a part of a field's name. */
+/** The syntax of a rule, `TOPIC:NAME`. It is strict, because any other character is more likely a mistake, such as a wrong separator, than part of a field name. */
 const RULE = /^([\w.*-]+)\s*:\s*([\p{L}\p{N}_.*$@-]*[\p{L}\p{N}*]_*)$/u;
-/** A longer name counts as masked, so that a record cannot make the patterns slow. */
+/** A longer field name always counts as masked, so that a crafted record cannot make the pattern matching slow. */
 const MAX_NAME_LENGTH = 500;
-/** A name within a text, as in `{"email":…}` or `Struct{email=…}`. */
+/** Matches a field name inside a string, as in `{"email":…}` or `Struct{email=…}`. */
 const NAME_IN_TEXT = /(?<![\p{L}\p{N}_.-])([\p{L}\p{N}_.-]+)\\*["']?\s*[:=]/gu;
 
 const escaped = (text: string): string => text.replace(/[.$]/g, '\\$&');
@@ -19,13 +19,13 @@ const escaped = (text: string): string => text.replace(/[.$]/g, '\\$&');
 export class Masks {
   readonly #rules: readonly { readonly topics: RegExp; readonly name: string }[];
 
-  /** Each rule is `TOPIC:NAME`. Errors: ConfigError. */
+  /** Each rule has the form `TOPIC:NAME`. Errors: ConfigError. */
   constructor(rules: readonly string[]) {
     this.#rules = rules.map((rule) => {
       const [, topics, name] = RULE.exec(rule) ?? [];
       if (topics === undefined || name === undefined)
         throw new ConfigError('mask.fields', rule, 'must have the form TOPIC:NAME, such as customers*:email');
-      // Who writes `.*` means a regular expression, which also matches nothing.
+      // Treat `.*` like `*`. Whoever writes it means a regular expression, in which it also matches the empty string.
       const pattern = topics
         .split(/\.?\*+/)
         .map(escaped)
@@ -38,22 +38,19 @@ export class Masks {
     return new Set(this.#rules.filter(({ topics }) => topics.test(topic)).map(({ name }) => name));
   }
 
-  /** Returns whether a copy of a record would show nothing that its original hides. */
+  /** Whether a record may be copied between these topics: the target must mask every field that the source masks. */
   allowsCopy(from: string, to: string): boolean {
     return this.of(from).isSubsetOf(this.of(to));
   }
 }
 
-/** Protobuf's `card_number` is `cardNumber` in JSON, so underscores are optional. */
+/** Returns the regular expression for a field name. Underscores are optional, because Protobuf's `card_number` is `cardNumber` in JSON. */
 const patternOf = (leaf: string): string =>
   [...leaf.replaceAll('_', '').replace(/\*+/g, '*')]
     .map((sign) => (sign === '*' ? '.*' : `${escaped(sign)}_*`))
     .join('');
 
-/**
- * Returns a test for the name of a field or a header. It hides more than a mask asks for, but never less: `card.number`
- * hides each `number`, and `email` also hides `customer.email` and `customer_email`, as the transform Flatten writes them.
- */
+/** Returns a predicate for field and header names. It may mask more than the rules ask for, but never less: `card.number` masks every `number`, and `email` also masks `customer.email` and `customer_email`, which the Flatten SMT produces. */
 export function maskTest(names: MaskedNames): (name: string) => boolean {
   if (names.size === 0) return () => false;
   const leaves = [...names].map((name) => patternOf(name.slice(name.lastIndexOf('.') + 1)));
@@ -61,11 +58,11 @@ export function maskTest(names: MaskedNames): (name: string) => boolean {
   return (name) => name.length > MAX_NAME_LENGTH || pattern.test(name);
 }
 
-/** Returns whether a text that is not JSON as a whole has a masked field in it. */
+/** Whether a string that is not valid JSON contains a masked field's name followed by `:` or `=`. */
 export const mentionsMasked = (text: string, isMasked: (name: string) => boolean): boolean =>
   text.matchAll(NAME_IN_TEXT).some(([, name]) => isMasked(name!));
 
-/** Hides fields at any depth, and texts that have such a field in them. Errors: SyntaxError, RangeError. */
+/** Masks the matching fields of a JSON document at any depth, and also string values that have such a field embedded. Errors: SyntaxError, RangeError. */
 export const maskJson = (text: string, isMasked: (name: string) => boolean): string =>
   JSON.stringify(parseExactJson(text), (name, value: unknown) =>
     isMasked(name) || (typeof value === 'string' && mentionsMasked(value, isMasked)) ? MASK : value,

@@ -6,7 +6,7 @@ export interface PageQuery {
   readonly limit: number;
 }
 
-/** Returns the items whose names contain the search, in the order of these names. Case does not matter. */
+/** Returns one page of the items whose names contain the search term, sorted by name. Both ignore case. */
 export function pageOf<Item>(items: Iterable<Item>, nameOf: (item: Item) => string, query: PageQuery): Page<Item> {
   const search = query.search.toLowerCase();
   const found = Array.from(items, (item) => ({ item, name: nameOf(item).toLowerCase() }))
@@ -15,7 +15,7 @@ export function pageOf<Item>(items: Iterable<Item>, nameOf: (item: Item) => stri
   return { total: found.length, rows: found.slice(query.skip, query.skip + query.limit).map(({ item }) => item) };
 }
 
-/** Returns the sum, or undefined if a part is unknown. */
+/** Returns the sum, or undefined if any of the values is undefined. */
 export function sumOf(parts: readonly (number | undefined)[]): number | undefined {
   return parts.includes(undefined) ? undefined : parts.reduce<number>((sum, part) => sum + part!, 0);
 }

@@ -1,4 +1,4 @@
-/** Says in words what is wrong with a cluster, and what to do next. */
+/** The rules of the health checks: each turns cluster state into problem descriptions with a next step for the user. */
 import type { BrokerRow, Quorum } from '../api/cluster.ts';
 import type { GroupRow } from '../api/groups.ts';
 import type { CheckResult, Problem } from '../api/health.ts';
@@ -136,7 +136,7 @@ export interface HangingTransaction {
   readonly topic: string;
   readonly partition: number;
   readonly startOffset: number;
-  /** The time since its producer has written. */
+  /** The time since the transaction's producer last wrote to the partition. */
   readonly idleMs: number;
 }
 

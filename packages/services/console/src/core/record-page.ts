@@ -1,12 +1,9 @@
-/** Combines the matches of several partitions into one page, and remembers where the next page begins. */
+/** Pagination of record searches: merges the matches of several partitions into one page, and tracks where the next page starts. */
 import type { ShownRecord } from '../api/records.ts';
 
 type Placed = Pick<ShownRecord, 'partition' | 'offset' | 'timestamp'>;
 
-/**
- * Returns the first `limit` records of two lists by their timestamps. Each list keeps its order even if its timestamps have none, so that a page has no gap
- * in any partition.
- */
+/** Merges two lists by timestamp, and returns the first `limit` records. Each list keeps its own order even if its timestamps are out of order, so that a page never skips a record of a partition. */
 export function merged<Item extends Placed>(
   a: readonly Item[],
   b: readonly Item[],
@@ -23,7 +20,7 @@ export function merged<Item extends Placed>(
   return result;
 }
 
-/** By partition: the offset of the last record that was shown. */
+/** The offset of the last record shown so far, by partition. */
 export type Cursor = ReadonlyMap<number, number>;
 
 export const CURSOR = /^\d{1,9}:\d{1,16}(,\d{1,9}:\d{1,16})*$/;
@@ -36,14 +33,14 @@ export function nextCursor(previous: Cursor, page: readonly Placed[]): string {
   return [...next].map((pair) => pair.join(':')).join();
 }
 
-/** The offsets from `from` up to, but without, `to`. */
+/** A range of offsets in one partition. `from` is inclusive, and `to` is exclusive. */
 export interface Range {
   readonly partition: number;
   readonly from: number;
   readonly to: number;
 }
 
-/** Returns what the earlier pages have left of a range. */
+/** Returns the part of a range that earlier pages have not covered. */
 export function remainderOf(range: Range, cursor: Cursor, isBackwards: boolean): Range {
   const shown = cursor.get(range.partition);
   if (shown === undefined) return range;
@@ -54,7 +51,7 @@ export function remainderOf(range: Range, cursor: Cursor, isBackwards: boolean):
 
 const MAX_WINDOW = 65_536;
 
-/** A log can only be read forwards. So a search goes backwards in windows, which grow because matches may be rare. */
+/** Splits a range into windows, newest first, because a log can only be read forwards. The windows grow, so that a search with rare matches needs few fetches. */
 export function* windowsBackwards({ partition, from, to }: Range, firstLength: number): Generator<Range> {
   for (let [end, length] = [to, firstLength]; end > from; end -= length, length = Math.min(4 * length, MAX_WINDOW))
     yield { partition, from: Math.max(from, end - length), to: end };

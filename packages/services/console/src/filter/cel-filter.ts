@@ -1,4 +1,4 @@
-/** The filter of one search, as the main thread sees it. */
+/** The main thread's handle on the CEL filter of one search. The evaluation runs in worker threads. */
 import type { Buffer } from 'node:buffer';
 import { ConcurrencyLimit } from '@skarab/base';
 import { Refusal } from '../host/failure.ts';
@@ -6,7 +6,7 @@ import type { Verdict } from './cel-program.ts';
 import type { FilterThreads } from './filter-threads.ts';
 import { type FilterRecord, MAX_GROUP_SIZE, packed, sizeOf, type Variable } from './record-group.ts';
 
-/** So that one search leaves threads for the others. */
+/** One search may use only this many of the worker threads, so that it cannot starve other searches. */
 const THREADS_PER_SEARCH = 2;
 const EXAMPLE = 'For example: value.amount > 100 && headers.source == "web"';
 
@@ -16,7 +16,7 @@ export class CelFilter {
   readonly #limit = new ConcurrencyLimit(THREADS_PER_SEARCH);
   #variables: readonly Variable[] = [];
 
-  /** Even parsing can take long, so a thread does it. Errors: Refusal 400; the reason of the signal. */
+  /** Parses the expression in a worker thread, because even parsing can take long. Errors: ConsoleError 400; the signal's abort reason. */
   static async compile(expression: string, threads: FilterThreads, signal: AbortSignal): Promise<CelFilter> {
     const filter = new CelFilter(expression, threads);
     const { refusal, variables } = await filter.#evaluate([], signal);
@@ -30,7 +30,7 @@ export class CelFilter {
     this.#threads = threads;
   }
 
-  /** Errors: Refusal 400 if the filter needs too much time or memory; the reason of the signal. */
+  /** Evaluates the filter for each record. Errors: ConsoleError 400 if it needs too much time or memory; the signal's abort reason. */
   async verdictsOn(records: readonly FilterRecord[], signal: AbortSignal): Promise<Verdict[]> {
     const sizes = records.map((record) => sizeOf(record, this.#variables));
     const verdicts: Verdict[] = [];

@@ -1,13 +1,13 @@
-/** A filter in the Common Expression Language, which is interpreted, and reaches nothing but the record. It can run for hours, so only a thread may use it. */
+/** Interprets a filter in the Common Expression Language (CEL). An expression can access nothing but the record, but it can run for hours, so only a worker thread may use this file. */
 import { type CelInput, CelScalar, celEnv, celFunc, isCelError, parse, plan } from '@bufbuild/cel';
 import { VARIABLES } from './cel-values.ts';
 import type { FilterRecord, Variable } from './record-group.ts';
 
-/** Whether a record matches, or the reason why the expression has failed for it. */
+/** Whether a record matches, or the error message if the expression has failed for it. */
 export type Verdict = boolean | string;
 
 const { BYTES, STRING } = CelScalar;
-/** The functions that allocate at once what they return. A limit on the heap does not count bytes, and a huge text can end the whole process. */
+/** The CEL functions that allocate large values, and are therefore metered. The thread's heap limit does not cover byte arrays, and one huge string can crash the whole process. */
 const ALLOCATING = [
   ['_+_', [STRING, STRING], STRING],
   ['_+_', [BYTES, BYTES], BYTES],
@@ -18,7 +18,7 @@ const MAX_ALLOCATED_LENGTH = 8 << 20;
 const MAX_REASON_LENGTH = 200;
 
 const standard = celEnv().funcs;
-/** By the evaluation that is running. */
+/** The total length of the strings and bytes that the current CEL evaluation has allocated. */
 let allocatedLength = 0;
 const environment = celEnv({
   funcs: ALLOCATING.map(([name, parameters, result]) =>
@@ -33,11 +33,11 @@ const environment = celEnv({
 });
 
 export class CelProgram {
-  /** Those that the expression uses. */
+  /** The record variables that the expression uses. Only these are sent to the thread and parsed. */
   readonly variables: readonly Variable[];
   readonly #run: (inputs: Record<string, CelInput>) => unknown;
 
-  /** Errors: Error with a message for the user. */
+  /** Errors: Error with a message for the user, if the expression is invalid or uses no record variable. */
   constructor(expression: string) {
     const all = Object.keys(VARIABLES) as Variable[];
     try {
@@ -51,7 +51,7 @@ export class CelProgram {
     if (this.variables.length === 0) throw new Error(`The filter uses none of ${all.join(', ')}.`);
   }
 
-  /** Walk: console-search 7 — in a thread, parses the fields that the expression uses, and evaluates it. */
+  /** Walk: console-search 7 — in a worker thread, parses the fields that the expression uses, and evaluates it. */
   verdictOn(record: FilterRecord): Verdict {
     allocatedLength = 0;
     try {

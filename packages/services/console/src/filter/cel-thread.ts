@@ -11,7 +11,7 @@ interface FilterRequest {
 }
 
 export interface FilterResponse {
-  /** Why the expression is no filter. */
+  /** The error message if the expression is not a valid filter. */
   readonly refusal?: string;
   readonly variables: readonly Variable[];
   readonly verdicts: readonly Verdict[];
@@ -23,7 +23,7 @@ export interface FilterMethods {
   evaluate(request: FilterRequest): FilterResponse;
 }
 
-// Each record that lacks a field causes an error, whose stack would cost more than all the rest.
+// Every record that lacks a field causes an error, and capturing its stack trace would cost more than the evaluation itself.
 Error.stackTraceLimit = 0;
 
 const buffer = Buffer.from(workerData as SharedArrayBuffer);

@@ -1,4 +1,4 @@
-/** Turns the fields of a record into values of CEL. */
+/** Converts the fields of a record to CEL values. */
 import { type CelInput, celMap } from '@bufbuild/cel';
 import { getOrInsert } from '@skarab/base';
 import { parseExactJson } from '@skarab/serde';
@@ -21,7 +21,7 @@ function textOf(given: FilterField): string | null {
 
 function inputOf(given: FilterField): CelInput {
   let parsed: unknown;
-  // The guess parses JSON anyway.
+  // Keep the value that `guessField` parses to detect JSON, so that it is not parsed twice.
   const keep = (text: string): void => {
     parsed = JSON.parse(text);
   };
@@ -36,7 +36,7 @@ function inputOf(given: FilterField): CelInput {
 
 type Json = Readonly<Record<string | number, unknown>>;
 
-/** Whole numbers become CEL's integers. `exactly` returns the same value with all digits, which is slow, and seldom needed. */
+/** Converts parsed JSON to a CEL value; whole numbers become CEL integers. `exactly` returns the same value parsed losslessly, which is slow and only needed for very large numbers. */
 function converted(value: unknown, exactly: () => unknown): CelInput {
   if (typeof value === 'number') {
     if (Math.abs(value) <= Number.MAX_SAFE_INTEGER) return Number.isInteger(value) ? BigInt(value) : value;
@@ -48,11 +48,11 @@ function converted(value: unknown, exactly: () => unknown): CelInput {
   return value.map((item, index) => converted(item, () => (exactly() as Json)[index]));
 }
 
-/** An object of JSON, whose fields are converted when a filter reads them. It has no field that is a property of JavaScript. */
+/** A JSON object as a CEL map, whose fields are converted only when the filter reads them. Inherited JavaScript properties such as `constructor` are not visible. */
 class LazyMap implements ReadonlyMap<string, CelInput> {
   readonly #json: Json;
   readonly #exactly: () => unknown;
-  /** A loop may read the same list again and again. */
+  /** Caches converted objects and lists, because a CEL loop may read the same field many times. */
   #converted: Map<string, CelInput> | undefined;
 
   constructor(json: Json, exactly: () => unknown) {

@@ -1,4 +1,4 @@
-/** The threads that evaluate filters for all searches. They start on demand, and end when they are idle, too slow, too large, or their search has stopped. */
+/** The pool of worker threads that evaluates the CEL filters of all searches. A thread starts on demand. It is terminated when it has been idle for a while, exceeds its time or memory limit, or its search is stopped. */
 import { Buffer } from 'node:buffer';
 import { type Clock, ConcurrencyLimit, startThread, type Timer } from '@skarab/base';
 import { CallableThread } from '@skarab/threads/calls';
@@ -8,7 +8,7 @@ import { MAX_GROUP_SIZE, type RecordGroup } from './record-group.ts';
 
 const MAX_THREADS = 4;
 const MAX_HEAP_MB = 128;
-/** For one group of records. */
+/** The time limit for evaluating one batch of records. */
 const MAX_GROUP_MS = 5000;
 const IDLE_MS = 10_000;
 const SIMPLIFY = 'Simplify it, or add a text filter.';
@@ -19,7 +19,7 @@ type FilterWorker = CallableThread<FilterMethods>;
 
 interface Thread {
   readonly worker: FilterWorker;
-  /** Both threads share it. */
+  /** The memory, shared with the worker, through which record bytes are passed. */
   readonly buffer: Buffer;
   idleTimer?: Timer;
 }
@@ -35,15 +35,15 @@ export class FilterThreads {
     this.#clock = clock;
   }
 
-  /** The threads that have not ended. */
+  /** The number of worker threads that have not exited. */
   get count(): number {
     return this.#workers.size;
   }
 
   /**
-   * Errors: Refusal 400; the reason of the signal.
+   * Errors: ConsoleError 400 if the filter exceeds a limit; the signal's abort reason.
    *
-   * Walk: console-search 6 — passes a group to a free thread, and ends that if it takes too long or the search stops.
+   * Walk: console-search 6 — passes a batch of records to a free thread, and terminates the thread if it takes too long or the search stops.
    */
   evaluate(expression: string, pack: (buffer: Buffer) => RecordGroup, signal: AbortSignal): Promise<FilterResponse> {
     return this.#limit.run(async () => {

@@ -1,8 +1,8 @@
-/** Records on their way to a thread. Their bytes are in memory that it shares, because each object and each buffer of a message is costly. */
+/** Packs a batch of records for a worker thread. The bytes go through shared memory, because cloning each object and buffer in a message is slow. */
 import { Buffer } from 'node:buffer';
 import type { Field } from '../api/records.ts';
 
-/** The stored bytes if they need neither a schema nor a mask, or else what the user may see of them. */
+/** A field as it is passed to a filter: the raw bytes if it needs neither a schema nor masking, otherwise the decoded and masked text. */
 export type FilterField = Buffer | null | Pick<Field, 'format' | 'text'>;
 
 export interface FilterRecord {
@@ -18,11 +18,11 @@ export type Variable = keyof FilterRecord;
 
 export interface RecordGroup {
   readonly length: number;
-  /** The variables of one record after the other. A field is null, the size of its stored bytes, or its format and the size of its text. */
+  /** The variables of all records, flattened in order. A field is encoded as null, as the size of its raw bytes, or as its format followed by the size of its text. */
   readonly cells: readonly (number | string | null)[];
 }
 
-/** As values, records can be many times as large, and must fit into the heap of a thread. */
+/** The maximum bytes in one batch. Parsed records can be many times larger, and must fit into a worker's heap. */
 export const MAX_GROUP_SIZE = 4 << 20;
 
 const sizeOfField = (field: FilterField): number =>
@@ -36,7 +36,7 @@ export function sizeOf(record: FilterRecord, variables: readonly Variable[]): nu
   return size;
 }
 
-/** `buffer` must have room for `sizeOf` each record. */
+/** Packs the given variables of the records. `buffer` must have room for the sum of `sizeOf` over all of them. */
 export function packed(records: readonly FilterRecord[], variables: readonly Variable[], buffer: Buffer): RecordGroup {
   const cells: RecordGroup['cells'][number][] = [];
   let position = 0;
@@ -61,7 +61,7 @@ export function packed(records: readonly FilterRecord[], variables: readonly Var
   return { length: records.length, cells };
 }
 
-/** The records have only these variables. */
+/** Unpacks a batch. The returned records have only the given variables. */
 export function unpacked(
   { length, cells }: RecordGroup,
   variables: readonly Variable[],

@@ -1,4 +1,4 @@
-/** Records who has logged in, and who has read or changed what. */
+/** The audit log: records logins, and who has read or changed what. */
 import { appendFile } from 'node:fs/promises';
 import { ConfigError } from '@skarab/base';
 import { checkOwnership } from '@skarab/base/private-directory';
@@ -8,12 +8,12 @@ import { Refusal } from './failure.ts';
 export interface Change {
   readonly user: string;
   readonly address: string;
-  /** Undefined for a login or a logout. */
+  /** The cluster name; undefined for a login or a logout. */
   readonly cluster?: string;
   readonly action: string;
-  /** The names in the path of the request. */
+  /** The path parameters of the request, such as the topic name. */
   readonly target: Readonly<Record<string, string>>;
-  /** What the request asks for, without secrets and without the content of records. A function is called for each entry. */
+  /** What the request asks for, without secrets or record contents. If it is a function, it is called for each entry that is written. */
   readonly details?: unknown;
 }
 
@@ -26,19 +26,19 @@ export class AuditLog {
     this.#context = context;
   }
 
-  /** Errors: ConfigError if the file cannot be written. */
+  /** Checks that the audit file can be written. Errors: ConfigError. */
   async open(): Promise<void> {
     await this.#append('').catch(({ message }: Error) => {
       throw new ConfigError('audit.log.file', this.#file!, `cannot be written: ${message}`);
     });
   }
 
-  /** Records an action that changes nothing. If the file cannot be written, the entry goes to the console's log. Never rejects. */
+  /** Records an action that changes nothing. If the file cannot be written, the entry goes to the console's log instead. It never rejects. */
   note(action: Change, outcome: 'succeeded' | 'failed' = 'succeeded'): Promise<void> {
     return this.#write(action, outcome).catch(() => {});
   }
 
-  /** Makes a change only after its attempt is on record, and then records its outcome. Errors: those of `make`; Refusal 503. */
+  /** Runs a change between two entries: the attempt is recorded first, and the result afterwards. Errors: those of `make`; ConsoleError 503 if the attempt cannot be recorded. */
   async around<Result>(change: Change, make: () => Promise<Result>): Promise<Result> {
     await this.#write(change, 'attempted').catch(() => {
       throw new Refusal(
@@ -70,7 +70,7 @@ export class AuditLog {
     });
   }
 
-  /** The file is opened each time, so that it can be rotated. */
+  /** Opens the file for each entry, so that log rotation works. */
   async #append(text: string): Promise<void> {
     if (this.#file === undefined) return;
     checkOwnership(this.#file);

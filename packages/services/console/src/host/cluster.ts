@@ -1,4 +1,4 @@
-/** One cluster with the services beside it. */
+/** One Kafka cluster of the console, with its schema registry, Kafka Connect and rebalancer. */
 import { ConfigError } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import type { OptionsOf, SettingsOf } from '@skarab/config/settings';
@@ -14,9 +14,9 @@ import { View } from './view.ts';
 
 export interface ClusterOptions extends Omit<OptionsOf<typeof clusterSettings>, 'bootstrapServers'> {
   readonly kafka: Kafka;
-  /** Whether this cluster is read-only although the console is not. Default: false. */
+  /** Makes this cluster read-only even if the console is not. Default: false. */
   readonly isReadOnly?: boolean | undefined;
-  /** The masks of this cluster besides those of the console. Default: none. */
+  /** Masking rules for this cluster, in addition to the console-wide ones. Default: none. */
   readonly masks?: readonly string[] | undefined;
 }
 
@@ -35,7 +35,7 @@ export class Cluster {
   readonly #callers: CallerClients;
   readonly #views = new WeakMap<CallerClient, View>();
 
-  /** Errors: ConfigError. */
+  /** Errors: ConfigError if a masking rule is invalid, or `user.mechanism` does not suit the login method. */
   constructor(options: ClusterOptions, { login, isReadOnly, masks }: ConsoleSettings, context: ServiceContext) {
     const { name = 'kafka', kafka, registryUrl, connectUrl, rebalancerUrl } = options;
     const client =
@@ -68,7 +68,7 @@ export class Cluster {
     };
   }
 
-  /** Errors: HttpError 503 if too many users are logged in. */
+  /** Returns the cluster as this caller sees it, through the caller's own Kafka clients. Errors: HttpError 503 if too many users are logged in. */
   viewOf(caller: Caller): View {
     const client = this.#callers.of(this.options.userMechanism === 'NONE' ? ANONYMOUS_CALLER : caller);
     if (!this.#views.has(client)) this.#views.set(client, new View(client, this.#context.clock));
@@ -82,7 +82,7 @@ export class Cluster {
   }
 }
 
-/** A login that silently gave each user the console's own rights would be worse than none. */
+/** Determines how a user's identity is passed on to Kafka. An unsuitable `user.mechanism` is an error, because silently giving every user the console's own permissions would be worse than having no login. */
 function loginsOf(
   name: string,
   login: LoginMethod,

@@ -1,4 +1,4 @@
-/** Turns errors into a status, a message and advice. */
+/** Converts errors into an HTTP status, a message, and advice for the user. */
 import { KafkaError } from '@skarab/base';
 import { AdminError } from '@skarab/client';
 import { HttpError, type HttpResponse, json } from '@skarab/http';
@@ -14,7 +14,7 @@ export class Refusal extends HttpError {
   }
 }
 
-/** The first pattern that the code of an error matches decides. */
+/** The HTTP status and advice for Kafka error codes. The first pattern that matches applies. */
 const KAFKA_CODES: readonly (readonly [RegExp, number, string?])[] = [
   [/AUTHORIZATION_FAILED/, 403, 'Ask the administrators of the cluster for an ACL that allows this.'],
   [
@@ -28,7 +28,7 @@ const KAFKA_CODES: readonly (readonly [RegExp, number, string?])[] = [
   [/ALREADY_EXISTS/, 409, 'Choose another name.'],
 ];
 
-/** Returns the error as a client may see it. Any other is a fault of the console, and stays as it is. */
+/** Converts a Kafka or registry error into a `ConsoleError` that the user may see. Any other error is returned unchanged. */
 export function explained(error: unknown): unknown {
   if (error instanceof HttpError || !(error instanceof KafkaError)) return error;
   if (error instanceof RegistryError)
@@ -49,7 +49,7 @@ export const failureOf = (error: HttpError): Failure => ({
 
 export const renderError = (error: HttpError): HttpResponse => json(error.status, failureOf(error));
 
-/** Resolves with the results of the items that have succeeded. A list must not fail because one of its rows is forbidden or has just been deleted. */
+/** Resolves with the successful results of a batched Admin call. A list must not fail because one of its rows is forbidden or has just been deleted. */
 export function partial<Result>(call: Promise<Result[]>): Promise<readonly Result[]> {
   return call.catch((error: unknown) => {
     if (error instanceof AdminError && error.code !== 'AUTHENTICATION') return error.results as readonly Result[];
@@ -57,7 +57,7 @@ export function partial<Result>(call: Promise<Result[]>): Promise<readonly Resul
   });
 }
 
-/** Resolves with undefined if Kafka refuses the call, or does not respond. It is for figures without which a page is still useful. */
+/** Resolves with undefined if Kafka rejects the call or does not respond. Use it for data without which a page is still useful. */
 export function optional<Result>(call: Promise<Result>): Promise<Result | undefined> {
   return call.catch((error: unknown) => {
     if (!(error instanceof KafkaError)) throw error;

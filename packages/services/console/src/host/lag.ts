@@ -1,4 +1,4 @@
-/** How far groups are behind, in records and in time. */
+/** Computes consumer group lag, both in offsets and in time. */
 import { getOrInsert } from '@skarab/base';
 import type { GroupListing, TopicPartition } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
@@ -20,11 +20,11 @@ const PROBE_OPTIONS = { isolationLevel: 'read_uncommitted', fetchMaxWaitMs: 1, m
 
 export const kindOf = ({ type = 'Classic' }: GroupListing): GroupKind => type.toLowerCase() as GroupKind;
 
-/** A classic group with a protocol of its own, such as that of a schema registry, reads no topic, even if it commits offsets. */
+/** Whether a group consumes topics. A classic group with another protocol type, such as a schema registry's, does not, even if it commits offsets. */
 export const isConsuming = (group: GroupListing): boolean =>
   kindOf(group) !== 'classic' || ['', 'consumer'].includes(group.protocolType);
 
-/** Resolves with the committed positions of each group whose offsets the user may see. Only those of share groups have a lag yet. */
+/** Resolves with the committed offsets of each group that the user may see. `lag` is only filled in for share groups, for which Kafka reports it. */
 export async function committedOf(view: View, groups: readonly GroupListing[]): Promise<Map<string, Position[]>> {
   const idsOf = (isShared: boolean) =>
     groups
@@ -53,17 +53,14 @@ export async function committedOf(view: View, groups: readonly GroupListing[]): 
   return new Map([...all].map(([groupId, positions]) => [groupId, positions.filter(({ offset }) => offset >= 0)]));
 }
 
-/** `ends` must have been read after the position, or a fast consumer would seem to be ahead of its topic. */
+/** Adds the end offset and the lag to a position. `ends` must have been read after the position, or a fast consumer would seem to be ahead of its topic. */
 export function withEnd(position: Position, ends: ReadonlyMap<string, number>): Position {
   const endOffset = ends.get(nameOf(position));
   const lag = position.lag ?? (endOffset === undefined ? undefined : Math.max(0, endOffset - position.offset));
   return { ...position, endOffset, lag, lagMs: lag === 0 ? 0 : undefined };
 }
 
-/**
- * Reads the first unread record of the first positions that are behind, and sets their `lagMs`. Where there is none, such as before the marker of a
- * transaction, the lag becomes 0. A position stays as it is if the user may not read its topic, or if time runs out.
- */
+/** Sets `lagMs` of lagging positions by fetching the first unread record of each, for up to `MAX_PROBES` distinct offsets. If there is no such record, as when only a transaction marker is left, the lag becomes 0. A position is left unchanged if the user may not read its topic, or if time runs out. */
 export async function probe(view: View, positions: readonly Position[]): Promise<void> {
   const wanted = new Map<string, Map<number, Position[]>>();
   let count = 0;
@@ -101,7 +98,7 @@ async function firstTimestamp(
   return undefined;
 }
 
-/** Returns the lag of a group from those of its positions that are known. */
+/** Returns a group's total lag and its largest time lag, from the positions whose lag is known. */
 export function totalOf(positions: readonly Position[]): { lag: number | undefined; lagMs: number | undefined } {
   const known = positions.filter(({ lag }) => lag !== undefined);
   if (known.length === 0) return { lag: undefined, lagMs: undefined };

@@ -1,10 +1,10 @@
-/** A service beside a cluster, such as Kafka Connect. The console calls it with a login of its own. */
+/** A client for a REST service next to a cluster, such as Kafka Connect. It authenticates with the console's own credentials, not the user's. */
 import { Buffer } from 'node:buffer';
 import { redact } from '@skarab/config';
 import { HttpClient } from '@skarab/http-client';
 import { Refusal } from './failure.ts';
 
-/** Separates a URL from the name and the password in it. */
+/** Splits the username and password off a URL. */
 export function splitLogin(text: string): { url: string; auth: { username: string; password: string } | undefined } {
   const url = new URL(text);
   const [username, password] = [decodeURIComponent(url.username), decodeURIComponent(url.password)];
@@ -20,7 +20,7 @@ export class RestService {
   readonly #headers: Readonly<Record<string, string>>;
   readonly #client = new HttpClient({ timeoutMs: 30_000, maxResponseBytes: 32 << 20, maxConnections: 16 });
 
-  /** `title` begins a sentence. */
+  /** `title` is the service's name at the start of error messages, such as "Kafka Connect". */
   constructor(title: string, address: string) {
     const { url, auth } = splitLogin(address);
     const login = auth && {
@@ -31,7 +31,7 @@ export class RestService {
     this.#headers = { accept: 'application/json', 'content-type': 'application/json', ...login };
   }
 
-  /** Errors: Refusal. */
+  /** Sends a request, and resolves with the status, headers and parsed body. Errors: ConsoleError. */
   async call<Result>(method: string, path: string, body?: unknown, headers: Readonly<Record<string, string>> = {}) {
     const response = await this.#client
       .request(this.#url, {
@@ -47,7 +47,7 @@ export class RestService {
     const content = /^\s*[[{]/.test(response.text()) ? response.json() : undefined;
     if (ok) return { status, headers: response.headers, content: content as Result };
     const { message, errorMessage } = (content ?? {}) as { message?: string; errorMessage?: string };
-    // The status 401 would ask the user for a login, but it is the console's own that was refused.
+    // Most statuses become 502. In particular, a 401 would send the user to the login page, although it is the console's own credentials that were rejected.
     throw new Refusal(
       [400, 404, 409].includes(status) ? status : 502,
       `${this.#title} responds: ${redact(String(message ?? errorMessage ?? status))}`,
@@ -59,7 +59,7 @@ export class RestService {
   }
 }
 
-/** Encodes a name for a path. Errors: Refusal 400 for those that a server would take for directories. */
+/** Encodes a name as a URL path segment. Errors: ConsoleError 400 for `.` and `..`, which a server would resolve as relative paths. */
 export function segment(name: string): string {
   if (/^\.{1,2}$/.test(name)) throw new Refusal(400, `The name ${name} is not allowed.`);
   return encodeURIComponent(name);

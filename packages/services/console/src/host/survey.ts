@@ -1,4 +1,4 @@
-/** Looks at all topics and groups of a cluster, with a number of requests that hardly grows with theirs. */
+/** Scans all topics and groups of a cluster for throughput and lag. The number of requests hardly grows with the number of topics and groups. */
 import { mapSliced, ZERO_UUID } from '@skarab/base';
 import type { TopicDescription } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
@@ -11,7 +11,7 @@ import { onlinePartitions, type View } from './view.ts';
 const HISTORY_MS = 600_000;
 
 interface Survey {
-  /** Those that are furthest behind come first. */
+  /** Sorted by lag, largest first. */
   readonly groups: readonly Pick<GroupRow, 'groupId' | 'state' | 'lag' | 'lagMs'>[];
   readonly samples: readonly Sample[];
 }
@@ -26,7 +26,7 @@ const histories = new WeakMap<View, History>();
 export function allTopics(view: View): Promise<readonly TopicDescription[]> {
   return view.recent('all topics', async () => {
     const listed = await view.topicList();
-    // By their IDs, topics take one request. By their names, they take one after the other for each 2,000 partitions.
+    // Describing topics by ID takes one request. By name, it takes one request after another for every 2,000 partitions.
     const ids = listed.filter(({ topicId }) => topicId !== ZERO_UUID).map(({ topicId }) => ({ topicId }));
     const described = await optional(partial(view.admin.describeTopics(ids)));
     return described?.length === listed.length ? described : view.describe(listed.map(({ name }) => name));
@@ -37,7 +37,7 @@ export function allCommitted(view: View): Promise<ReadonlyMap<string, Position[]
   return view.recent('all offsets', async () => committedOf(view, await view.groupList()));
 }
 
-/** Resolves with the end offsets of all partitions. They are read after the offsets of the groups, as `withEnd` needs it. */
+/** Resolves with the end offsets of all partitions. They are read after the groups' committed offsets, as `withEnd` requires. */
 export function allEnds(view: View) {
   return view.recent('all ends', async () => {
     const committed = allCommitted(view);
@@ -47,7 +47,7 @@ export function allEnds(view: View) {
   });
 }
 
-/** Also adds a sample to the history. */
+/** Measures the lag of all groups, and adds a sample to the history of the overview's charts. */
 export function survey(view: View): Promise<Survey> {
   return view.recent('survey', async () => {
     const [listed, read] = await Promise.all([view.groupList(), allEnds(view)]);
@@ -65,7 +65,7 @@ export function survey(view: View): Promise<Survey> {
       };
     });
     all.sort((a, b) => b.lag - a.lag);
-    // Each group's worst partition comes before any other one.
+    // The number of probes is limited, so put each group's worst partition first.
     await probe(view, [
       ...all.flatMap(({ positions }) => positions.slice(0, 1)),
       ...all.flatMap(({ positions }) => positions.slice(1)),
@@ -80,7 +80,7 @@ function addSample(view: View, ends: ReadonlyMap<string, number>, { timeMs, lag 
   const before = histories.get(view);
   const kept = before?.samples.filter((sample) => sample.timeMs > timeMs - HISTORY_MS && sample.timeMs < timeMs) ?? [];
   let added = 0;
-  // A topic that is new, or was created again, counts from the next sample on.
+  // A new or recreated topic adds nothing to this sample, because there is no earlier end offset to compare with.
   for (const [name, end] of ends) added += Math.max(0, end - (before?.ends.get(name) ?? end));
   const last = kept.at(-1);
   const samples = [...kept, { timeMs, lag, recordsPerSecond: last ? (1000 * added) / (timeMs - last.timeMs) : null }];

@@ -5,10 +5,10 @@ import { partial } from './failure.ts';
 import { allEnds, allTopics } from './survey.ts';
 import { onlinePartitions, type View } from './view.ts';
 
-/** Kafka's default of `transaction.max.timeout.ms`. A coordinator would have aborted an older transaction. */
+/** The default of `transaction.max.timeout.ms`. The coordinator would normally have aborted a transaction that has been idle for longer. */
 const HANGING_MS = 900_000;
 
-/** Resolves with the number of open transactions, and with those that no coordinator will end. */
+/** Resolves with the number of open transactions, and the hanging ones, which no coordinator will ever end. */
 export async function openTransactions(view: View) {
   const partitions = onlinePartitions(await allTopics(view));
   const [stable, { ends }] = await Promise.all([view.offsets(partitions, 'latest', true), allEnds(view)]);
@@ -17,7 +17,7 @@ export async function openTransactions(view: View) {
   );
   const open = await transactionsIn(view, held);
   const count = new Set(open.map(({ producerId }) => producerId)).size;
-  // Kafka reports the timestamp of the last record, which is old if an application works through old input. So the coordinators decide.
+  // The idle time comes from the last record's timestamp, which is also old when an application reprocesses old input. So ask the coordinators whether they know the transaction.
   const old = open.filter(({ idleMs }) => idleMs > HANGING_MS);
   if (old.length === 0) return { count, hanging: [] };
   const listed = await view.admin.listTransactions({ producerIds: old.map(({ producerId }) => producerId) });
@@ -28,7 +28,7 @@ export async function openTransactions(view: View) {
         producerId === one.producerId && partitions.some((place) => nameOf(place) === nameOf(one)),
     );
   const unknown = old.filter((one) => !isKnown(one));
-  // It may just have ended.
+  // Check again, because a transaction that the coordinator does not know may just have ended.
   const still = await transactionsIn(view, [...new Map(unknown.map((one) => [nameOf(one), one])).values()]);
   const hanging = unknown.filter((one) =>
     still.some((now) => nameOf(now) === nameOf(one) && now.startOffset === one.startOffset),

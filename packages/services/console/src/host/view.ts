@@ -1,11 +1,11 @@
-/** A cluster as one Kafka login sees it. Nothing that it remembers is shared with another login. */
+/** A cluster as one Kafka principal sees it, with a short-lived cache. Cached results are never shared with another principal. */
 import type { Clock } from '@skarab/base';
 import type { Admin, Kafka, OffsetSpec, Producer, TopicDescription, TopicPartition } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
 import type { CallerClient } from '@skarab/service/callers';
 import { optional, partial, Refusal } from './failure.ts';
 
-/** The requests of one page, and of users who look at the same time, share a result of this age. */
+/** How long a result stays cached, so that the requests of one page load can share it. */
 const FRESH_MS = 2000;
 
 export class View {
@@ -30,7 +30,7 @@ export class View {
     return this.#client.producer();
   }
 
-  /** Returns the result of a call with this name that is pending or has just ended, or else makes the call. */
+  /** Returns the cached or pending result with this name, or else calls `load` and caches its result. */
   recent<Result>(name: string, load: () => Promise<Result>): Promise<Result> {
     const known = this.#recent.get(name);
     if (known !== undefined) return known as Promise<Result>;
@@ -41,7 +41,7 @@ export class View {
     return result;
   }
 
-  /** Call this after a change, so that the user sees its effect. */
+  /** Clears the cache. Call this after a change, so that the user sees its effect. */
   forget(): void {
     this.#recent.clear();
   }
@@ -54,7 +54,7 @@ export class View {
     return this.recent('groups', () => this.admin.listGroups());
   }
 
-  /** Brokers before Kafka 4.0 cannot list the fenced ones. */
+  /** Describes the cluster, including fenced brokers if it can list them, which needs Kafka 4.0. */
   description() {
     const options = { includeAuthorizedOperations: true };
     return this.recent('cluster', () =>
@@ -65,7 +65,7 @@ export class View {
     );
   }
 
-  /** Connect, the rebalancer and the registry know no ACLs, so the right on the cluster stands in. Errors: Refusal 403. */
+  /** Requires an ACL on the cluster resource. It also guards Kafka Connect and the rebalancer, which have no Kafka ACLs of their own. Errors: ConsoleError 403. */
   async requireRight(operation: 'DESCRIBE' | 'ALTER'): Promise<void> {
     if (!(await this.hasRight(operation)))
       throw new Refusal(403, `This needs the right ${operation} on the cluster.`, 'Ask its administrators for an ACL.');
@@ -83,7 +83,7 @@ export class View {
     });
   }
 
-  /** Resolves with the size of the largest replica of each partition, by `nameOf`. */
+  /** Resolves with the size of each partition's largest replica, keyed by `TOPIC-PARTITION`. */
   sizes(): Promise<ReadonlyMap<string, number>> {
     return this.recent('sizes', async () => {
       const sizes = new Map<string, number>();
@@ -94,7 +94,7 @@ export class View {
     });
   }
 
-  /** Describes a topic, with the user's rights on it. Errors: Refusal 404; KafkaError. */
+  /** Describes a topic, including the user's authorized operations on it. Errors: ConsoleError 404; KafkaError. */
   topic(name: string): Promise<TopicDescription> {
     return this.admin.describeTopics(name, { includeAuthorizedOperations: true }).catch((error: { code?: string }) => {
       if (!error.code?.startsWith('UNKNOWN_TOPIC')) throw error;
@@ -110,7 +110,7 @@ export class View {
     return partial(this.admin.describeTopics([...new Set(topics)]));
   }
 
-  /** Resolves with the offsets that Kafka reports, by `nameOf`. */
+  /** Lists the offsets of the partitions, keyed by `TOPIC-PARTITION`. Partitions for which the request fails are left out. */
   async offsets(
     partitions: readonly TopicPartition[],
     at: OffsetSpec,
@@ -123,7 +123,7 @@ export class View {
   }
 }
 
-/** A request about a partition without a leader would only wait for its timeout. */
+/** Returns the partitions that have a leader. A request for any other would only wait for its timeout. */
 export const onlinePartitions = (topics: readonly TopicDescription[]): TopicPartition[] =>
   topics.flatMap(({ name, partitions }) =>
     partitions.filter(({ leader }) => leader !== null).map(({ partition }) => ({ topic: name, partition })),

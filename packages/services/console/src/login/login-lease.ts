@@ -1,9 +1,9 @@
-/** Checks the password of a session again and again, so that the session ends with it, also in clusters that never see it. */
+/** Rechecks a session's password periodically, so that the session ends when the password is changed or deleted. That also protects clusters to which the password is never passed. */
 import type { Clock } from '@skarab/base';
 import { Refusal } from '../host/failure.ts';
 
 const RECHECK_MS = 10_000;
-/** How long a session goes on while its password cannot be checked. The console is needed most during an outage. */
+/** How long a session stays valid while its password cannot be checked, because the console is needed most during an outage. */
 const GRACE_MS = 300_000;
 
 export class LoginLease {
@@ -14,7 +14,7 @@ export class LoginLease {
   #checkedMs: number;
   #checking: Promise<void> | undefined;
 
-  /** `check` resolves with whether the password is still right, and rejects if that is unknown. */
+  /** `check` resolves with whether the password is still correct, and rejects if it cannot tell. */
   constructor(check: () => Promise<boolean>, clock: Clock) {
     this.#check = check;
     this.#clock = clock;
@@ -22,12 +22,12 @@ export class LoginLease {
     this.#checkedMs = this.#confirmedMs;
   }
 
-  /** @throws Refusal 503 if the password could not be checked for five minutes. */
+  /** @throws ConsoleError 503 if the password could not be checked for five minutes. */
   async isValid(): Promise<boolean> {
     const nowMs = this.#clock.monotonicMs();
     const isInGrace = (): boolean => nowMs - this.#confirmedMs < GRACE_MS;
     if (this.#state !== 'ended' && nowMs - this.#checkedMs >= RECHECK_MS) this.#checking ??= this.#recheck();
-    // During a known outage, requests do not wait for each attempt to time out.
+    // Once an outage is known, requests within the grace period don't wait for each recheck to time out.
     if (this.#state === 'valid' || !isInGrace()) await this.#checking;
     if (this.#state === 'unknown' && !isInGrace())
       throw new Refusal(503, 'The first cluster cannot confirm the login.', 'Check that its brokers run.');

@@ -1,4 +1,4 @@
-/** The routes that need no login, because they lead to one. */
+/** The login and logout routes, which are reachable without a session. */
 import { ANONYMOUS_CALLER, type Caller, type HttpRequest, type HttpResponse, json, type Route } from '@skarab/http';
 import { asIs, object } from '@skarab/http/api';
 import * as v from 'valibot';
@@ -23,7 +23,7 @@ const redirect = (location: string): HttpResponse => ({
   body: '',
 });
 
-/** Records the outcome of a login. Throttled attempts are left out, so that a guesser cannot fill the disk. */
+/** Awaits a login attempt, and records its result in the audit log. Throttled attempts are left out, so that a password guesser cannot fill the disk. */
 async function audited<Result extends Login>(
   { parts }: Api,
   request: HttpRequest,
@@ -40,7 +40,7 @@ async function audited<Result extends Login>(
   return login;
 }
 
-/** Errors: ConfigError. */
+/** Errors: ConfigError if the settings of the login method are incomplete. */
 export function loginRoutes(api: Api): Route[] {
   const { settings, sessions, clusters, context } = api.parts;
   const first = clusters.values().next().value!;

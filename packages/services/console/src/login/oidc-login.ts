@@ -1,4 +1,4 @@
-/** Logs users in at a provider of OpenID Connect, with the authorization code flow and PKCE. */
+/** Logs users in at an OpenID Connect (OIDC) provider, with the authorization code flow and PKCE. */
 import { Buffer } from 'node:buffer';
 import { type Clock, ConfigError } from '@skarab/base';
 import { type Caller, isLoopback } from '@skarab/http';
@@ -9,11 +9,11 @@ import type { Settings } from '../routes/api.ts';
 import { needsUserInfo, userOf } from './oidc-users.ts';
 import type { Login } from './sessions.ts';
 
-/** A token is renewed this long before it expires. */
+/** An access token is refreshed this long before it expires. */
 const MARGIN_MS = 20_000;
 const library = () => import('openid-client');
 
-/** HTTP Basic is the standard's default. The library's own escapes even `-` and `.`, which not every issuer decodes. */
+/** Authenticates the console at the token endpoint, by default with HTTP Basic. It replaces the library's implementation, which percent-encodes even `-` and `.`, and not every provider decodes those. */
 const proofOf =
   (secret: string | undefined): ClientAuth =>
   ({ token_endpoint_auth_methods_supported: methods }, { client_id: id }, body, headers) => {
@@ -29,7 +29,7 @@ export class OidcLogin {
   readonly #home: string;
   #configuration: Promise<Configuration> | undefined;
 
-  /** Errors: ConfigError. */
+  /** Errors: ConfigError if a required setting is missing, or the issuer URL is not https. */
   constructor(settings: Settings, clock: Clock) {
     const { oidcIssuer, oidcClientId, publicUrl } = settings;
     if (oidcIssuer === undefined || oidcClientId === undefined || publicUrl === undefined)
@@ -41,7 +41,7 @@ export class OidcLogin {
     this.#home = publicUrl.replace(/\/*$/, '/');
   }
 
-  /** Resolves with the address to send the browser to, and the value of a cookie by which only that browser can finish the login. */
+  /** Starts a login. Resolves with the provider URL to redirect to, and a cookie value that ties the login attempt to this browser. `view` is the URL fragment to return to. */
   async begin(view: string): Promise<{ location: string; attempt: string }> {
     const oidc = await library();
     const [verifier, state] = [oidc.randomPKCECodeVerifier(), oidc.randomState()];
@@ -51,7 +51,7 @@ export class OidcLogin {
       code_challenge: await oidc.calculatePKCECodeChallenge(verifier),
       code_challenge_method: 'S256',
       state,
-      // Source: OpenID Connect Core, 11. Without it, an issuer may ignore the scope.
+      // Without `prompt=consent`, a provider may ignore the scope `offline_access`. Source: OpenID Connect Core, 11.
       ...(/\boffline_access\b/.test(this.#settings.oidcScope) && { prompt: 'consent' }),
     });
     return {
@@ -60,7 +60,7 @@ export class OidcLogin {
     };
   }
 
-  /** Errors: Refusal 401, 502. */
+  /** Completes a login from the provider's callback. `attempt` is the cookie value from `begin`. Errors: ConsoleError 401, 403, 502. */
   async finish(query: URLSearchParams, attempt = ''): Promise<{ login: Login; location: string }> {
     const [pkceCodeVerifier = '', expectedState = '', view] = attempt.split('.');
     const again = `Open ${this.#home} to try again.`;
@@ -81,12 +81,12 @@ export class OidcLogin {
     return { login: this.#loginOf(user, claims, tokens), location };
   }
 
-  /** Errors: Refusal 401, 403. */
+  /** Returns the user's name, fetching the userinfo endpoint if the ID token lacks a needed claim. Errors: ConsoleError 401, 403. */
   async #userOf(claims: IDToken, accessToken: string): Promise<string> {
     if (!needsUserInfo(claims, this.#settings)) return userOf(claims, this.#settings);
     const [oidc, configuration] = await Promise.all([library(), this.#discovered()]);
     const info = await oidc.fetchUserInfo(configuration, accessToken, claims.sub).catch(() => undefined);
-    // An address and its `email_verified` must come from the same source.
+    // `email` and `email_verified` must come from the same source, or one address could borrow another's verification.
     const email = info?.email !== undefined && {
       email: info.email,
       email_verified: info.email_verified ?? (info.email === claims['email'] ? claims['email_verified'] : undefined),
@@ -94,7 +94,7 @@ export class OidcLogin {
     return userOf({ ...info, ...claims, ...email }, this.#settings);
   }
 
-  /** The login ends when the issuer no longer renews its token, so a user whom it has blocked is soon logged out. */
+  /** Creates the session's login, which refreshes its tokens. It ends when the provider refuses a refresh, so a user whom the provider has blocked is soon logged out. */
   #loginOf(user: string, claims: IDToken, first: TokenEndpointResponse): Login {
     const stateOf = (tokens: TokenEndpointResponse, earlier?: TokenEndpointResponse) => {
       const lifetimeMs = 1000 * (tokens.expires_in ?? claims.exp - claims.iat);
@@ -107,7 +107,7 @@ export class OidcLogin {
       const { refresh_token: token } = state.tokens;
       if (token === undefined) return undefined;
       const tokens = await (await library()).refreshTokenGrant(await this.#discovered(), token);
-      // The user may have left the allowed groups. Without a new ID token, only the user info can show that.
+      // Check the allowlists again, because the user may have left the allowed groups. If the refresh returns no ID token, the userinfo endpoint is asked.
       const { sub, iss, aud, iat, exp } = claims;
       const isLimited = this.#settings.oidcGroups.length + this.#settings.oidcDomains.length > 0;
       if (
@@ -118,14 +118,14 @@ export class OidcLogin {
       return stateOf(tokens, state.tokens);
     };
     let current = Promise.resolve<State>(stateOf(first));
-    // One renewal follows the other, because an issuer may accept each refresh token only once.
+    // Refreshes run one after another, because a provider may accept each refresh token only once.
     const fresh = (): Promise<State> => {
       current = current.then(renewed).catch(() => undefined);
       return current;
     };
     const latest = async (): Promise<string> =>
       (await fresh())?.tokens.access_token ?? Promise.reject(new Refusal(401, 'The login has ended.'));
-    // The caller stays the same, so that a new token ends neither the user's connections nor the history of the charts.
+    // Use one `Caller` object for the whole session, so that a refreshed token resets neither the user's Kafka connections nor the chart history.
     const caller: Caller = {
       principal: { type: USER_TYPE, name: user },
       credentials: { kind: 'token', token: first.access_token, latest },

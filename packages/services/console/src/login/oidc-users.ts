@@ -1,4 +1,4 @@
-/** Decides who may log in by OpenID Connect, and under which name. */
+/** Decides which OIDC users may log in, and under which name. */
 import { ANONYMOUS, isUnverified } from '@skarab/security';
 import { Refusal } from '../host/failure.ts';
 import type { Settings } from '../routes/api.ts';
@@ -9,7 +9,7 @@ type Rules = Pick<Settings, 'oidcUserClaim' | 'oidcUsers' | 'oidcGroups' | 'oidc
 const claimAt = (claims: Claims, path: string): unknown =>
   claims[path] ?? path.split('.').reduce<unknown>((inner, name) => (inner as Claims | undefined)?.[name], claims);
 
-/** Returns whether the ID token lacks a claim that `userOf` reads. Some issuers put nothing but `sub` into it. */
+/** Whether the ID token lacks a claim that `authorizeUser` needs. Some providers put nothing but `sub` into it. */
 export function needsUserInfo(
   claims: Claims,
   { oidcUserClaim, oidcGroups, oidcGroupsClaim, oidcDomains }: Rules,
@@ -23,7 +23,11 @@ export function needsUserInfo(
   return names.some((name) => claimAt(claims, name) === undefined);
 }
 
-/** @throws Refusal 401 without a name that the issuer vouches for, and 403 for a user whom the settings do not allow. */
+/**
+ * Returns the user's name.
+ *
+ * @throws ConsoleError 401 if the name claim is missing or unverified, and 403 if the allowlists do not admit the user.
+ */
 export function userOf(claims: Claims, rules: Rules): string {
   const { oidcUserClaim: claim, oidcUsers, oidcGroups, oidcGroupsClaim, oidcDomains } = rules;
   const user = claims[claim];
@@ -36,7 +40,7 @@ export function userOf(claims: Claims, rules: Rules): string {
   const domain =
     String(claims['email_verified']) === 'true' ? /@([^@]+)$/.exec(String(claims['email']))?.[1] : undefined;
   const isAllowed =
-    // Clusters often give this principal the permissions of an internal listener.
+    // Nobody may log in as ANONYMOUS, because clusters often give that principal the permissions of an internal listener.
     user !== ANONYMOUS.name &&
     (oidcUsers.length === 0 || oidcUsers.includes(user)) &&
     (oidcGroups.length === 0 || oidcGroups.some((group) => groups.includes(group))) &&

@@ -1,4 +1,4 @@
-/** Logs Kafka's own users in. The first cluster judges the password. */
+/** Logs users in with their Kafka username and password, which are checked by authenticating to the first cluster. */
 import { type Clock, ConcurrencyLimit, ConfigError, KafkaError } from '@skarab/base';
 import { PasswordAuthenticator } from '@skarab/http';
 import { USER_TYPE } from '@skarab/security';
@@ -8,7 +8,7 @@ import { Refusal } from '../host/failure.ts';
 import { LoginLease } from './login-lease.ts';
 import type { Login } from './sessions.ts';
 
-/** A mechanism that is not enabled, and a certificate that is not trusted, fail an authentication too. */
+/** Whether the broker has rejected the password itself. Authentication also fails for a disabled mechanism or an untrusted certificate. */
 const isWrongPassword = (error: unknown): boolean =>
   error instanceof KafkaError && (error.code === 'SASL_AUTHENTICATION_FAILED' || isWrongPassword(error.cause));
 
@@ -18,7 +18,7 @@ export class PasswordLogin {
   readonly #logins: PasswordAuthenticator;
   readonly #limit = new ConcurrencyLimit(8);
 
-  /** Errors: ConfigError. */
+  /** Errors: ConfigError if the first cluster has `user.mechanism=NONE`. */
   constructor(cluster: ClusterOptions, clock: Clock) {
     if (cluster.userMechanism === 'NONE')
       throw new ConfigError(
@@ -34,7 +34,7 @@ export class PasswordLogin {
     );
   }
 
-  /** Errors: Refusal 401, 502; HttpError 429, 503; KafkaError. */
+  /** Checks the password, and resolves with the new login. Errors: ConsoleError 401, 502; HttpError 429, 503; KafkaError. */
   async logIn(username: string, password: string, network: string): Promise<Login> {
     const isRight = await this.#logins.check(network, { username, password }).catch((error: unknown) => {
       if (!(error instanceof KafkaError && error.code === 'AUTHENTICATION')) throw error;

@@ -1,18 +1,18 @@
-/** The users who are logged in. A browser has only a random ID; passwords and tokens stay in this process, and end with it. */
+/** The sessions of logged-in users. The browser only gets a random session ID. Passwords and tokens stay in this process's memory, so a restart ends all sessions. */
 import { Buffer } from 'node:buffer';
 import type { Caller, HttpRequest } from '@skarab/http';
 import type { ServiceContext } from '@skarab/service';
 
 const COOKIE = 'skarab-session';
 const MAX_SESSIONS = 10_000;
-/** So that one user cannot push out the sessions of others. */
+/** A per-user limit, so that one user cannot evict the sessions of others. */
 const MAX_SESSIONS_PER_USER = 20;
 
 export interface Login {
   readonly user: string;
-  /** Resolves with undefined if the login has ended, such as with a token that cannot be renewed. */
+  /** Resolves with the user's identity and credentials, or with undefined if the login has ended, as when its token cannot be refreshed. */
   caller(): Promise<Caller | undefined>;
-  /** Resolves with the address at which the user logs out at the issuer, if there is one. */
+  /** Ends the login. Resolves with the identity provider's logout URL, if it has one. */
   end?(): Promise<string | undefined>;
 }
 
@@ -29,7 +29,7 @@ interface Settings {
 export class Sessions {
   readonly #settings: Settings;
   readonly #context: ServiceContext;
-  /** By their IDs, oldest first. */
+  /** The sessions by ID, oldest first. */
   readonly #sessions = new Map<string, { readonly login: Login; readonly endMs: number }>();
 
   constructor(settings: Settings, context: ServiceContext) {
@@ -37,7 +37,7 @@ export class Sessions {
     this.#context = context;
   }
 
-  /** Returns the header `set-cookie`. */
+  /** Creates a session, and returns the value for the `set-cookie` header. */
   open(login: Login): string {
     const { clock, random } = this.#context;
     const own = [...this.#sessions].filter(([, session]) => session.login.user === login.user);
@@ -59,7 +59,7 @@ export class Sessions {
     return caller;
   }
 
-  /** Resolves with the header `set-cookie`, the address of `Login.end`, and the user unless there was no session. */
+  /** Ends the request's session. Resolves with the `set-cookie` value that clears the cookie, the provider's logout URL, and the user's name if there was a session. */
   async close(
     request: HttpRequest,
   ): Promise<{ cookie: string; location: string | undefined; user: string | undefined }> {
@@ -69,11 +69,11 @@ export class Sessions {
     return { cookie: this.cookie(COOKIE, '', 0), location: await session?.login.end?.(), user: session?.login.user };
   }
 
-  /** `Lax` lets a shared link and the redirect of an issuer arrive with the cookie. Changes are protected by a header instead. */
+  /** Formats a `set-cookie` value. `SameSite=Lax` lets shared links and the provider's redirect arrive with the cookie. CSRF protection comes from a required header instead. */
   cookie(name: string, value: string, lifetimeMs: number): string {
     const { login, publicUrl = '' } = this.#settings;
     const isSecure = this.#context.address().scheme === 'https' || /^https:/i.test(publicUrl);
-    // Other applications behind the same proxy must not get the cookie. Without a path, it belongs to `api`, whatever prefix the browser sees.
+    // Limit the cookie's path, so that other applications behind the same proxy don't get it. Without `Path`, the browser scopes it to the `api` directory, under whatever prefix it sees.
     const path = login === 'OIDC' ? `; Path=${new URL(publicUrl).pathname}` : '';
     return `${name}=${value}${path}; Max-Age=${Math.ceil(lifetimeMs / 1000)}; HttpOnly; SameSite=Lax${isSecure ? '; Secure' : ''}`;
   }

@@ -1,4 +1,4 @@
-/** Sends stored records again, with the same bytes. They never pass through the browser, so this also works for masked topics. */
+/** Produces exact copies of stored records. The bytes never pass through the browser, so this also works for masked topics. */
 import { reasonInvalidTopicName } from '@skarab/base';
 import type { ConsumerHeader, ConsumerRecord, RecordMetadata } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
@@ -22,7 +22,7 @@ export class Copier {
     this.#from = from;
   }
 
-  /** A producer would create a missing topic. Errors: Refusal 403, 404; KafkaError. */
+  /** Checks that the target masks the same fields, and that it exists, since producing could auto-create it. Errors: ConsoleError 403, 404; KafkaError. */
   async check(to: string): Promise<void> {
     if (this.#checked.has(to)) return;
     if (!this.#masks.allowsCopy(this.#from, to))
@@ -31,7 +31,7 @@ export class Copier {
     this.#checked.add(to);
   }
 
-  /** Call `check` first. Within its own topic, a copy stays in its partition. */
+  /** Produces a copy of the record; call `check` first. A copy to the record's own topic stays in the same partition. */
   send(
     record: ConsumerRecord,
     topic: string,
@@ -53,10 +53,11 @@ export class Copier {
 const MAX_TARGETS = 100;
 
 /**
- * Sends dead letters back. A group remembers how far it has come, so that a second call repeats at most the records of an interrupted step.
+ * Redrives a dead letter queue (DLQ): sends its records back to their source topics. Progress is committed as the offsets of a consumer group, so a second run repeats at most the batch that was interrupted.
  *
- * The author of a record chooses its headers, and the records are sent with the permissions of the console's user. So a
- * header only proposes a target: `preview` counts the proposals, and `run` sends no more than the user has confirmed.
+ * Anyone who can write to the DLQ can forge the header that names the source topic, and the records are sent with the console user's permissions. So a header only proposes a target: `preview` counts the proposals, and `run` sends no more than the user has confirmed.
+ *
+ * For example, the preview shows 40 records for `orders`, and the user confirms. Meanwhile, a record that names `payments` is added. The run sends the 40 records, and stops with an error at the new one.
  */
 export class Redrive {
   readonly counts = { sent: 0, scanned: 0, total: 0 };
@@ -65,7 +66,7 @@ export class Redrive {
   readonly #topic: string;
   readonly #groupId: string;
   readonly #to: string | undefined;
-  /** How many records each topic gets, or has got so far. */
+  /** The number of records for each target topic: found so far in a preview, or sent so far in a run. */
   readonly #targets = new Map<string, number>();
 
   constructor(view: View, masks: Masks, topic: string, to: string | undefined) {
@@ -80,7 +81,7 @@ export class Redrive {
     return Array.from(this.#targets, ([topic, count]) => ({ topic, count }));
   }
 
-  /** Finds the targets, and changes nothing. `ranges` are the whole partitions. Errors: Refusal, KafkaError. */
+  /** Counts the unsent records by target topic, and changes nothing. `ranges` must cover the whole partitions. Errors: ConsoleError, KafkaError. */
   async preview(scanner: LogScanner, ranges: readonly Range[]): Promise<void> {
     for (const range of await this.#unsent(ranges))
       for await (const { records, passed } of scanner.read(this.#topic, range)) {
@@ -89,14 +90,14 @@ export class Redrive {
       }
   }
 
-  /** `confirmed` is the result of a preview. It is not needed if the user has named the topic. Errors: Refusal, KafkaError. */
+  /** Sends the unsent records. `confirmed` is the result of a preview, and is not needed if the user has named the target topic. Errors: ConsoleError, KafkaError. */
   async run(scanner: LogScanner, ranges: readonly Range[], confirmed: readonly RedriveTarget[]): Promise<void> {
     const [topic, limits] = [this.#topic, new Map(confirmed.map(({ topic, count }) => [topic, count]))];
     for (const range of await this.#unsent(ranges)) {
       const commit = (offset: number) =>
         this.#view.admin.alterGroupOffsets(this.#groupId, { topic, partition: range.partition, offset });
       let position = range.from;
-      // A user who may not commit learns that before anything is sent.
+      // Commit once before sending, so that a user without the permission to commit fails before any record is sent.
       await commit(position);
       for await (const { records, passed } of scanner.read(topic, range)) {
         const targets = this.#confirmedTargets(records, limits);
@@ -139,7 +140,7 @@ export class Redrive {
       throw new Refusal(400, `The records name more than ${MAX_TARGETS} topics.`, 'Name the topic to send them to.');
   }
 
-  /** Returns the targets of the records before the first one that the user has not confirmed. */
+  /** Returns the target topic of each record, up to the first record that the user's confirmation does not cover. */
   #confirmedTargets(records: readonly ConsumerRecord[], limits: ReadonlyMap<string, number>): string[] {
     const targets: string[] = [];
     for (const record of records) {

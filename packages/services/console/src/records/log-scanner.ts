@@ -1,16 +1,16 @@
-/** Reads ranges of partitions over one set of connections. It joins no group, and commits nothing. */
+/** Reads offset ranges of partitions over one set of connections. It joins no consumer group, and commits no offsets. */
 import { type Clock, KafkaError, TimeSlice } from '@skarab/base';
 import type { ConsumerOptions, ConsumerRecord, Kafka } from '@skarab/client';
 import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/parts';
 import type { Range } from '../core/record-page.ts';
 
 const RECORDS_PER_STEP = 200;
-/** A range is given up after this time without records. If it has no end, an empty response is enough. */
+/** Reading a range fails after this long without records. For an endless range, any fetch response resets the timeout, even an empty one. */
 const STALL_MS = 15_000;
 
 export interface Step {
   readonly records: readonly ConsumerRecord[];
-  /** The offsets that were passed. Markers, aborted and compacted records count, so that a range ends even if its last offset has no record. */
+  /** The number of offsets that this step has advanced. It includes transaction markers, and aborted and compacted records, so that a range ends even if its last offset has no record. */
   readonly passed: number;
 }
 
@@ -52,7 +52,7 @@ export class LogScanner implements AsyncDisposable {
   }
 
   /**
-   * Read only one range of a partition at a time. Errors: KafkaError; the reason of the signal.
+   * Yields the records of a range in steps. Read only one range of a partition at a time. Errors: KafkaError; the signal's abort reason.
    *
    * Walk: console-search 3 — fetches a range of a partition as the user, and yields its records in steps.
    */
@@ -86,7 +86,7 @@ export class LogScanner implements AsyncDisposable {
     return this.#reader.close();
   }
 
-  /** All ranges share one slice of time. */
+  /** Yields to the event loop. All ranges share one time slice, so they wait for the same turn. */
   #nextTurn(): Promise<void> {
     this.#turn ??= this.#slice.renew().then(() => {
       this.#turn = undefined;

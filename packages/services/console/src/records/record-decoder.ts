@@ -1,4 +1,4 @@
-/** Turns the records of one topic into what a user may see. Filters get records only from here, so they cannot probe a masked field. */
+/** Decodes and masks the records of one topic. Filters get their records only from here, so a search cannot probe a masked field. */
 import type { Buffer } from 'node:buffer';
 import type { ConsumerRecord } from '@skarab/client';
 import { RegistryError, schemaHeader } from '@skarab/serde';
@@ -20,10 +20,10 @@ import { segment } from '../host/rest-service.ts';
 
 type Part = 'key' | 'value';
 
-/** Binary data may look as if each record named another schema. */
+/** Limits the cache of unknown schema IDs, because arbitrary binary data can look as if every record had a different ID. */
 const MAX_UNKNOWN_SCHEMAS = 100;
 const MAX_LISTED_HEADERS = 32;
-/** It finds JSON that is broken, or within another text. */
+/** Detects JSON that is malformed or embedded in other text, by the `":` after a key. */
 const FIELD_OF_JSON = /"\s*:/;
 
 const namesSchema = (record: ConsumerRecord, bytes: Buffer | null, isKey: boolean): boolean =>
@@ -35,10 +35,10 @@ export class RecordDecoder {
   readonly #registry: Cluster['registry'];
   readonly #masks: MaskedNames;
   readonly #isMasked: (name: string) => boolean;
-  /** Why the registry has not supplied a schema, by its ID. */
+  /** The registry's error message for each schema ID that it does not know. */
   readonly #unknown = new Map<number | undefined, string>();
   readonly #subjects = new Map<string, Promise<boolean>>();
-  /** Why the registry is not asked any more. */
+  /** The error message of a registry failure. Once it is set, this decoder stops asking the registry. */
   #outage: string | undefined;
 
   constructor(registry: Cluster['registry'], masks: MaskedNames) {
@@ -47,7 +47,7 @@ export class RecordDecoder {
     this.#isMasked = maskTest(masks);
   }
 
-  /** Returns whether a text that is in the shown record is also in its bytes, and the other way round. That makes a search much faster. */
+  /** Whether a text search may run on the record's raw bytes, because decoding and masking would not change the result. That is much faster than decoding. */
   isVerbatim(record: ConsumerRecord): boolean {
     const { keyBytes, valueBytes, headers } = record;
     const mayBeCoded = (bytes: Buffer | null): boolean =>
@@ -55,7 +55,7 @@ export class RecordDecoder {
     return !this.#hidesParts(record) && headers.length === 0 && !mayBeCoded(keyBytes) && !mayBeCoded(valueBytes);
   }
 
-  /** Returns the stored bytes for a filter, whose thread guesses their format, or undefined if the record needs `decode` for a mask or a schema. */
+  /** Returns the record with its raw bytes for a CEL filter, whose thread guesses their format. Returns undefined if the record needs masking or a schema, and so `decode`. */
   undecoded(record: ConsumerRecord): FilterRecord | undefined {
     const { partition, offset, timestamp, keyBytes: key, valueBytes: value } = record;
     if (this.#hidesParts(record) || namesSchema(record, key, true) || namesSchema(record, value, false))
@@ -64,7 +64,7 @@ export class RecordDecoder {
     return { partition, offset, timestamp, key, value, headers };
   }
 
-  /** Walk: console-search 5 — decodes a record through the registry or by a guess, and masks it. Without masks and schemas, only the records of the page need this. */
+  /** Walk: console-search 5 — decodes a record with the schema registry or by guessing its format, and masks it. Without masks and schemas, only the records on the page need this. */
   async decode(record: ConsumerRecord): Promise<ShownRecord> {
     const { partition, offset, timestamp } = record;
     const headers = record.headers.map(({ key: name, value }) => {
@@ -84,7 +84,7 @@ export class RecordDecoder {
     };
   }
 
-  /** Like `decode`, but with the stored bytes, unless they would show a masked field. */
+  /** Like `decode`, but also includes the raw bytes, unless they could reveal a masked field. */
   async decodeWithBytes(record: ConsumerRecord): Promise<ShownRecord> {
     const shown = await this.decode(record);
     if (this.#hidesParts(record)) return shown;
@@ -118,7 +118,7 @@ export class RecordDecoder {
     return this.#masked(field, part === 'value' || field.format === 'bytes' || field.note !== undefined);
   }
 
-  /** `mayHaveFields` says whether bytes that cannot be read might contain a masked field. */
+  /** Masks a field, or hides all of it if it is not JSON but might contain a masked field. `mayHaveFields` says to assume that for any non-JSON content. */
   #masked(field: Field, mayHaveFields: boolean): Field {
     if (this.#masks.size === 0) return field;
     const unreadable = hidden(field, 'This topic has masked fields, and the console cannot find them in this format.');
@@ -135,7 +135,7 @@ export class RecordDecoder {
 
   async #withSchema(bytes: Buffer, header: Buffer | null | undefined, subject: string): Promise<Field> {
     const id = header == null ? schemaIdOf(bytes) : undefined;
-    // The first byte of a long is usually 0, too.
+    // An 8-byte long usually starts with a zero byte too, like the wire format. Treat it as having a schema only if the subject exists.
     if (header == null && bytes.length === 8 && !(await this.#exists(subject))) return guessField(bytes);
     if (this.#registry === undefined)
       return { ...guessField(bytes), note: 'It seems to name a schema. Set schema.registry.url to decode it.' };
@@ -148,7 +148,7 @@ export class RecordDecoder {
         size: bytes.length,
       };
     } catch (error) {
-      // The reason why a value does not fit its schema could quote a masked field, but `#masked` replaces this note.
+      // This error message could quote a masked field, but `#masked` replaces the note in a masked topic.
       const note = (error as Error).message;
       if (error instanceof RegistryError && error.status === 404 && this.#unknown.size < MAX_UNKNOWN_SCHEMAS)
         this.#unknown.set(id, note);
@@ -169,7 +169,7 @@ export class RecordDecoder {
   }
 }
 
-/** Returns a record for a list. It keeps the last headers, because those of a dead letter are appended. */
+/** Shortens a record for search results. It keeps the last headers, because DLQ headers are appended at the end. */
 export const briefly = (record: ShownRecord): ShownRecord => ({
   ...record,
   key: shortened(record.key),

@@ -1,4 +1,4 @@
-/** One search through a topic. It keeps a page of records and its counters, however much it reads. */
+/** One search through a topic. Its memory is bounded however much it reads: it keeps only counters and a page of records per partition being read. */
 import { Buffer } from 'node:buffer';
 import { ConcurrencyLimit } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
@@ -20,9 +20,9 @@ export interface SearchPlan {
   readonly cel: CelFilter | undefined;
 }
 
-/** Each partition that is being read has fetched records and a page of its own. */
+/** Limits the memory of a search, because each partition being read holds fetched records and its own page of matches. */
 const PARTITIONS_AT_ONCE = 8;
-/** Waking a thread costs as much as filtering dozens of records. */
+/** The batch size for a CEL filter. It is large because waking a worker thread costs as much as filtering dozens of records. */
 const RECORDS_PER_HANDOVER = 1000;
 
 export class RecordSearch {
@@ -30,10 +30,10 @@ export class RecordSearch {
   readonly #decoder: RecordDecoder;
   readonly #needle: Buffer | undefined;
   readonly #counts = { scanned: 0, matched: 0, failed: 0, firstFailure: undefined as string | undefined };
-  /** The page of the partitions that are finished, and the matches of each that is not. */
+  /** The merged page of the partitions that have been searched. `#pending` holds the matches of each partition that is still being read. */
   #finished: readonly ShownRecord[] = [];
   readonly #pending = new Set<ShownRecord[]>();
-  /** The newest matches of a live view. Only those that are sent get decoded. */
+  /** The newest matches of a live view. They are decoded only when they are sent to the browser. */
   #newest: ConsumerRecord[] = [];
   #hasChanged = true;
 
@@ -43,7 +43,7 @@ export class RecordSearch {
     this.#needle = plan.text === undefined ? undefined : Buffer.from(plan.text);
   }
 
-  /** Errors: those of the scanner and the filter. */
+  /** Runs the search until it is complete. Errors: those of the scanner and the CEL filter. */
   async run(scanner: LogScanner): Promise<void> {
     const { ranges, direction } = this.#plan;
     const limit = new ConcurrencyLimit(PARTITIONS_AT_ONCE);
@@ -116,7 +116,7 @@ export class RecordSearch {
     return merged(a, b, this.#plan.direction === 'backwards', this.#plan.limit);
   }
 
-  /** Walk: console-search 4 — drops the records without the text, and collects the others for the filter in CEL. */
+  /** Walk: console-search 4 — drops the records that lack the search string, and passes the others to the CEL filter. */
   async #matchesIn(
     records: readonly ConsumerRecord[],
     passed: number,
@@ -150,7 +150,7 @@ export class RecordSearch {
   }
 }
 
-/** Bytes are searched as they are stored, not in their hexadecimal digits. */
+/** Whether the key, the value or a header contains the string. Binary fields are searched as raw bytes, not as their hexadecimal digits. */
 function contains({ key, value, headers }: ShownRecord, wanted: string): boolean {
   const isIn = ({ format, text }: Field): boolean =>
     format === 'bytes' ? Buffer.from(text, 'hex').includes(wanted) : text.includes(wanted);

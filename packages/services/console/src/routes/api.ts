@@ -1,4 +1,4 @@
-/** The only way to declare a route of the API. It checks the login, the read-only mode and the confirmation before anything else, so no route can forget them. */
+/** The only way to declare an API route. It checks the login, the read-only mode and the confirmation header first, so that no route can forget them. */
 import { stackOf } from '@skarab/base';
 import type { SettingsOf } from '@skarab/config/settings';
 import { type Caller, HttpError, type HttpRequest, type HttpResponse } from '@skarab/http';
@@ -33,20 +33,20 @@ export interface ConsoleParts {
   readonly audit: AuditLog;
 }
 
-/** A request of a user about one cluster. */
+/** The context of an authenticated request to one cluster. */
 export interface Visit {
   readonly request: HttpRequest;
   readonly cluster: Cluster;
   readonly view: View;
-  /** Returns a name in the path. */
+  /** Returns a path parameter. */
   param(name: string): string;
-  /** Makes a change between its two entries in the audit log. `details` must have no secrets. */
+  /** Makes a change, with audit log entries before and after it. `details` must contain no secrets. */
   change<Result>(details: unknown, make: () => Promise<Result>): Promise<Result>;
-  /** Adds an entry to the audit log for an action that changes nothing. `details` must have no secrets. */
+  /** Adds an audit log entry for an action that changes nothing. `details` must contain no secrets. */
   note(details?: unknown): Promise<void>;
 }
 
-/** Gives a route the type of its response. The page and the server share these types, so nothing is checked at run time. */
+/** Declares a route's response type. The page and the server share these types, so nothing is validated at runtime. */
 export const typed = <Result>(): Schema<Result> => v.custom<Result>(() => true);
 
 export const PAGE_QUERY = {
@@ -87,12 +87,12 @@ export class Api {
     });
   }
 
-  /** Resolves with undefined if a login is needed. */
+  /** Resolves with the request's user, or with undefined if the request has no valid session. */
   async callerOf(request: HttpRequest): Promise<Caller | undefined> {
     return this.parts.settings.login === 'NONE' ? request.caller : this.parts.sessions.callerOf(request);
   }
 
-  /** Returns what a client may learn of an error in a response that has begun. */
+  /** Converts an error for a streaming response that has already started. An unexpected error is logged, and replaced by a generic one. */
   explain(error: unknown): HttpError {
     const known = explained(error);
     if (known instanceof HttpError) return known;
@@ -102,14 +102,14 @@ export class Api {
 
   async #serve(request: HttpRequest, respond: () => Promise<HttpResponse>): Promise<HttpResponse> {
     const { headers, method } = request;
-    // A page of another origin cannot send this header.
+    // This is the CSRF protection: a page from another origin cannot send this header.
     if (isChange(method) && headers['x-skarab-confirmed'] !== 'true')
       throw new Refusal(428, 'A change must be confirmed.', 'Send the header x-skarab-confirmed: true.');
     const response = await respond().catch((error: unknown) => Promise.reject(explained(error)));
     return { ...response, headers: { ...HEADERS, ...response.headers } };
   }
 
-  /** Walk: console-search 1 — checks the login, and finds the user's own clients for the cluster. */
+  /** Walk: console-search 1 — checks the login, and finds the user's own Kafka clients for the cluster. */
   async #visit(request: HttpRequest, route: DeclaredRoute): Promise<Visit> {
     const { settings, clusters, audit } = this.parts;
     const caller = await this.callerOf(request);

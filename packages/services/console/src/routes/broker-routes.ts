@@ -1,4 +1,4 @@
-/** Brokers with their disks, the quorum, and tiered storage. */
+/** The routes for brokers and their disks, the quorum, and tiered storage. */
 import type { ConfigEntry } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
 import type { Route } from '@skarab/http';
@@ -36,7 +36,7 @@ export async function disksOf(view: View): Promise<ReadonlyMap<number, Disk[]>> 
 
 export async function quorumOf(view: View): Promise<Quorum> {
   const { leaderId, leaderEpoch, highWatermark, voters, observers } = await view.admin.describeMetadataQuorum();
-  // All these times are from the leader's clock, which may differ from ours.
+  // These timestamps come from the leader's clock, which may differ from ours. So use the leader's own timestamp as the current time.
   const nowMs = voters.find(({ nodeId }) => nodeId === leaderId)?.lastCaughtUpTimestamp ?? view.clock.nowMs();
   const members = [...voters, ...observers].map((member): QuorumMember => {
     const { nodeId: id, logEndOffset, lastCaughtUpTimestamp } = member;
@@ -98,7 +98,7 @@ export function brokerRoutes({ route }: Api): Route[] {
       { returns: typed<{ configs: Config[] }>() },
       async ({ view, param }) => {
         const name = param('id');
-        // The client would wait for such a broker until its timeout.
+        // Check the broker first, because the Admin client would wait for an unknown or fenced broker until its timeout.
         const broker = (await brokersOf(view)).find(({ id }) => String(id) === name);
         if (broker === undefined) throw new Refusal(404, `There is no broker ${name}.`, 'Go back to the list.');
         if (broker.isFenced) throw new Refusal(503, `Broker ${name} is down.`, 'Start it to see its configuration.');

@@ -1,4 +1,4 @@
-/** Connectors, through the REST API of Kafka Connect. Looking needs the right DESCRIBE on the cluster, and changing needs ALTER. */
+/** The connector routes, which call the Kafka Connect REST API. Reading needs the DESCRIBE permission on the cluster, and changes need ALTER. */
 import { HIDDEN, isAddressName, mayBeSecret, redact } from '@skarab/config';
 import type { Route } from '@skarab/http';
 import { mapOf, object } from '@skarab/http/api';
@@ -51,7 +51,7 @@ const ACTIONS = {
   restart: 'POST restart?includeTasks=true&onlyFailed=true',
 };
 
-/** Checks the user's right, and then calls Connect. */
+/** Checks the user's permission, and then calls Kafka Connect. */
 async function call<Result>(
   { cluster, view, request }: Visit,
   method: string,
@@ -100,7 +100,7 @@ const definitionsOf = (visit: Visit, plugin = '') =>
   call<Definition[]>(visit, 'GET', `/connector-plugins/${segment(plugin)}/config`);
 const configOf = (visit: Visit, name: string) => call<Texts>(visit, 'GET', `/connectors/${segment(name)}/config`);
 
-/** The JVM's worker returns passwords as they were given. */
+/** Redacts the secrets in a connector configuration, because a JVM worker returns passwords in plain text. */
 async function withoutSecrets(visit: Visit, config: Texts): Promise<Texts> {
   const definitions = await definitionsOf(visit, config['connector.class']).catch(() => undefined);
   const isSecret = (name: string, value: string): boolean =>
@@ -194,7 +194,7 @@ export function pluginRoutes({ route }: Api): Route[] {
       { body: CONFIG, returns: settings },
       async (visit, { body }) => {
         const { config } = await body();
-        // A worker connects to the addresses in the settings.
+        // Validation is audited like a change, because the worker connects to the addresses in the settings.
         return {
           settings: await visit.change({ plugin: config['connector.class'], settings: Object.keys(config) }, () =>
             validated(visit, config),

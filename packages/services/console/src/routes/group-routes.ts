@@ -1,4 +1,4 @@
-/** Groups of all four kinds, with their lag and the reset of their offsets. */
+/** The routes for classic, consumer, share and streams groups: their members, lag and offset resets. */
 import type {
   DescribedGroup,
   DescribedMember,
@@ -55,7 +55,7 @@ const tasksText = (role: string, tasks: readonly StreamsTasks[]): string[] =>
       `${role} ${partitions.map((partition) => `${subtopologyId}_${partition}`).join(', ')}`,
   );
 
-/** A classic group with a protocol of its own, such as that of Connect, has assignments that only it can read. */
+/** Describes each group with the Admin call for its type. The assignments of a classic group with another protocol, such as Kafka Connect's, cannot be decoded and are left out. */
 async function describeGroups({ admin }: View, groups: readonly GroupListing[]): Promise<Map<string, Described>> {
   const callOf = (group: GroupListing) =>
     kindOf(group) === 'classic' && isConsuming(group) ? 'consumer' : kindOf(group);
@@ -132,7 +132,7 @@ function offsetsOf(positions: readonly Position[], members: readonly Member[]): 
   return [...rows.values()].sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition);
 }
 
-/** Only the list says of which kind a group is. Errors: Refusal 404. */
+/** Finds the request's group in the group listing, which is the only source of its type. Errors: ConsoleError 404. */
 async function listingOf({ view, param }: Visit): Promise<GroupListing> {
   const found = (await view.groupList()).find(({ groupId }) => groupId === param('group'));
   if (found === undefined)

@@ -1,4 +1,4 @@
-/** The first page: what is wrong, and how much flows. */
+/** The routes of the overview page: the health checks, and the throughput and lag samples. */
 import type { Route } from '@skarab/http';
 import type { CheckName, CheckResult, Pulse } from '../api/health.ts';
 import {

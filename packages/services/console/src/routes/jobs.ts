@@ -1,4 +1,4 @@
-/** Work that reads a log for a long time, and reports its progress as lines of JSON. */
+/** Runs long log scans, such as searches and DLQ redrives, and streams their progress as NDJSON. */
 import { type Clock, sleep } from '@skarab/base';
 import type { ConsumerOptions } from '@skarab/client';
 import { type Caller, type HttpError, type HttpRequest, type HttpResponse, text } from '@skarab/http';
@@ -15,7 +15,7 @@ export interface Job {
   progress(hasEnded: boolean): Promise<object> | object;
 }
 
-/** What jobs need of `Api`, and of its `Visit`. */
+/** The parts of `Api` and `RequestContext` that jobs need. They are repeated here to avoid an import cycle. */
 interface Api {
   readonly parts: { readonly settings: { readonly maxSearches: number }; readonly context: { readonly clock: Clock } };
   callerOf(request: HttpRequest): Promise<Caller | undefined>;
@@ -28,17 +28,17 @@ interface Visit {
 
 export class Jobs {
   readonly #api: Api;
-  /** The view of each job that runs. */
+  /** The running jobs, each with its user's view, so that they can be counted per user. */
   readonly #running = new Map<Job, View>();
 
   constructor(api: Api) {
     this.#api = api;
   }
 
-  /** The job ends when the client leaves or is logged out. A client that reads slowly gets fewer reports, and nothing piles up. */
+  /** Starts a job, and returns its streaming response. The job ends when the client disconnects or is logged out. A slow client gets fewer progress events, so nothing is buffered. */
   respond(visit: Visit, job: Job): HttpResponse {
     const response = text(200, this.#lines(visit, job), 'application/x-ndjson');
-    // Otherwise, nginx would hold the lines back.
+    // Without this header, nginx would buffer the progress events.
     return { ...response, headers: { ...response.headers, 'x-accel-buffering': 'no' } };
   }
 

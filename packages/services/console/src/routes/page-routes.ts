@@ -1,4 +1,4 @@
-/** The files of the page. They have no secrets, and show the login, so they need none. */
+/** Serves the page's static files. They need no login, because they contain no secrets and must show the login form. */
 import { Buffer } from 'node:buffer';
 import { gunzipSync } from 'node:zlib';
 import type { HttpRequest, HttpResponse, Route } from '@skarab/http';
@@ -10,7 +10,7 @@ const TYPES: Readonly<Record<string, string>> = {
   css: 'text/css; charset=utf-8',
   svg: 'image/svg+xml',
 };
-/** The browser runs only the page's own script, talks only to the console, and refuses to turn any text into HTML. */
+/** The Content Security Policy: the browser runs only the page's own script, connects only to the console, and refuses to turn any string into HTML. */
 const POLICY = [
   "default-src 'none'",
   ...['script', 'style', 'img', 'connect'].map((kind) => `${kind}-src 'self'`),
@@ -19,7 +19,7 @@ const POLICY = [
 ].join('; ');
 const ACCEPTS_GZIP = /(^|,)\s*gzip\s*(?!\s*;\s*q=0(\.0*)?\s*(,|$))(;|,|$)/i;
 
-/** tools/build/page.ts writes the module. Errors: Refusal 404. */
+/** Serves a file from dist/page.json, which tools/build/page.ts generates. Errors: ConsoleError 404. */
 async function fileAt(path: string, request: HttpRequest): Promise<HttpResponse> {
   const files: Readonly<Record<string, string>> = (await import('../../dist/page.json', { with: { type: 'json' } }))
     .default;

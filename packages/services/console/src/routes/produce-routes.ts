@@ -1,4 +1,4 @@
-/** Produces and copies records. */
+/** The routes that produce records, resend them, and redrive a DLQ. */
 import { Buffer } from 'node:buffer';
 import type { Route } from '@skarab/http';
 import { asIs, COUNT, maybe, object } from '@skarab/http/api';
@@ -89,7 +89,7 @@ export function produceRoutes({ route }: Api): Route[] {
 }
 
 export function redriveRoutes({ route, jobs }: Api): Route[] {
-  /** The topics that are being sent back, each after the name of its cluster. A second run would send the same records. */
+  /** The DLQs that are being redriven, as `CLUSTER TOPIC`. A concurrent second run would send the same records twice. */
   const redriven = new Set<string>();
   const runAlone = async (
     visit: Visit,
@@ -121,7 +121,7 @@ export function redriveRoutes({ route, jobs }: Api): Route[] {
     route('POST /topics/:topic/redrive', 'Sends dead letters back', { body: REDRIVE }, async (visit, { body }) => {
       const { to, targets } = await body();
       const redrive = new Redrive(visit.view, visit.cluster.masks, visit.param('topic'), to);
-      // The first entry in the audit log has what the user has confirmed, and the second also what was sent.
+      // `details` is a function, so that the first audit entry shows what the user has confirmed, and the second also what was sent.
       const details = () => ({ to, confirmed: targets, sent: redrive.targets });
       return respond(visit, redrive, (scanner) =>
         visit.change(details, () => runAlone(visit, redrive, scanner, targets ?? [])),

@@ -1,4 +1,4 @@
-/** The rebalancer, through the REST API of Cruise Control. Looking needs the right DESCRIBE on the cluster, and moving needs ALTER. */
+/** The rebalance routes, which call the Cruise Control REST API. Reading needs the DESCRIBE permission on the cluster, and starting or stopping a rebalance needs ALTER. */
 import { json, type Route } from '@skarab/http';
 import { asIs } from '@skarab/http/api';
 import type { RebalanceProgress, RebalanceProposal } from '../api/services.ts';
@@ -70,7 +70,7 @@ function proposalOf({
 }
 
 export function rebalanceRoutes({ route }: Api): Route[] {
-  /** The proposal that is being computed for each cluster. Without its ID, each request would begin another. */
+  /** The user task ID of the proposal being computed, by cluster. Without it, each poll would start another computation. */
   const pending = new Map<string, string>();
   return [
     route('GET /rebalance/proposal', 'Proposes moves', { returns: typed<RebalanceProposal>() }, async (visit) => {

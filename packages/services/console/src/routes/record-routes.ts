@@ -1,4 +1,4 @@
-/** Searches and shows records. */
+/** The routes that search and show records. */
 import type { ConsumerRecord, OffsetSpec } from '@skarab/client';
 import type { Route } from '@skarab/http';
 import { asIs, COUNT, integer, orDigits, type QueryOf } from '@skarab/http/api';
@@ -33,7 +33,7 @@ export const fetching = (isCommitted: boolean, fetchMaxWaitMs = 5) =>
     fetchMaxBytes: 8 << 20,
   }) as const;
 
-/** Errors: Refusal 403, 404; KafkaError. */
+/** Checks the user's permission on the topic, and returns the chosen partition, or all of them. Errors: ConsoleError 403, 404; KafkaError. */
 export async function describedFor(operation: 'READ' | 'WRITE', { view, param }: Visit, partition: number | undefined) {
   const { name, partitions, authorizedOperations } = await view.topic(param('topic'));
   if (!authorizedOperations?.includes(operation))
@@ -48,7 +48,7 @@ export async function describedFor(operation: 'READ' | 'WRITE', { view, param }:
   return chosen;
 }
 
-/** Resolves with the offsets from `start` to the end of each partition. A search must not leave one out in silence, nor what an open transaction withholds. */
+/** Resolves with each partition's offset range from `start` to its end. So that a search never omits records silently, it fails for an offline partition, and counts in `withheld` what open transactions hide. */
 export async function rangesOf(
   visit: Visit,
   start: OffsetSpec,
@@ -70,7 +70,7 @@ export async function rangesOf(
       { isolationLevel: fetching(isStable).isolationLevel },
     );
   const [starts, highs] = await Promise.all([listed(start, isCommitted), listed('latest', false)]);
-  // In this order, a record that arrives meanwhile does not seem to be withheld.
+  // Read the last stable offsets after the high watermarks, so that a record that arrives in between does not seem to be withheld.
   const ends = isCommitted ? await listed('latest', true) : highs;
   return ends.map(({ partition, offset: to }, index) => ({
     partition,
@@ -80,7 +80,7 @@ export async function rangesOf(
   }));
 }
 
-/** Walk: console-search 2 — checks the right READ, finds the offsets to read in each partition, and has a thread compile the filter. */
+/** Walk: console-search 2 — checks the READ permission, finds the offsets to read in each partition, and compiles the CEL filter in a worker thread. */
 async function planOf(visit: Visit, query: QueryOf<typeof SEARCH>, threads: FilterThreads): Promise<SearchPlan> {
   const { from, at, limit } = query;
   const direction = from === 'newest' ? 'backwards' : from === 'live' ? 'live' : 'forwards';
@@ -108,7 +108,7 @@ async function planOf(visit: Visit, query: QueryOf<typeof SEARCH>, threads: Filt
   };
 }
 
-/** Errors: Refusal 404. */
+/** Fetches the record at the partition and offset in the request's path. Errors: ConsoleError 404. */
 export async function oneRecord(visit: Visit): Promise<ConsumerRecord> {
   const { view, param, request } = visit;
   const [partition, offset] = [Number(param('partition')), Number(param('offset'))];
@@ -135,7 +135,7 @@ export function recordRoutes({ route, parts, jobs }: Api): Route[] {
   return [
     route('GET /topics/:topic/records', 'Searches records', { query: SEARCH }, async (visit, { query }) => {
       const search = new RecordSearch(await planOf(visit, query, parts.filterThreads), decoderOf(visit));
-      // A filter may quote personal data.
+      // The filters are left out of the audit log, because they may contain personal data.
       await visit.note({ from: query.from, partition: query.partition });
       const options = fetching(!query.uncommitted, query.from === 'live' ? 200 : undefined);
       return asIs(

@@ -1,4 +1,4 @@
-/** The subjects of a schema registry. Users see those of the topics that they may describe, and all with the right DESCRIBE on the cluster. */
+/** The schema registry routes. A user sees the subjects of the topics that they may describe, or all subjects with the DESCRIBE permission on the cluster. */
 import { ConcurrencyLimit } from '@skarab/base';
 import type { Route } from '@skarab/http';
 import type { RegisteredSchema } from '@skarab/serde';
@@ -22,7 +22,7 @@ async function visibility({ view }: Visit): Promise<(subject: string) => boolean
   return (subject) => subjects.has(subject);
 }
 
-/** Resolves with the subject of the request, encoded for a path. */
+/** Checks that the user may see the request's subject, and resolves with it encoded as a URL path segment. */
 async function subjectOf(visit: Visit): Promise<string> {
   const subject = visit.param('subject');
   if (!(await visibility(visit))(subject))

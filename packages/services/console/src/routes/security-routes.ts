@@ -1,4 +1,4 @@
-/** ACLs, the users of SCRAM, and quotas. */
+/** The routes for ACLs, SCRAM users and quotas. */
 import type { Acl } from '@skarab/client';
 import type { Route } from '@skarab/http';
 import { mapOf, object } from '@skarab/http/api';
@@ -9,7 +9,7 @@ import { pageOf } from '../core/paging.ts';
 import { type Api, PAGE_QUERY, typed } from './api.ts';
 
 const NAME = v.pipe(v.string(), v.nonEmpty());
-/** Every field is required, because a deletion would take a missing one for "any". */
+/** Every field is required, because a DeleteAcls filter treats a missing one as "any". */
 const ACL = object({
   principal: NAME,
   host: NAME,
@@ -80,7 +80,7 @@ export function securityRoutes({ route }: Api): Route[] {
     ),
     route('DELETE /users/:user', 'Deletes the passwords of a user', {}, ({ view, param, change }) =>
       change(undefined, async () => {
-        // Kafka takes only one change of a user in each request.
+        // Delete the credentials one by one, because Kafka accepts only one change per user in a request.
         for (const { user, credentials } of await view.admin.describeScramCredentials(param('user')))
           for (const { mechanism } of credentials)
             await view.admin.alterScramCredentials({ user, mechanism, password: null });

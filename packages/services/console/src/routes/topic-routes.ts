@@ -1,4 +1,4 @@
-/** Topics. A page asks Kafka only about the topics that it shows. */
+/** The topic routes. A list asks Kafka for details only of the topics on the current page. */
 import type { ConfigEntry, TopicDescription } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
 import type { Route } from '@skarab/http';
@@ -26,7 +26,7 @@ const CHANGE = object({ configs: maybe(mapOf(v.nullable(v.string()))), partition
 const valueIn = (configs: readonly ConfigEntry[] | undefined, wanted: string): string | undefined =>
   configs?.find(({ name }) => name === wanted)?.value ?? undefined;
 
-/** Resolves with a function that returns the partitions of one of these topics. */
+/** Reads the offsets and sizes of the topics. Resolves with a function that returns the partition rows of any one of them. */
 async function measure(view: View, topics: readonly TopicDescription[], isTiered = false) {
   const online = onlinePartitions(topics);
   const [starts, ends, locals, sizes] = await Promise.all([

@@ -13,14 +13,14 @@ const CLIENT_PREFIX = 'client.';
 const FURTHER_CLUSTER = /^clusters\.([^.]+)\.(.+)$/;
 const CLIENT_DEFAULTS = {
   'client.id': 'console',
-  // A person waits for each response, so the console gives up sooner than other clients.
+  // A person waits for each response, so the console's timeouts are shorter than the client's defaults.
   'default.api.timeout.ms': '10000',
   'max.block.ms': '10000',
-  // A record that a topic has accepted can be sent again.
+  // Raise the producer's limit, so that a large record that a topic has accepted can also be resent.
   'max.request.size': String(32 << 20),
 };
 
-/** A further cluster can be more restricted than the console as a whole, but not less. */
+/** The settings by which an additional cluster can be more restricted than the console as a whole, but never less. */
 const CLUSTER_RESTRICTIONS = {
   isReadOnly: { ...consoleSettings.isReadOnly, fallback: false },
   masks: consoleSettings.masks,
@@ -53,7 +53,7 @@ function clusterOf(properties: Properties, login: string, { clients }: ServiceEn
   const { userMechanism = 'NONE' } = settings;
   const isOnlyAsUser = userMechanism === 'OAUTHBEARER' || (login === 'KAFKA' && userMechanism !== 'NONE');
   const protocol = client.get('security.protocol');
-  // The console needs no login of its own then. That of each user brings SASL back.
+  // The console only ever connects as its users here, so it needs no SASL credentials of its own. Each user's client turns SASL on again.
   if (isOnlyAsUser && protocol !== undefined && !client.has('sasl.jaas.config'))
     client.set('security.protocol', protocol.replace(/^SASL_/i, ''));
   return { ...settings, kafka: Kafka.fromProperties(client, clients) };
@@ -76,7 +76,7 @@ function furtherCluster(
   }
 }
 
-/** How programs start this service from properties. */
+/** Tells `skarab` how to start this service from its properties. */
 export const serviceCode: ServiceCode<ConsoleOptions> = {
   catalogue,
   optionsOf: (properties, environment) => {

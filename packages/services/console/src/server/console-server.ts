@@ -26,13 +26,13 @@ import { consoleSettings } from './console-settings.ts';
 
 export interface ConsoleOptions extends ServiceOptions {
   readonly settings?: OptionsOf<typeof consoleSettings> | undefined;
-  /** What belongs to the cluster `kafka`. */
+  /** The options of the first cluster, which is the one that the `kafka` option connects to. */
   readonly cluster?: Omit<ClusterOptions, 'kafka'> | undefined;
   readonly furtherClusters?: readonly ClusterOptions[] | undefined;
 }
 
 /**
- * Serves the page of the console and its API. It connects to a cluster only when a user looks at it.
+ * Serves the console's web UI and its API. It connects to a cluster only when a user looks at it.
  *
  * @example
  * await using server = await ConsoleServer.start({ kafka: new Kafka({ bootstrapServers: 'localhost:9092' }) });
@@ -46,7 +46,7 @@ export class ConsoleServer extends Service {
   }
 }
 
-/** The parts of the API below `clusters/NAME`. */
+/** The route groups below `clusters/NAME`. */
 const CLUSTER_ROUTES = [
   healthRoutes,
   topicRoutes,
@@ -101,7 +101,7 @@ export function consoleLogic(options: ConsoleOptions, context: ServiceContext): 
         throw new Refusal(401, 'Log in first.', 'For a scraper, set metrics.allow.anonymous=true.');
     },
     open: () => parts.audit.open(),
-    // A console is needed most when its cluster is down.
+    // Always ready, because the console is needed most when its cluster is down.
     reasonNotReady: () => undefined,
     close: async () => void (await Promise.all([...all, parts.filterThreads].map((one) => one.close()))),
   };

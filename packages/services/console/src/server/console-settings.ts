@@ -13,64 +13,61 @@ import { isHttpUrl } from '@skarab/http';
 
 const URL_TEXT = 'an http or https URL';
 
-/** The console. */
+/** The settings of the console as a whole. */
 export const consoleSettings = {
-  /** Whether the console refuses every change. `clusters.NAME.read.only=true` protects one further cluster. */
+  /** Whether the console rejects every change. `clusters.NAME.read.only=true` makes a single additional cluster read-only. */
   isReadOnly: restricting(flag('read.only', true)),
-  /** How users log in: not at all, with the name and password of a Kafka user, or at a provider of OpenID Connect. */
+  /** How users log in: not at all, with a Kafka username and password, or by single sign-on (SSO) with OpenID Connect. */
   login: restricting(choice('login.method', 'NONE', ['NONE', 'KAFKA', 'OIDC'])),
-  /** Whether the console may listen beyond loopback without a login. Everybody who reaches it then has the rights of its own Kafka login. */
+  /** Whether the console may listen on a non-loopback address without a login. Everyone who can reach it then has the permissions of the console's own Kafka principal. */
   allowsAnonymous: flag('allow.anonymous', false),
-  /** Whether `/metrics` needs no login of `login.method`. It has the numbers and durations of requests, and no names. */
+  /** Whether `/metrics` can be read without logging in. It contains request counts and durations, and no topic or user names. */
   hasPublicMetrics: flag('metrics.allow.anonymous', false),
-  /** The address at which browsers reach the console, if a proxy is in front of it. OIDC needs it. With https, cookies are only sent over TLS. */
+  /** The URL at which browsers reach the console, if it is behind a proxy. OIDC requires it. With https, cookies are only sent over TLS. */
   publicUrl: checkedText('public.url', URL_TEXT, isHttpUrl),
-  /** How long a login lasts. */
+  /** How long a session lasts after the login. */
   sessionMs: restricting(integer('session.lifetime.ms', 28_800_000, 1000)),
-  /** The issuer of OpenID Connect. Register `PUBLIC-URL/login/callback` there as the address of the redirect. */
+  /** The issuer URL of the OpenID Connect provider. Register `PUBLIC-URL/login/callback` there as the redirect URI. */
   oidcIssuer: checkedText('oidc.issuer.url', URL_TEXT, isHttpUrl),
-  /** The console's ID at the issuer. */
+  /** The console's client ID at the OIDC provider. */
   oidcClientId: text('oidc.client.id', undefined),
-  /** The console's secret at the issuer, unless it is a public client. */
+  /** The console's client secret at the OIDC provider, unless it is a public client. */
   oidcClientSecret: secret(text('oidc.client.secret', undefined)),
-  /** The scopes that the console asks for. Some issuers renew a token only with `offline_access`. */
+  /** The scopes that the console requests. Some providers issue refresh tokens only with `offline_access`. */
   oidcScope: text('oidc.scope', 'openid'),
-  /** The claim of the ID token, or else of the user info, that has the user's name. Choose one that users cannot change. With `email_verified: false`, `email` is refused. */
+  /** The claim, in the ID token or the userinfo response, that holds the user's name. Choose one that users cannot change. `email` is rejected if `email_verified` is false. */
   oidcUserClaim: text('oidc.user.claim', 'sub'),
-  /** If it is set, only these users may log in by OIDC. */
+  /** If set, only these users may log in with OIDC. */
   oidcUsers: restricting(list('oidc.allowed.users', [])),
-  /** If it is set, a user of OIDC needs one of these groups or roles. */
+  /** If set, an OIDC user must have one of these groups or roles. */
   oidcGroups: restricting(list('oidc.allowed.groups', [])),
-  /** The claim with the groups or roles. A path such as `realm_access.roles` names a nested one. */
+  /** The claim that holds the groups or roles. A path such as `realm_access.roles` names a nested claim. */
   oidcGroupsClaim: text('oidc.groups.claim', 'groups'),
-  /** If it is set, a user of OIDC needs an address in one of these domains, with `email_verified: true`. */
+  /** If set, an OIDC user must have an email address in one of these domains, with `email_verified: true`. */
   oidcDomains: restricting(list('oidc.allowed.email.domains', [])),
-  /** The fields and headers to hide in all clusters, each as `TOPIC:NAME`, in which `*` stands for any text. `clusters.NAME.mask.fields` adds more for one further cluster. */
+  /** The fields and headers to mask in all clusters, each as `TOPIC:NAME`, where `*` matches any characters. `clusters.NAME.mask.fields` adds rules for one additional cluster. */
   masks: restricting(list('mask.fields', [])),
-  /** The file to which each change, login and reading of records is appended as a line of JSON. Without it, they are in the console's log. */
+  /** The file to which every change, login and read of records is appended as a line of JSON. Without it, these entries go to the console's log. */
   auditFile: restricting(text('audit.log.file', undefined)),
-  /** The first page reports a group whose oldest unread record is older than this. */
+  /** The overview warns about a group whose oldest unread record is older than this. */
   lagWarningMs: integer('lag.warning.ms', 60_000),
-  /** How many searches and live views may run at once. The last tenth is kept for users who have none. */
+  /** The maximum number of concurrent searches and live views. The last tenth is reserved for users who have none running. */
   maxSearches: integer('max.searches', 16, 1),
 };
 
-/** A cluster. Properties with the prefix `client.` are passed to its Kafka clients. For a further cluster, put `clusters.NAME.` before each of these. */
+/** The settings of one cluster. Properties with the prefix `client.` are passed to its Kafka clients. For an additional cluster, prefix each setting with `clusters.NAME.`. */
 export const clusterSettings = {
   /** The addresses of the Kafka cluster. */
   bootstrapServers: text('bootstrap.servers', 'localhost:9092'),
-  /** The name of the first cluster in the page and its addresses. */
+  /** The name of the first cluster, in the UI and in its URLs. */
   name: text('cluster.name', 'kafka'),
-  /**
-   * How the console logs in to this cluster as the user. A password of `login.method=KAFKA` is passed on with PLAIN or SCRAM. A user of OIDC is passed on
-   * with OAUTHBEARER, or with SCRAM and a delegation token. With NONE, all users have the rights of the console's own login.
-   */
+  /** The SASL mechanism with which the console authenticates to this cluster as the logged-in user. With `login.method=KAFKA`, the password is passed on with PLAIN or SCRAM. An OIDC user is passed on with OAUTHBEARER, or with SCRAM and a delegation token. With NONE, all users have the permissions of the console's own principal. */
   userMechanism: restricting(
     optionalChoice('user.mechanism', ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER', 'NONE']),
   ),
-  /** The URL of a schema registry. Like the next two, it may contain a name and a password for HTTP Basic. */
+  /** The URL of a schema registry. Like `connect.url` and `rebalancer.url`, it may contain a username and password for HTTP Basic authentication. */
   registryUrl: secret(checkedText('schema.registry.url', URL_TEXT, isHttpUrl)),
-  /** The URL of a worker of Kafka Connect. */
+  /** The URL of a Kafka Connect worker. */
   connectUrl: secret(checkedText('connect.url', URL_TEXT, isHttpUrl)),
   /** The URL of a rebalancer. */
   rebalancerUrl: secret(checkedText('rebalancer.url', URL_TEXT, isHttpUrl)),
