@@ -8,7 +8,7 @@ const COPIED_HEADERS = ['accept', 'authorization', 'content-type'];
 
 const cleartext = new HttpClient(LIMITS);
 
-/** The code is IDENTITY if the caller's identity cannot be forwarded, and otherwise UNREACHABLE, with the error of the connection as the cause. */
+/** A request could not be forwarded. The code is IDENTITY if the caller's identity cannot be passed on, and otherwise UNREACHABLE, with the connection error as the cause. */
 export class ForwardingError extends KafkaError {
   override readonly name = 'ForwardingError';
 
@@ -24,7 +24,7 @@ export async function sendToNode(
   request: OutgoingRequest,
   { certificates }: HttpSecurity,
 ): Promise<ReceivedResponse> {
-  // Over TLS, each request has a connection of its own, so that it uses the latest certificates.
+  // Over TLS, each request opens a new connection, so that it uses the latest certificates.
   const secure = certificates && new HttpClient({ ...LIMITS, tls: certificates.clientOptions });
   try {
     return await (secure ?? cleartext).request(url, request);
@@ -36,7 +36,7 @@ export async function sendToNode(
   }
 }
 
-/** Forwards a request with its caller's identity. `changes` has the body, further headers, and possibly another path. Errors: ForwardingError. */
+/** Forwards a request with its caller's identity. `changes` provides the body, additional headers, and optionally a different path. Errors: ForwardingError. */
 export async function forwardRequest(
   url: string,
   request: HttpRequest,

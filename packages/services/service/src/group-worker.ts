@@ -1,7 +1,7 @@
 /**
- * Keeps a node of a service in a Kafka group: sends the requests of a `ClassicMembership`, and calls the service's `WorkerRole`.
+ * Keeps a node of a service in a Kafka group, using the classic group protocol. It sends the requests of a `ClassicMembership`, and calls the service's `WorkerRole`.
  *
- * The worker never gives up. After any failure it logs a warning, and joins again after a back-off.
+ * The worker never gives up. After any failure, it logs a warning and rejoins after a backoff.
  */
 import { type Clock, ExponentialBackoff, KafkaError, type Logger, type Timer } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
@@ -15,17 +15,17 @@ import {
 import { ClassicMembership, type MembershipSettings } from '@skarab/connections/classic-membership';
 import type { JoinGroupRequest, JoinGroupResponse, SyncGroupRequest } from '@skarab/protocol';
 
-/** What the nodes of one service do in their group. Only one of the asynchronous methods runs at a time, and heartbeats go on meanwhile. */
+/** The service-specific callbacks of a group member. Only one of the asynchronous methods runs at a time, and heartbeats continue meanwhile. */
 export interface WorkerRole {
-  /** Returns this node's metadata for each protocol that it supports, by preference. */
+  /** Returns this node's metadata for each protocol that it supports, most preferred first. */
   protocols(): JoinGroupRequest['protocols'];
   /** Computes the assignments of all members. Called on the node that leads the group. */
   assign(members: JoinGroupResponse['members']): Promise<SyncGroupRequest['assignments']>;
-  /** Takes up an assignment. `sentMs` is the monotonic time at which the worker requested it. */
+  /** Applies a new assignment. `sentMs` is the monotonic time at which the SyncGroup request for it was sent. */
   onAssigned(assignment: Uint8Array, sentMs: number): Promise<void>;
   /** Called after a successful heartbeat that was sent at `sentMs`, unless another method is running. */
   onHeartbeat(sentMs: number): Promise<void>;
-  /** Gives the assignment up. The worker joins again only afterwards. */
+  /** Releases the current assignment. The worker rejoins the group only after this has resolved. */
   onRevoked(): Promise<void>;
 }
 
@@ -35,7 +35,7 @@ export interface GroupWorkerOptions extends Omit<MembershipSettings, 'groupInsta
 }
 
 const LEAVE_TIMEOUT_MS = 2000;
-/** What to do about the errors that no retry ends, by their codes. */
+/** Hints to append to the errors that retrying cannot fix, by error code. */
 const ADVICE: Readonly<Record<string, string>> = {
   INCONSISTENT_GROUP_PROTOCOL: ' (consumers or another kind of service use this group: choose another ID)',
   INVALID_SESSION_TIMEOUT:
@@ -43,25 +43,25 @@ const ADVICE: Readonly<Record<string, string>> = {
 };
 
 export class GroupWorker {
-  /** The worker's connections, for further requests of the role. */
+  /** The worker's connections to the cluster, which the role may use for its own requests. */
   readonly cluster: ClusterClient;
   readonly coordinator: CoordinatorChannel;
-  /** The clock of `kafka`, to which the times of the role refer. */
+  /** The clock that the `sentMs` arguments of the role's methods refer to. */
   readonly clock: Clock;
   readonly #options: GroupWorkerOptions;
   readonly #role: WorkerRole;
   readonly #membership: ClassicMembership;
   readonly #attempts: Attempts;
   readonly #disconnect: () => Promise<void>;
-  /** The running method of the role. */
+  /** The promise of the role's method that is currently running, if any. */
   #task: Promise<void> | undefined;
   #hasAssignment = false;
-  /** Set if the worker must leave the group before it joins again. */
+  /** Set if the worker must leave the group before it rejoins. It is sent as the reason in LeaveGroup. */
   #reasonToLeave: string | undefined;
   #timer: Timer | undefined;
   #isClosed = false;
 
-  /** Begins to join in the next turn of the event loop. */
+  /** Starts joining the group in the next turn of the event loop. */
   constructor(options: GroupWorkerOptions, role: WorkerRole) {
     const { cluster, clock, random, close } = options.kafka.open({}, false);
     this.cluster = cluster;
@@ -102,7 +102,7 @@ export class GroupWorker {
     clock.soon(() => this.#step());
   }
 
-  /** The fields by which the coordinator recognizes this member in a commit of offsets. */
+  /** The member ID and generation, which an OffsetCommit request of this member must include. */
   get identity(): Readonly<Pick<ClassicMembership, 'memberId' | 'generationId'>> {
     return this.#membership;
   }
@@ -112,7 +112,7 @@ export class GroupWorker {
     return this.#membership;
   }
 
-  /** Joins again as the same member. Does nothing while the worker is already joining. */
+  /** Rejoins the group with the same member ID. Does nothing while the worker is already joining. */
   rejoin(): void {
     this.#membership.rejoin();
     this.#step();
@@ -132,14 +132,14 @@ export class GroupWorker {
     this.#step();
   }
 
-  /** Gives the assignment up and leaves the group, so that the other nodes take over at once. */
+  /** Releases the assignment and leaves the group, so that the other nodes take over at once. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#timer?.cancel();
     this.#attempts.cancel();
     await this.#role.onRevoked();
     await this.#leave('the node is shutting down');
-    // Closing the connections ends the requests of a running method.
+    // Disconnect first, because that aborts the requests of a role method that is still running.
     await this.#disconnect();
     await this.#task;
   }
@@ -184,7 +184,7 @@ export class GroupWorker {
       });
   }
 
-  /** The membership's own back-off restarts with every assignment, so it would not slow down a role that fails after each one. */
+  /** Backs off after a role method has failed. The membership's own backoff is reset by every assignment, so it would not slow down a role that fails after each one. */
   async #recover(error: KafkaError): Promise<void> {
     if (this.#isClosed) return;
     this.coordinator.forget();
@@ -193,7 +193,7 @@ export class GroupWorker {
     await this.#attempts.next();
   }
 
-  /** Ignores failures, because the group also drops this member when its session times out. */
+  /** Sends LeaveGroup. Failures are ignored, because the coordinator also removes this member when its session times out. */
   async #leave(reason: string): Promise<void> {
     const call = this.#membership.leave(reason);
     if (call !== undefined) await this.coordinator.send(call.api, call.request, LEAVE_TIMEOUT_MS).catch(() => {});

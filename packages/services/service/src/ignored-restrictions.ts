@@ -1,7 +1,7 @@
-/** Makes sure that a property meant to restrict access takes effect, or else the service does not start. Other ignored properties only cause a warning. */
+/** Refuses to start a service if a property that is meant to restrict access would be ignored. Other ignored properties only cause a warning. */
 import { misspelledName } from '@skarab/config';
 
-/** Those of Kafka's security properties that restrict access. Tables of settings mark their own. */
+/** The Kafka security properties that restrict access. A service marks its own such settings with `restricting`. */
 const RESTRICTING = [
   'sasl.oauthbearer.expected.audience',
   'sasl.oauthbearer.expected.issuer',
@@ -13,7 +13,7 @@ const RESTRICTING = [
 
 const CLASSES = 'Java classes cannot be loaded';
 const MISSING = 'this service lacks that feature';
-/** The restricting properties of Confluent's services, their plugins and Cruise Control that are not supported: the name, the values that restrict nothing, and the reason. */
+/** Unsupported access restrictions of Confluent's services, their plugins and Cruise Control. Each entry has the name pattern, the values that restrict nothing, and the reason to show. */
 const UNSUPPORTED: readonly (readonly [name: RegExp, harmless: RegExp, reason: string])[] = [
   [/resource\.extension\.class(es)?$|servlet\.initiali[sz][eo]r\.class(es)?$/, /^$/, CLASSES],
   [/^ssl\.engine\.factory\.class$|^sasl\.server\.callback\.handler\.class$/, /^$/, CLASSES],
@@ -30,7 +30,7 @@ const UNSUPPORTED: readonly (readonly [name: RegExp, harmless: RegExp, reason: s
   [/^listener\.name\.[^.]+\.(ssl|authentication)\./, /^$/, 'there is one listener, whose properties need no prefix'],
 ];
 
-/** The usual names among those. A misspelling of one counts like the name itself. */
+/** The most common names that `UNSUPPORTED` matches. A misspelling of one is treated like the name itself. */
 const UNSUPPORTED_NAMES = [
   'api.endpoints.allowlist',
   'api.endpoints.blocklist',
@@ -46,7 +46,7 @@ const UNSUPPORTED_NAMES = [
   'webserver.ssl.enable',
 ];
 
-/** Words that show a restriction in a name that somebody has guessed, each with the values that restrict nothing. */
+/** Patterns for unknown property names that look like a restriction, such as `topics.denylist`, each with the values that restrict nothing. */
 const GUESSED: readonly (readonly [name: RegExp, harmless: RegExp])[] = [
   [/(^|\.)(allow(ed)?|(allow|white)list|permit(ted)?)(\.|$)/, /^(true|\*|\.\*)?$/],
   [/(^|\.)(den(y|ied)|(black|block|deny)list|blocked|forbid(den)?|restrict\w*|confine\w*)(\.|$)/, /^(false)?$/],
@@ -58,14 +58,14 @@ const GUESSED: readonly (readonly [name: RegExp, harmless: RegExp])[] = [
   [/(^|\.)(topics?\.excluded|excluded\.topics?)($|\.from\.(partitions?\.mov|move|rebalanc))/, /^$/],
   [/(^|\.)required?\.(oidc|login|auth\w*|ssl|tls)(\.|$)/, /^(false)?$/],
 ];
-/** What remains of the variables that Kubernetes sets for each Service, such as CONSOLE_AUDIT_SERVICE_HOST. */
+/** Matches the environment variables that Kubernetes sets for each Service, such as CONSOLE_AUDIT_SERVICE_HOST, after their conversion to property names. */
 const SERVICE_LINK = /\.(service\.(host|port.*)|port(\.\d+\..*)?)$/;
 
-/** Names of Cruise Control, Strimzi and other programs that have one of those words, but restrict no access. */
+/** Properties of Cruise Control, Strimzi and other programs that match `GUESSED` but restrict no access. */
 const HARMLESS =
   /\.extrapolations\.|\.capacity\.estimation(\.|$)|metrics\.reporter\.allowlist$|\.user\.info$|(^|\.)((db|database|aws|iam)\.role|role\.(arn|session))(\.|$)/;
 
-/** Returns why a property without effect prevents the start, or undefined if it does not. `own` names the service's restricting settings. */
+/** Returns why an ignored property must prevent the start, or undefined if a warning is enough. `own` names the service's own restricting settings. */
 export function reasonRefused(name: string, value: string, own: readonly string[]): string | undefined {
   const spelled = misspelledName(name, UNSUPPORTED_NAMES) ?? name.toLowerCase();
   const unsupported = UNSUPPORTED.find(([pattern]) => pattern.test(spelled));

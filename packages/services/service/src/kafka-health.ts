@@ -3,7 +3,7 @@ import type { Clock, Logger } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 
 interface KafkaHealthOptions {
-  /** Returns the admin client of the service. */
+  /** Returns the service's own admin client. */
   readonly admin: () => Pick<Admin, 'describeCluster'>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -22,7 +22,7 @@ export class KafkaHealth {
     this.#options = options;
   }
 
-  /** Resolves with undefined if Kafka responds. Never rejects. */
+  /** Resolves with the reason why Kafka cannot be reached, or with undefined if it responds. It never rejects. */
   reasonNotReady(): Promise<string | undefined> {
     const nowMs = this.#options.clock.monotonicMs();
     if (nowMs >= this.#expiresMs) {

@@ -1,7 +1,7 @@
 import { StateError } from '@skarab/base';
 
 interface Resource {
-  /** False once the resource has failed for good. */
+  /** False once the resource has failed permanently. */
   readonly isUsable: boolean;
   close(): Promise<void>;
 }
@@ -16,7 +16,7 @@ export class OnDemand<Opened extends Resource> {
     this.#open = open;
   }
 
-  /** Errors: those of opening. The next call then tries again. */
+  /** Resolves with the resource, and opens it if necessary. Errors: those of opening it; the next call then tries again. */
   async get(): Promise<Opened> {
     this.#opening ??= this.#open();
     const opening = this.#opening;

@@ -4,11 +4,11 @@ import type { Admin } from '@skarab/client';
 
 export interface OwnTopic {
   readonly name: string;
-  /** How many partitions a new topic gets. */
+  /** The partition count with which a missing topic is created. */
   readonly partitions: number;
-  /** How many replicas a new topic gets. Default: three, or as many as there are brokers. */
+  /** The replication factor with which a missing topic is created. Default: three, or the number of brokers if there are fewer. */
   readonly replicationFactor?: number | undefined;
-  /** Whether the service also starts if it may not read the topic's configuration, and so cannot check it. Default: false. */
+  /** Whether the service starts even if it lacks the permission to read the topic's configuration, and so cannot check it. Default: false. */
   readonly mayBeUnchecked?: boolean;
   /** The configuration of a new topic. If `cleanup.policy` is `compact`, an existing topic must have that policy too. */
   readonly configs: Readonly<Record<string, string>>;
@@ -20,7 +20,7 @@ export interface OwnTopic {
 
 /** A topic that is ready for a `TopicLog`. */
 export interface PreparedTopic extends Pick<OwnTopic, 'name' | 'from'> {
-  /** Where the reading begins, for every partition that the topic has. */
+  /** The offset at which reading starts, for each of the topic's partitions. */
   readonly starts: readonly { readonly partition: number; readonly offset: number }[];
 }
 

@@ -1,4 +1,4 @@
-/** Knows all properties of one service: which environment variables set them, which have no effect, and which of those must prevent the start. */
+/** The catalogue of one service's properties: which environment variables set them, which have no effect, and which of those must prevent the start. */
 import { readSettings, type Setting, type SettingTable } from '@skarab/config/settings';
 import {
   type HttpEnvironment,
@@ -16,15 +16,15 @@ type Properties = ReadonlyMap<string, string>;
 export interface DeclaredProperties {
   /** The prefix of the service's environment variables. With `KAFKA_REST_`, the variable `KAFKA_REST_HOST_NAME` sets `host.name`. */
   readonly variablePrefix: string;
-  /** The service's own settings. Those of all services are added. */
+  /** The service's own setting tables. The settings that all services share are added automatically. */
   readonly tables: readonly SettingTable[];
-  /** Returns whether the service passes a property on, such as to its Kafka clients. */
+  /** Returns whether the service passes a property on, for example to its Kafka clients. */
   readonly isPassedOn: (name: string) => boolean;
 }
 
 export class PropertyCatalogue {
   readonly variablePrefix: string;
-  /** All that the tables declare. */
+  /** All settings of the service, including those that every service has. */
   readonly settings: readonly Setting<unknown>[];
   readonly #isPassedOn: (name: string) => boolean;
   readonly #names: ReadonlySet<string>;
@@ -40,7 +40,7 @@ export class PropertyCatalogue {
     this.#restricting = settings.filter(({ isRestricting }) => isRestricting).map(({ kafkaName }) => kafkaName);
   }
 
-  /** Returns whether a table declares the property. */
+  /** Returns whether the property is one of the declared `settings`. */
   has(name: string): boolean {
     return this.#names.has(name);
   }
@@ -51,7 +51,7 @@ export class PropertyCatalogue {
     for (const [variable, value] of Object.entries(env)) {
       if (value === undefined || !variable.startsWith(this.variablePrefix)) continue;
       const name = variable.slice(this.variablePrefix.length).toLowerCase().replaceAll('_', '.');
-      // Other programs have variables with the same prefix, such as SCHEMA_REGISTRY_URL.
+      // Skip unknown variables unless they look like a restriction, because other programs use the same prefix, as in SCHEMA_REGISTRY_URL.
       if (this.#hasEffect(name) || reasonRefused(name, value, this.#restricting) !== undefined)
         properties.set(name, value);
     }
@@ -64,7 +64,7 @@ export class PropertyCatalogue {
   }
 
   /**
-   * Returns the options that all services take from their properties, and reads the files that these name.
+   * Returns the options that all services take from their properties, and reads the files that those name.
    * Errors: ConfigError for an invalid value, and for a property that is meant to restrict access but has no effect.
    */
   commonOptions(
@@ -76,7 +76,7 @@ export class PropertyCatalogue {
     return { host, port, http, ...readSettings(serviceSettings, properties) };
   }
 
-  /** Errors: ConfigError if a property without effect is meant to restrict access. */
+  /** Errors: ConfigError if this ignored property is meant to restrict access. */
   checkIgnored(name: string, value: string): void {
     const reason = reasonRefused(name, value, this.#restricting);
     if (reason !== undefined) throw withoutEffect(name, reason);

@@ -1,7 +1,7 @@
 import { text } from '@skarab/config/settings';
 
-/** The address of a node. */
+/** The settings that every service has, besides those of its HTTP server. */
 export const serviceSettings = {
-  /** The host name by which other machines reach this node, if it differs from the address that the node listens on. */
+  /** The host name by which other hosts reach this node, if it differs from the address that the node listens on. */
   advertisedHost: text('host.name', undefined),
 };

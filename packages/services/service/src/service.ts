@@ -1,4 +1,4 @@
-/** The life of a service: it listens, opens its logic, reports its readiness and its metrics, and stops in order. */
+/** The lifecycle of a service: it starts listening, opens its `ServiceLogic`, reports readiness and metrics, and shuts down cleanly. */
 import { hostname } from 'node:os';
 import {
   type Clock,
@@ -26,15 +26,15 @@ import type { serviceSettings } from './service-settings.ts';
 
 /** The options that every service has. */
 export interface ServiceOptions extends OptionsOf<typeof serviceSettings> {
-  /** The Kafka cluster, with the service's own login. */
+  /** The Kafka cluster, with the service's own credentials. */
   readonly kafka: Kafka;
   /** The address to listen on. Default: 127.0.0.1. */
   readonly host?: string | undefined;
   /** The port to listen on, or 0 for any free port. Default: the service's usual port. */
   readonly port?: number | undefined;
-  /** TLS, authentication, and the limits of callers, as the service's property file configures them. Default: everybody may use the service, in cleartext. */
+  /** TLS, authentication and per-caller limits, as the service's property file configures them. Default: no authentication and no TLS. */
   readonly http?: HttpSecurity | undefined;
-  /** Traces requests. Default: no traces. */
+  /** Records a trace span for each request. Default: no tracing. */
   readonly tracing?: RequestTracing | undefined;
   /** Whether the open server keeps the process from ending. Default: true. */
   readonly keepsProcessAlive?: boolean | undefined;
@@ -46,34 +46,34 @@ export interface ServiceOptions extends OptionsOf<typeof serviceSettings> {
   readonly random?: Random | undefined;
 }
 
-/** What a service's own logic receives. */
+/** The dependencies that `Service` passes to a `ServiceLogic`. */
 export interface ServiceContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
   /** The metrics that `/metrics` serves. */
   readonly metrics: MetricsRegistry;
-  /** The routes that are served in addition to the logic's own, for a description of the API. */
+  /** The health and metrics routes that are served in addition to the logic's own, so that it can list them in its OpenAPI document. */
   readonly healthRoutes: readonly Route[];
-  /** Returns how other machines reach this node. The port is known once the service listens. */
+  /** Returns the advertised address, at which other hosts reach this node. The port is known once the service listens. */
   address(): { readonly scheme: 'http' | 'https'; readonly host: string; readonly port: number };
-  /** Returns the URL for clients on this machine. */
+  /** Returns the URL for clients on the same host. */
   url(): string;
   /** Reports that the service cannot continue. It is then no longer ready, and `Service.failed` rejects. */
   fail(error: Error): void;
 }
 
-/** The part of a service that is its own. */
+/** The part that each service implements: its routes and its lifecycle hooks. */
 export interface ServiceLogic {
   readonly api: Pick<
     HttpServerOptions,
     'routes' | 'sockets' | 'nodeRoutes' | 'limits' | 'renderError' | 'ownHosts' | 'publicUrl' | 'hasOwnLogin'
   >;
-  /** Called before `/metrics` is served, for a service that has a login of its own. It rejects to refuse the request. */
+  /** Called before `/metrics` is served, for a service that authenticates users itself. It rejects to deny the request. */
   authorizeMetrics?(request: HttpRequest): Promise<void>;
-  /** Called once the service listens, before the first request. The start ends when the promise settles. */
+  /** Called once the service listens, before the first request. Startup is complete when the promise resolves. */
   open?(): Promise<void>;
-  /** Returns why `/readyz` responds with 503, or undefined if the service is ready. Anybody can read the reason. */
+  /** Returns why `/readyz` responds with 503, or undefined if the service is ready. The reason is public, so it must reveal nothing sensitive. */
   reasonNotReady(): string | undefined | Promise<string | undefined>;
   /** Called after the last request has ended, and also if the start has failed. */
   close(): Promise<void>;
@@ -81,7 +81,7 @@ export interface ServiceLogic {
 
 /** What `Service` must know about one kind of service. */
 export interface ServiceKind {
-  /** The name in sentences, in lower case, such as `schema registry`. */
+  /** The service's name in messages, in lower case, such as `schema registry`. */
   readonly title: string;
   readonly defaultPort: number;
 }
@@ -116,7 +116,7 @@ export class Service implements AsyncDisposable {
   #failure: Error | undefined;
   #closing: Promise<void> | undefined;
 
-  /** `ownOptions` names the options that the service has besides `ServiceOptions`. Errors: ConfigError. */
+  /** `ownOptions` names the options that this service accepts in addition to `ServiceOptions`. Errors: ConfigError. */
   protected constructor(
     kind: ServiceKind,
     options: ServiceOptions,
@@ -129,7 +129,7 @@ export class Service implements AsyncDisposable {
     const { host = '127.0.0.1', port = kind.defaultPort, keepsProcessAlive, tracing } = options;
     const { clock = systemClock, random = systemRandom, logger = silentLogger } = options;
     const { promise, reject } = Promise.withResolvers<never>();
-    // A caller need not watch for a failure.
+    // Avoid an unhandled rejection, because callers need not await `failed`.
     promise.catch(() => {});
     this.failed = promise;
     this.#options = options;
@@ -172,13 +172,13 @@ export class Service implements AsyncDisposable {
     });
   }
 
-  /** The URL for clients on this machine, such as `http://127.0.0.1:8081`. */
+  /** The URL for clients on the same host, such as `http://127.0.0.1:8081`. */
   get url(): string {
     const host = WILDCARD.test(this.#host) ? 'localhost' : this.#host;
     return `${this.#scheme}://${host.includes(':') ? `[${host}]` : host}:${this.#port}`;
   }
 
-  /** Reads the files of the TLS certificates again. Without this call, changed files apply within seconds. */
+  /** Reloads the TLS certificate files now. Without this call, changed files are picked up within seconds. */
   reloadCertificates(): void {
     this.#options.http?.certificates?.reload();
   }
@@ -215,7 +215,7 @@ export class Service implements AsyncDisposable {
   }
 }
 
-/** A misspelled option must not be ignored, because it may be meant to restrict access. Errors: ConfigError. */
+/** Rejects unknown options, because a misspelled one may be meant to restrict access. Errors: ConfigError. */
 function checkNames(names: readonly string[], options: object): void {
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || names.includes(name)) continue;

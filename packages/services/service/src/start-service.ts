@@ -7,13 +7,13 @@ import type { Service, ServiceKind, ServiceOptions } from './service.ts';
 
 type Properties = ReadonlyMap<string, string>;
 
-/** What programs know about a service before they load its code. The file of a definition must import only types, so that it costs nothing. */
+/** What programs know about a service before they load its code. A definition's file must import only types, so that loading it is cheap. */
 export interface ServiceDefinition extends ServiceKind {
-  /** The command of `skarab` and the option of `skarab dev`, such as `schema-registry`. */
+  /** The `skarab` subcommand, and the option of `skarab dev`, such as `schema-registry`. */
   readonly name: string;
   /** The service's name in traces, unless the environment sets another one. */
   readonly traceName: string;
-  /** The line in the list of commands, and the paragraphs and examples of the command's help. */
+  /** The command's help: a one-line summary for the list of commands, paragraphs, and examples. */
   readonly help: {
     readonly summary: string;
     readonly description: readonly string[];
@@ -23,30 +23,30 @@ export interface ServiceDefinition extends ServiceKind {
   readonly options: Readonly<
     Record<string, { readonly value: string; readonly help: string; readonly property: string }>
   >;
-  /** How the usage shows the arguments that may follow the property file. Without it, that file needs the option `--config`. */
+  /** The usage text for the arguments that may follow the property file. If it is not set, the command takes no arguments, and the file is given with `--config`. */
   readonly operands?: string;
   /** The property with the addresses of the Kafka cluster. */
   readonly bootstrapProperty: string;
-  /** Whether the service receives the properties `config.providers*`, which otherwise only serve to read its file. Default: false. */
+  /** Whether the `config.providers*` properties are passed to the service. Otherwise they are only used to resolve variables in its file. Default: false. */
   readonly usesProviders?: boolean;
   /** The environment variable in which `skarab dev` passes the service's URL to a command. */
   readonly urlVariable: string;
   /** The property in which `skarab dev` passes the service's URL to the services that start after it. */
   readonly urlProperty?: string;
-  /** Whether `skarab dev` has the service without being asked, unless it runs a command. It then loads the service with its first visitor. Default: false. */
+  /** Whether `skarab dev` includes the service by default, unless it runs a command. The service's code is then loaded on its first request. Default: false. */
   readonly isAlwaysInDev?: boolean;
   /** The properties that differ from their defaults in `skarab dev`. */
   readonly devProperties?: Readonly<Record<string, string>>;
 }
 
-/** A definition with the way to its code, such as `{ ...gatewayService, load: () => import('@skarab/gateway') }`. */
+/** A definition with a function that imports its code, such as `{ ...gatewayService, load: () => import('@skarab/gateway') }`. */
 export interface LoadableService extends ServiceDefinition {
   load(): Promise<{ readonly serviceCode: ServiceCode }>;
 }
 
-/** What converting properties into options needs from the process. */
+/** What a service needs from its process to convert properties into options. */
 export interface ServiceEnvironment extends HttpEnvironment {
-  /** The surroundings of the service's Kafka clients, for `Kafka.fromProperties`. */
+  /** The dependencies of the service's Kafka clients, to pass to `Kafka.fromProperties`. */
   readonly clients: Pick<KafkaOptions, 'dialer' | 'clock' | 'random' | 'tracing'>;
   /** The arguments of the command after its property file. Default: none. */
   readonly operands?: readonly string[];
@@ -60,15 +60,15 @@ export interface ServiceCode<Options extends ServiceOptions = ServiceOptions> {
   start(options: Options): Promise<Service>;
 }
 
-/** How a program runs a service. The options that it gives override all properties. */
+/** The inputs with which a program starts a service. Options that are set here override all properties. */
 export interface ServiceLaunch extends Omit<ServiceOptions, 'kafka' | 'http' | 'clock' | 'logger'> {
   readonly clock: HttpEnvironment['clock'];
   readonly logger: Logger;
-  /** The properties of a file. Default: none. */
+  /** The properties from the service's property file. Default: none. */
   readonly file?: Properties;
   /** The environment variables, which override the file. Default: none. */
   readonly env?: HttpEnvironment['env'];
-  /** The properties that override the variables. Default: none. */
+  /** Properties that override both the file and the environment variables. Default: none. */
   readonly overrides?: Properties;
   /** The addresses of the Kafka cluster, which override the service's property for them. */
   readonly bootstrapServers?: string | undefined;

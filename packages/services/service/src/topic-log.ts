@@ -1,4 +1,4 @@
-/** Reads a service's own topic for as long as the service runs, and passes each record to the service, including the records of other nodes. */
+/** Consumes a service's internal topic for as long as the service runs, and passes each record to it, including the records that other nodes have written. */
 import { type Clock, type Logger, StateError, withDeadline } from '@skarab/base';
 import { ClientError, type Consumer, type ConsumerRecord, type Kafka, type Producer, text } from '@skarab/client';
 import type { PreparedTopic } from './own-topic.ts';
@@ -9,13 +9,13 @@ export interface TopicLogOptions {
   readonly logger: Logger;
   /** Receives the records of each partition in order. If it throws, the record is logged and skipped, so that one bad record cannot stop the service. */
   readonly apply: (record: ConsumerRecord<string, string>) => void;
-  /** Whether the log fails with a `LostRecordsError` when the topic has lost records. By default, it goes on with the records that remain. */
+  /** Whether the log fails with a `LostRecordsError` when the topic has lost records. By default, it continues with the remaining records. */
   readonly failsOnLoss?: boolean;
-  /** Whether records of open and aborted transactions are skipped. Default: as the options of `kafka` say. */
+  /** Set this to skip the records of open and aborted transactions. Default: the isolation level configured in `kafka`. */
   readonly isolationLevel?: 'read_committed';
 }
 
-/** The topic has lost records, after an unclean election or because it was recreated. The service's state contains the lost records and may lack new records. */
+/** The topic has lost records, after an unclean leader election or because it was recreated. The service's in-memory state still includes the lost records, and may lack new ones. */
 export class LostRecordsError extends StateError {
   constructor(topic: string) {
     super(`${topic} has lost records that this node has read`);
@@ -24,7 +24,7 @@ export class LostRecordsError extends StateError {
 
 /** The longest time without progress while the log waits for a record. There is no limit on the total time, because a starting node may read a large topic. */
 const STALL_MS = 10_000;
-/** How often a wait checks the position, which also advances without records, such as over the marker of a transaction. */
+/** How often a wait polls the consumer's position, which can also advance without records, as it does over a transaction marker. */
 const CHECK_MS = 3;
 const APPEND_TIMEOUT_MS = 5000;
 const CLOSE_TIMEOUT_MS = 1000;
@@ -35,13 +35,13 @@ export class TopicLog {
   readonly failed: Promise<never>;
   readonly #options: TopicLogOptions;
   readonly #consumer: Consumer<string, string>;
-  /** The callbacks of the waits, which the next records wake. */
+  /** The callbacks that wake the pending `reaches` calls when records arrive. */
   readonly #waiters = new Set<() => void>();
   #producer: Producer<string, string> | undefined;
   #error: Error | undefined;
   #isClosed = false;
 
-  /** Begins to read at once. */
+  /** Starts consuming at once. */
   constructor({ name, from, starts }: PreparedTopic, options: TopicLogOptions) {
     const { kafka, failsOnLoss, isolationLevel } = options;
     this.topic = name;
@@ -49,9 +49,9 @@ export class TopicLog {
     this.#consumer = kafka.consumer({
       key: text,
       value: text,
-      // Without an offset reset, the consumer fails when records are lost.
+      // With the reset policy `none`, the consumer fails when records are lost, instead of skipping ahead.
       autoOffsetReset: failsOnLoss ? 'none' : from,
-      // A broker would create the topic without its configuration.
+      // Auto-creation would recreate a deleted topic without its configuration, such as compaction.
       allowAutoTopicCreation: false,
       ...(isolationLevel !== undefined && { isolationLevel }),
     });
@@ -65,7 +65,7 @@ export class TopicLog {
     return this.#error === undefined;
   }
 
-  /** Returns the offset before which all records of a partition were applied, or 0 while that is unknown. */
+  /** Returns the offset before which all records of a partition have been applied, or 0 while that is unknown. */
   positionOf(partition: number): number {
     return this.#consumer.positions().find((position) => position.partition === partition)?.offset ?? 0;
   }

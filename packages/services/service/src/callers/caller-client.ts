@@ -3,9 +3,9 @@
  */
 import type { Admin, Kafka, Producer } from '@skarab/client';
 
-/** One cluster, with separate options for each kind of client. */
+/** One Kafka cluster, with separately configured `Kafka` instances for each kind of client. */
 export interface KafkaCluster {
-  /** The options for consumers, and for clients without options of their own. */
+  /** Used for consumers, and for any client that has no options of its own. */
   readonly kafka: Kafka;
   readonly producers: Kafka;
   readonly admins: Kafka;
@@ -23,7 +23,7 @@ export class CallerClient {
     this.#cluster = cluster;
   }
 
-  /** The cluster with this caller's login. Close any client that you open with it. */
+  /** The cluster, with this caller's credentials. You must close any client that you open with it. */
   get kafka(): Kafka {
     return this.#cluster.kafka;
   }
@@ -45,7 +45,7 @@ export class CallerClient {
     return this.#admin;
   }
 
-  /** Sends what is buffered, and closes the connections. The next use opens them again. */
+  /** Flushes buffered records, and closes the connections. The next use opens them again. */
   async close(): Promise<void> {
     const [producer, admin] = [this.#producer, this.#admin];
     this.#producer = undefined;

@@ -1,8 +1,7 @@
 /**
- * Keeps separate Kafka clients for each caller's credentials, so that the ACLs of the cluster decide what each caller may do.
+ * Keeps separate Kafka clients for each caller's credentials, so that the cluster's ACLs decide what each caller may do.
  *
- * The service either passes on the caller's password or token, or logs in with a delegation token in the caller's name. If neither is configured, all callers
- * share the service's own clients, which `of(ANONYMOUS_CALLER)` returns.
+ * The service either passes on the caller's password or token, or authenticates with a delegation token in the caller's name. If neither is configured, all callers share the service's own clients, which `of(ANONYMOUS_CALLER)` returns.
  */
 
 import { createHash } from 'node:crypto';
@@ -23,26 +22,26 @@ export interface CallerClientsOptions {
   readonly cluster: KafkaCluster;
   /** The mechanism for passing on passwords, or undefined if they are not passed on. */
   readonly passwordMechanism: PasswordMechanism | undefined;
-  /** Whether tokens of callers are passed to Kafka. */
+  /** Whether callers' OAuth tokens are passed on to Kafka with OAUTHBEARER. */
   readonly passesTokens: boolean;
   /** The mechanism for delegation tokens, which serve callers whose credentials are not passed on. Undefined if delegation tokens are not used. */
   readonly tokenMechanism?: TokenMechanism | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** The most logins that have clients at the same time. Default: 1000. */
+  /** The maximum number of distinct credentials that have open clients at the same time. Default: 1000. */
   readonly maxCallers?: number | undefined;
 }
 
-/** A login for clients that outlive the request that opened them, and perhaps its token. */
+/** A caller's credentials for clients that outlive the request that opened them, and perhaps also its OAuth token. */
 export interface LastingLogin {
   readonly kafka: Kafka;
-  /** Call this with each further request of the same principal, whose token may be newer. */
+  /** Call this with each later request of the same principal, so that the clients pick up a newer token. */
   renew(caller: Caller): void;
 }
 
 interface Login {
-  /** Identifies the login: a hash of the credentials, or the principal for a delegation token. */
+  /** Identifies the caller's clients: a hash of the credentials, or the principal if a delegation token is used. */
   readonly key: string;
   readonly open: () => SaslOptions | DelegatedLogin;
 }
@@ -51,7 +50,7 @@ interface Entry {
   readonly client: CallerClient;
   /** The caller's principal. One user can have many entries, one for each token. */
   readonly user: string;
-  /** The login, if it uses a delegation token. */
+  /** The SASL client, if it authenticates with a delegation token, which must be expired when the entry is closed. */
   readonly delegated: DelegatedLogin | undefined;
   usedMs: number;
 }
@@ -62,7 +61,7 @@ const IDLE_MS = 180_000;
 
 export class CallerClients {
   readonly #options: CallerClientsOptions;
-  /** The entries by the key of their login, least recently used first. */
+  /** The open clients by their credentials' key, least recently used first. */
   readonly #entries = new Map<string, Entry>();
   readonly #own: CallerClient;
   readonly #tokens: CallerTokens | undefined;
@@ -79,15 +78,15 @@ export class CallerClients {
       mechanism && new CallerTokens({ mechanism, kafka, admin: () => this.#own.admin(), clock, random, logger });
   }
 
-  /** The number of logins that have clients. */
+  /** The number of distinct credentials that have open clients. */
   get count(): number {
     return this.#entries.size;
   }
 
   /**
-   * Returns the caller's clients. Errors: HttpError 503 if there are too many callers, 403 if the service cannot log in with this kind of credentials.
+   * Returns the caller's clients. Errors: HttpError 503 if there are too many callers, 403 if the service cannot authenticate to Kafka with this kind of credentials.
    *
-   * Walk: gateway-request 8 — supplies the producer for step 7, logged in as the caller if the gateway is configured for that.
+   * Walk: gateway-request 8 — supplies the producer for step 7, authenticated as the caller if the gateway is configured for that.
    */
   of(caller: Caller): CallerClient {
     const login = this.#loginOf(caller);
@@ -100,7 +99,7 @@ export class CallerClients {
     return entry.client;
   }
 
-  /** Errors: the same as for `of`. */
+  /** Returns credentials for long-lived clients, such as a consumer instance. Errors: the same as for `of`. */
   lastingLoginOf(caller: Caller): LastingLogin {
     const { cluster, passesTokens, clock } = this.#options;
     if (caller.credentials?.kind !== 'token' || !passesTokens) return { kafka: this.of(caller).kafka, renew: () => {} };
@@ -123,8 +122,8 @@ export class CallerClients {
   }
 
   /**
-   * Returns undefined if the caller uses the service's own login.
-   * Errors: HttpError 403 if only other kinds of credentials are passed on. Falling back on the service's login could give the caller more permissions.
+   * Returns how to authenticate to Kafka as the caller, or undefined if the caller shares the service's own clients.
+   * Errors: HttpError 403 if only other kinds of credentials are passed on. Falling back on the service's credentials could give the caller more permissions.
    */
   #loginOf(caller: Caller): Login | undefined {
     const { principal, credentials } = caller;

@@ -12,9 +12,9 @@ export type TokenMechanism = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
 
 export interface CallerTokensOptions {
   readonly mechanism: TokenMechanism;
-  /** The cluster, with the login of the service. */
+  /** The cluster, with the service's own credentials. */
   readonly kafka: Kafka;
-  /** Returns the admin client of the service. */
+  /** Returns the service's own admin client. */
   readonly admin: () => Admin;
   readonly clock: Clock;
   readonly random: Random;
@@ -22,7 +22,7 @@ export interface CallerTokensOptions {
 }
 
 export interface CallerToken {
-  /** The SASL client that logs in with the token. */
+  /** The SASL client that authenticates with the token. */
   readonly client: SaslClient;
   readonly hmac: Uint8Array;
   readonly lifetimeMs: number;
@@ -35,7 +35,7 @@ const EXPIRE_TIMEOUT_MS = 5000;
 
 export class CallerTokens {
   readonly #options: CallerTokensOptions;
-  /** The service's own principal, which it has to learn from a broker. */
+  /** The service's own principal name, which it can only learn from a broker. */
   #self: Promise<string> | undefined;
 
   constructor(options: CallerTokensOptions) {

@@ -1,8 +1,7 @@
 /**
- * Logs in to Kafka in the name of one caller whose credentials the service cannot pass on, such as a certificate.
+ * Authenticates to Kafka with a delegation token, in the name of a caller whose credentials cannot be passed on, such as an mTLS certificate.
  *
- * Brokers close a connection when its token expires, and clients reauthenticate before that. Once half of a token's lifetime has passed, the next login gets a
- * new token. So no token has to be renewed, and the previous token expires by itself.
+ * Brokers close a connection when its token expires, and clients reauthenticate before that. Once half of a token's lifetime has passed, the next authentication gets a new token. So no token has to be renewed, and the previous one expires by itself.
  */
 import type { Clock } from '@skarab/base';
 import type { SaslClient, SaslClientExchange } from '@skarab/security';
@@ -16,7 +15,7 @@ export interface DelegatedLoginOptions {
   readonly owner: string;
   readonly tokens: CallerTokens;
   readonly clock: Clock;
-  /** Called when creating a token fails. Kafka clients do not retry a failed login, so their owner must replace them. */
+  /** Called when creating a token fails. Kafka clients do not retry a failed authentication, so their owner must replace them. */
   readonly onFailed: () => void;
 }
 
@@ -52,7 +51,7 @@ export class DelegatedLogin implements SaslClient {
     };
   }
 
-  /** Expires the token. A client that is still in use gets a new token when it logs in again. Never rejects. */
+  /** Expires the token. A client that is still in use gets a new token when it next authenticates. It never rejects. */
   async close(): Promise<void> {
     const token = await this.#current?.token.catch(() => undefined);
     this.#current = undefined;

@@ -1,4 +1,4 @@
-/** Kafka clients in the name of a service's callers, so that the ACLs of the cluster decide what each may do. */
+/** Kafka clients that act in the name of a service's callers, so that the cluster's ACLs decide what each caller may do. */
 export type { CallerClient } from './caller-client.ts';
 export {
   CallerClients,

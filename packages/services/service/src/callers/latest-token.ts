@@ -1,10 +1,8 @@
-/**
- * The newest token of a caller, for a Kafka client that lives longer than one token, such as that of a consumer instance.
- */
+/** Holds a caller's newest OAuth token, for a Kafka client that outlives a single token, such as that of a consumer instance. */
 import { Buffer } from 'node:buffer';
 import type { Clock } from '@skarab/base';
 
-/** A token must still be valid when it arrives at the broker. */
+/** A token counts as expired this long before its `exp`, because it must still be valid when it reaches the broker. */
 const MARGIN_MS = 1000;
 
 export class LatestToken {
@@ -29,14 +27,14 @@ export class LatestToken {
     this.#next = Promise.withResolvers();
   }
 
-  /** Returns a valid token. If the token has expired, it waits for a new one, because Kafka clients retry a login that times out but not a rejected login. */
+  /** Returns a valid token. If the token has expired, it waits for a new one, because Kafka clients retry an authentication that times out, but not one that is rejected. */
   async get(): Promise<string> {
     while (this.#clock.nowMs() + MARGIN_MS > this.#expiresMs) await this.#next.promise;
     return this.#token;
   }
 }
 
-/** Source: RFC 7519, 4.1.4. */
+/** Returns the time of a JWT's `exp` claim, in milliseconds since the epoch. Source: RFC 7519, 4.1.4. */
 function expiryOf(token: string): number {
   const claims = Buffer.from(token.split('.')[1] ?? '', 'base64url').toString();
   const { exp = Number.POSITIVE_INFINITY } = JSON.parse(claims) as { readonly exp?: number };
