@@ -155,7 +155,7 @@ export class GroupWorker {
 
   async #send(call: MemberCall): Promise<void> {
     const { api, request, timeoutMs = this.#options.sessionTimeoutMs, isPatient } = call;
-    const outcome = await this.coordinator.send(api, request, timeoutMs, isPatient).catch(kafkaErrorOf);
+    const outcome = await this.coordinator.send(api, request, timeoutMs, isPatient).catch(toKafkaError);
     if (this.#isClosed) return;
     if (outcome instanceof KafkaError) call.onFailure(outcome, this.clock.monotonicMs());
     else call.onResponse(outcome, this.clock.monotonicMs());
@@ -177,7 +177,7 @@ export class GroupWorker {
 
   #run(task: () => Promise<void>): void {
     this.#task = task()
-      .catch((error: unknown) => this.#recover(kafkaErrorOf(error)))
+      .catch((error: unknown) => this.#recover(toKafkaError(error)))
       .finally(() => {
         this.#task = undefined;
         this.#step();
@@ -200,6 +200,6 @@ export class GroupWorker {
   }
 }
 
-function kafkaErrorOf(error: unknown): KafkaError {
+function toKafkaError(error: unknown): KafkaError {
   return error instanceof KafkaError ? error : new KafkaError('UNKNOWN', String(error), { cause: error });
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { reasonRefused } from './ignored-restrictions.ts';
+import { reasonToReject } from './ignored-restrictions.ts';
 
 test('refuses a guessed restriction, but no setting of another program that only has one of its words', () => {
   const guessed = ['allowed.users', 'admin.role', 'topic.excluded.from.partition.moves'];
@@ -15,7 +15,7 @@ test('refuses a guessed restriction, but no setting of another program that only
     'aws.role.arn',
   ];
   assert.deepEqual(
-    [...guessed, ...harmless].filter((name) => reasonRefused(name, '5', []) !== undefined),
+    [...guessed, ...harmless].filter((name) => reasonToReject(name, '5', []) !== undefined),
     guessed,
   );
 });

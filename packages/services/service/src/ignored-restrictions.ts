@@ -66,7 +66,7 @@ const HARMLESS =
   /\.extrapolations\.|\.capacity\.estimation(\.|$)|metrics\.reporter\.allowlist$|\.user\.info$|(^|\.)((db|database|aws|iam)\.role|role\.(arn|session))(\.|$)/;
 
 /** Returns why an ignored property must prevent the start, or undefined if a warning is enough. `own` names the service's own restricting settings. */
-export function reasonRefused(name: string, value: string, own: readonly string[]): string | undefined {
+export function reasonToReject(name: string, value: string, own: readonly string[]): string | undefined {
   const spelled = misspelledName(name, UNSUPPORTED_NAMES) ?? name.toLowerCase();
   const unsupported = UNSUPPORTED.find(([pattern]) => pattern.test(spelled));
   if (unsupported !== undefined) return unsupported[1].test(value.trim().toLowerCase()) ? undefined : unsupported[2];

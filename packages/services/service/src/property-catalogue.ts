@@ -7,7 +7,7 @@ import {
   parseHttpProperties,
   withoutEffect,
 } from '@skarab/http';
-import { reasonRefused } from './ignored-restrictions.ts';
+import { reasonToReject } from './ignored-restrictions.ts';
 import type { ServiceOptions } from './service.ts';
 import { serviceSettings } from './service-settings.ts';
 
@@ -52,7 +52,7 @@ export class PropertyCatalogue {
       if (value === undefined || !variable.startsWith(this.variablePrefix)) continue;
       const name = variable.slice(this.variablePrefix.length).toLowerCase().replaceAll('_', '.');
       // Skip unknown variables unless they look like a restriction, because other programs use the same prefix, as in SCHEMA_REGISTRY_URL.
-      if (this.#hasEffect(name) || reasonRefused(name, value, this.#restricting) !== undefined)
+      if (this.#hasEffect(name) || reasonToReject(name, value, this.#restricting) !== undefined)
         properties.set(name, value);
     }
     return properties;
@@ -78,7 +78,7 @@ export class PropertyCatalogue {
 
   /** Errors: ConfigError if this ignored property is meant to restrict access. */
   checkIgnored(name: string, value: string): void {
-    const reason = reasonRefused(name, value, this.#restricting);
+    const reason = reasonToReject(name, value, this.#restricting);
     if (reason !== undefined) throw withoutEffect(name, reason);
   }
 

@@ -1,7 +1,7 @@
 /** Consumes a service's internal topic for as long as the service runs, and passes each record to it, including the records that other nodes have written. */
 import { type Clock, type Logger, StateError, withDeadline } from '@skarab/base';
 import { ClientError, type Consumer, type ConsumerRecord, type Kafka, type Producer, text } from '@skarab/client';
-import type { PreparedTopic } from './own-topic.ts';
+import type { PreparedTopic } from './internal-topic.ts';
 
 export interface TopicLogOptions {
   readonly kafka: Kafka;
@@ -87,8 +87,8 @@ export class TopicLog {
       throw new StateError(`cannot read the records of ${this.topic} in time`);
   }
 
-  /** Like `readTo`, but resolves with false if no record arrives for `patienceMs`. */
-  async reaches(partition: number, offset: number, patienceMs: number): Promise<boolean> {
+  /** Like `readTo`, but resolves with false if no record arrives for `stallTimeoutMs`. */
+  async reaches(partition: number, offset: number, stallTimeoutMs: number): Promise<boolean> {
     const { clock } = this.#options;
     let [reached, progressMs] = [0, clock.monotonicMs()];
     for (;;) {
@@ -96,7 +96,7 @@ export class TopicLog {
       const position = this.positionOf(partition);
       if (position >= offset) return true;
       if (position > reached) [reached, progressMs] = [position, clock.monotonicMs()];
-      else if (clock.monotonicMs() - progressMs >= patienceMs) return false;
+      else if (clock.monotonicMs() - progressMs >= stallTimeoutMs) return false;
       const { promise, resolve } = Promise.withResolvers<void>();
       this.#waiters.add(resolve);
       await withDeadline(clock, CHECK_MS, promise, () => this.#waiters.delete(resolve));

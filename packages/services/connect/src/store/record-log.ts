@@ -1,7 +1,7 @@
 /** The log behind the config, status and offset stores: a compacted topic, or memory for a standalone worker. */
 import { type Clock, type Logger, StateError } from '@skarab/base';
 import type { Admin, Kafka } from '@skarab/client';
-import { type OwnTopic, prepareTopic, TopicLog } from '@skarab/service';
+import { type InternalTopic, prepareTopic, TopicLog } from '@skarab/service';
 import type { StringRecord } from '../core/config-records.ts';
 import { ConnectError } from '../core/connect-error.ts';
 
@@ -39,7 +39,7 @@ export interface LogClients {
   readonly logger: Logger;
 }
 
-export type TopicSpec = Omit<OwnTopic, 'from'>;
+export type TopicSpec = Omit<InternalTopic, 'from'>;
 
 const STALL_MS = 10_000;
 

@@ -2,7 +2,7 @@
 import { type Clock, sleep } from '@skarab/base';
 import type { ConsumerOptions } from '@skarab/client';
 import { type Caller, type HttpError, type HttpRequest, type HttpResponse, text } from '@skarab/http';
-import { hasPlace } from '@skarab/service/callers';
+import { hasFreeSlot } from '@skarab/service/callers';
 import { failureOf, Refusal } from '../host/failure.ts';
 import type { View } from '../host/view.ts';
 import { LogScanner } from '../records/log-scanner.ts';
@@ -47,7 +47,7 @@ export class Jobs {
     const stop = new AbortController();
     const countOwn = (): number => [...this.#running.values()].filter((one) => one === view).length;
     try {
-      if (!hasPlace(settings.maxSearches, this.#running.size, countOwn))
+      if (!hasFreeSlot(settings.maxSearches, this.#running.size, countOwn))
         throw new Refusal(429, 'Too many searches are running.', 'Stop one, or raise max.searches.');
       this.#running.set(job, view);
       await using scanner = new LogScanner(

@@ -2,7 +2,7 @@
 import type { Clock, Logger } from '@skarab/base';
 import type { ConsumerRecord, Kafka, ProducerRecord } from '@skarab/client';
 import { type PreparedTopic, prepareTopic, TopicLog } from '@skarab/service';
-import { hasPlace } from '@skarab/service/callers';
+import { hasFreeSlot } from '@skarab/service/callers';
 import type { WrittenRecord } from '../records/record-to-write.ts';
 
 export interface KeyOutcome {
@@ -82,7 +82,7 @@ export class KeyLog {
 
   /** Returns whether a caller may use another key. The last places are reserved for callers that have few keys. */
   hasRoomFor(owner: string | undefined): boolean {
-    const hasRoom = (): boolean => hasPlace(MAX_KEYS, this.#count, () => this.#countByOwner.get(owner) ?? 0);
+    const hasRoom = (): boolean => hasFreeSlot(MAX_KEYS, this.#count, () => this.#countByOwner.get(owner) ?? 0);
     if (hasRoom()) return true;
     // `add` normally removes expired keys, but it is not called while new keys are refused.
     for (const outcomes of this.#outcomes) this.#forgetExpired(outcomes);

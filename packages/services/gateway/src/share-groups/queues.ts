@@ -14,7 +14,7 @@ import type { ShareConsumer, ShareRecord } from '@skarab/client';
 import { ANONYMOUS_CALLER, type Caller, HttpError } from '@skarab/http';
 import { formatPrincipal } from '@skarab/security';
 import type { CallerClient } from '@skarab/service/callers';
-import { hasPlace } from '@skarab/service/callers';
+import { hasFreeSlot } from '@skarab/service/callers';
 import type { GatewayContext } from '../context/gateway-context.ts';
 import { type LeaseAction, Leases } from './leases.ts';
 import { openQueue, type QueueName } from './open-queue.ts';
@@ -145,7 +145,7 @@ export class Queues {
       const all = [...this.#queues.values()].flatMap((those) => [...those.values()]);
       // Anonymous callers cannot be distinguished, so the limit for each caller does not apply to them.
       const countOwn = (): number => (caller === ANONYMOUS_CALLER ? 0 : all.filter((one) => one.user === user).length);
-      if (!hasPlace(MAX_QUEUES, all.length, countOwn))
+      if (!hasFreeSlot(MAX_QUEUES, all.length, countOwn))
         throw new HttpError(503, 'too many queues are in use', { 'retry-after': '10' });
       const opening = openQueue(client.kafka, client.admin(), name);
       queue = { opening, client, user, uses: 0, hasFailed: false, idle: undefined };

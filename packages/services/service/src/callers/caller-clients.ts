@@ -11,9 +11,9 @@ import { ANONYMOUS_CALLER, type Caller, type CallerCredentials, HttpError } from
 import { formatPrincipal } from '@skarab/security';
 import { CallerClient, type KafkaCluster } from './caller-client.ts';
 import { CallerTokens, type TokenMechanism } from './caller-tokens.ts';
-import { DelegatedLogin } from './delegated-login.ts';
+import { DelegationTokenSaslClient } from './delegation-token-sasl-client.ts';
 import { LatestToken } from './latest-token.ts';
-import { hasPlace } from './reserved-places.ts';
+import { hasFreeSlot } from './reserved-slots.ts';
 
 /** The SASL mechanism with which the service passes on a caller's password to Kafka. */
 export type PasswordMechanism = 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
@@ -34,16 +34,16 @@ export interface CallerClientsOptions {
 }
 
 /** A caller's credentials for clients that outlive the request that opened them, and perhaps also its OAuth token. */
-export interface LastingLogin {
+export interface RenewableCredentials {
   readonly kafka: Kafka;
   /** Call this with each later request of the same principal, so that the clients pick up a newer token. */
   renew(caller: Caller): void;
 }
 
-interface Login {
+interface KafkaCredentials {
   /** Identifies the caller's clients: a hash of the credentials, or the principal if a delegation token is used. */
   readonly key: string;
-  readonly open: () => SaslOptions | DelegatedLogin;
+  readonly open: () => SaslOptions | DelegationTokenSaslClient;
 }
 
 interface Entry {
@@ -51,7 +51,7 @@ interface Entry {
   /** The caller's principal. One user can have many entries, one for each token. */
   readonly user: string;
   /** The SASL client, if it authenticates with a delegation token, which must be expired when the entry is closed. */
-  readonly delegated: DelegatedLogin | undefined;
+  readonly delegated: DelegationTokenSaslClient | undefined;
   usedMs: number;
 }
 
@@ -89,10 +89,10 @@ export class CallerClients {
    * Walk: gateway-request 8 — supplies the producer for step 7, authenticated as the caller if the gateway is configured for that.
    */
   of(caller: Caller): CallerClient {
-    const login = this.#loginOf(caller);
-    if (login === undefined) return this.#own;
-    const { key } = login;
-    const entry = this.#entries.get(key) ?? this.#open(formatPrincipal(caller.principal), login.open());
+    const sasl = this.#resolveCredentials(caller);
+    if (sasl === undefined) return this.#own;
+    const { key } = sasl;
+    const entry = this.#entries.get(key) ?? this.#open(formatPrincipal(caller.principal), sasl.open());
     entry.usedMs = this.#options.clock.monotonicMs();
     this.#entries.delete(key);
     this.#entries.set(key, entry);
@@ -100,7 +100,7 @@ export class CallerClients {
   }
 
   /** Returns credentials for long-lived clients, such as a consumer instance. Errors: the same as for `of`. */
-  lastingLoginOf(caller: Caller): LastingLogin {
+  renewableCredentialsOf(caller: Caller): RenewableCredentials {
     const { cluster, passesTokens, clock } = this.#options;
     if (caller.credentials?.kind !== 'token' || !passesTokens) return { kafka: this.of(caller).kafka, renew: () => {} };
     const latest = new LatestToken(caller.credentials.token, clock);
@@ -125,7 +125,7 @@ export class CallerClients {
    * Returns how to authenticate to Kafka as the caller, or undefined if the caller shares the service's own clients.
    * Errors: HttpError 403 if only other kinds of credentials are passed on. Falling back on the service's credentials could give the caller more permissions.
    */
-  #loginOf(caller: Caller): Login | undefined {
+  #resolveCredentials(caller: Caller): KafkaCredentials | undefined {
     const { principal, credentials } = caller;
     const { passwordMechanism: mechanism, passesTokens, clock } = this.#options;
     const tokens = this.#tokens;
@@ -141,26 +141,26 @@ export class CallerClients {
       const owner = formatPrincipal(principal);
       return {
         key: owner,
-        open: () => new DelegatedLogin({ owner, tokens, clock, onFailed: () => this.#discard(owner) }),
+        open: () => new DelegationTokenSaslClient({ owner, tokens, clock, onFailed: () => this.#discard(owner) }),
       };
     }
     if (caller === ANONYMOUS_CALLER || (mechanism === undefined && !passesTokens)) return undefined;
     throw new HttpError(403, `this service cannot log in to Kafka with a ${credentials?.kind ?? 'certificate'}`);
   }
 
-  #open(user: string, login: SaslOptions | DelegatedLogin): Entry {
+  #open(user: string, sasl: SaslOptions | DelegationTokenSaslClient): Entry {
     const { cluster, maxCallers = MAX_CALLERS } = this.#options;
     const countOwn = (): number => [...this.#entries.values()].filter((entry) => entry.user === user).length;
-    const hasRoom = (): boolean => hasPlace(maxCallers, this.#entries.size, countOwn);
+    const hasRoom = (): boolean => hasFreeSlot(maxCallers, this.#entries.size, countOwn);
     if (!hasRoom()) this.#closeIdle();
     if (!hasRoom()) throw new HttpError(503, 'too many callers', { 'retry-after': '60' });
     this.#timer ??= this.#startTimer();
     const { kafka, producers, admins } = cluster;
-    const own = kafka.withLogin(login);
-    const sameOr = (other: typeof kafka): typeof kafka => (other === kafka ? own : other.withLogin(login));
+    const own = kafka.withLogin(sasl);
+    const sameOr = (other: typeof kafka): typeof kafka => (other === kafka ? own : other.withLogin(sasl));
     return {
       client: new CallerClient({ kafka: own, producers: sameOr(producers), admins: sameOr(admins) }),
-      delegated: login instanceof DelegatedLogin ? login : undefined,
+      delegated: sasl instanceof DelegationTokenSaslClient ? sasl : undefined,
       user,
       usedMs: 0,
     };

@@ -30,13 +30,13 @@ export interface CallerToken {
 
 const LIFETIME_MS = 3_600_000;
 /** How long brokers may take to learn about a new token. */
-const SPREAD_MS = 5000;
+const PROPAGATION_MS = 5000;
 const EXPIRE_TIMEOUT_MS = 5000;
 
 export class CallerTokens {
   readonly #options: CallerTokensOptions;
   /** The service's own principal name, which it can only learn from a broker. */
-  #self: Promise<string> | undefined;
+  #ownPrincipal: Promise<string> | undefined;
 
   constructor(options: CallerTokensOptions) {
     this.#options = options;
@@ -51,7 +51,7 @@ export class CallerTokens {
     const { mechanism, admin, random, logger } = this.#options;
     try {
       // The service must be a renewer, because only a token's owner and renewers may expire it.
-      const renewers = [await this.#findSelf()];
+      const renewers = [await this.#findOwnPrincipal()];
       const token = await admin().createDelegationToken({ owner, renewers, maxLifetimeMs: LIFETIME_MS });
       const { tokenId, hmac, issueTimestamp, expiryTimestamp } = token;
       const client = scramClient({
@@ -84,19 +84,19 @@ export class CallerTokens {
   }
 
   /** Finds the service's principal by creating a throwaway token, because the response names the requester. */
-  #findSelf(): Promise<string> {
-    const self = this.#self ?? this.#options.admin().createDelegationToken({ maxLifetimeMs: 1 }).then(requesterOf);
-    this.#self = self;
-    self.catch(() => {
-      this.#self = undefined;
+  #findOwnPrincipal(): Promise<string> {
+    const ownPrincipal = this.#ownPrincipal ?? this.#options.admin().createDelegationToken({ maxLifetimeMs: 1 }).then(requesterOf);
+    this.#ownPrincipal = ownPrincipal;
+    ownPrincipal.catch(() => {
+      this.#ownPrincipal = undefined;
     });
-    return self;
+    return ownPrincipal;
   }
 
   /** Resolves when the token has been accepted by each broker that responds. Errors: ClientError. */
   async #untilKnown(client: SaslClient): Promise<void> {
     const { kafka, admin, clock } = this.#options;
-    const endMs = clock.monotonicMs() + SPREAD_MS;
+    const endMs = clock.monotonicMs() + PROPAGATION_MS;
     const { nodes } = await admin().describeCluster();
     await using probe = kafka.withLogin(client).admin();
     const check = async (nodeId: number): Promise<void> => {

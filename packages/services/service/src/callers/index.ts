@@ -3,8 +3,8 @@ export type { CallerClient } from './caller-client.ts';
 export {
   CallerClients,
   type CallerClientsOptions,
-  type LastingLogin,
+  type RenewableCredentials,
   type PasswordMechanism,
 } from './caller-clients.ts';
 export type { TokenMechanism } from './caller-tokens.ts';
-export { hasPlace } from './reserved-places.ts';
+export { hasFreeSlot } from './reserved-slots.ts';

@@ -6,7 +6,7 @@ import { JavaPattern } from '@skarab/base/java-regex';
 import type { HttpRequest, Route } from '@skarab/http';
 import { COUNT, INTEGER, maybe, noted, object, orDigits } from '@skarab/http/api';
 import { formatPrincipal } from '@skarab/security';
-import type { LastingLogin } from '@skarab/service/callers';
+import type { RenewableCredentials } from '@skarab/service/callers';
 import * as v from 'valibot';
 import type { GatewayContext } from '../../context/gateway-context.ts';
 import { RestError } from '../../requests/rest-error.ts';
@@ -43,7 +43,7 @@ export function consumerRoutes(
   formats: RecordFormats,
   settings: RestProxySettings,
 ): Route[] {
-  const logins = new WeakMap<ConsumerInstance, LastingLogin>();
+  const logins = new WeakMap<ConsumerInstance, RenewableCredentials>();
   const { clock } = context;
   const groupRoute = v2Routes<HttpRequest>(clock, '/consumers/:group', (request, respond) => respond(request));
   const route = v2Routes<InstanceCall>(clock, INSTANCE, (request, respond) =>
@@ -55,7 +55,7 @@ export function consumerRoutes(
   return [
     groupRoute('POST', 'Creates a consumer instance', CREATE, async (request, { body }) => {
       const group = request.params['group']!;
-      const login = context.clients.lastingLoginOf(request.caller);
+      const login = context.clients.renewableCredentialsOf(request.caller);
       const { kafka } = login;
       const { name, create } = createInstance(group, (await body()) ?? {}, { kafka, formats, clock, settings });
       instances.add({ group, name }, ownerOf(request), () => {

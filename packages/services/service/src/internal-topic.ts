@@ -2,7 +2,7 @@
 import { type KafkaError, StateError } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 
-export interface OwnTopic {
+export interface InternalTopic {
   readonly name: string;
   /** The partition count with which a missing topic is created. */
   readonly partitions: number;
@@ -19,7 +19,7 @@ export interface OwnTopic {
 }
 
 /** A topic that is ready for a `TopicLog`. */
-export interface PreparedTopic extends Pick<OwnTopic, 'name' | 'from'> {
+export interface PreparedTopic extends Pick<InternalTopic, 'name' | 'from'> {
   /** The offset at which reading starts, for each of the topic's partitions. */
   readonly starts: readonly { readonly partition: number; readonly offset: number }[];
 }
@@ -27,7 +27,7 @@ export interface PreparedTopic extends Pick<OwnTopic, 'name' | 'from'> {
 /** Creates the topic if it is missing. Errors: AdminError; StateError if an existing topic would lose the service's records or their order. */
 export async function prepareTopic(
   admin: Admin,
-  { name, partitions, replicationFactor, configs, isOrdered, mayBeUnchecked, from }: OwnTopic,
+  { name, partitions, replicationFactor, configs, isOrdered, mayBeUnchecked, from }: InternalTopic,
 ): Promise<PreparedTopic> {
   const replicas = replicationFactor === undefined ? {} : { replicationFactor };
   const found = (await admin.ensureTopic({ name, partitions, configs, ...replicas })).partitions;

@@ -10,7 +10,7 @@ import type { CallerToken, CallerTokens } from './caller-tokens.ts';
 /** A token that brokers reject is replaced only once it is this old. */
 const MIN_AGE_MS = 10_000;
 
-export interface DelegatedLoginOptions {
+export interface DelegationTokenOptions {
   /** The principal of the caller, such as `User:alice`. */
   readonly owner: string;
   readonly tokens: CallerTokens;
@@ -19,14 +19,14 @@ export interface DelegatedLoginOptions {
   readonly onFailed: () => void;
 }
 
-export class DelegatedLogin implements SaslClient {
+export class DelegationTokenSaslClient implements SaslClient {
   readonly #owner: string;
   readonly #tokens: CallerTokens;
   readonly #clock: Clock;
   readonly #onFailed: () => void;
   #current: { readonly token: Promise<CallerToken>; readonly createdMs: number; replaceAtMs: number } | undefined;
 
-  constructor({ owner, tokens, clock, onFailed }: DelegatedLoginOptions) {
+  constructor({ owner, tokens, clock, onFailed }: DelegationTokenOptions) {
     this.#owner = owner;
     this.#tokens = tokens;
     this.#clock = clock;

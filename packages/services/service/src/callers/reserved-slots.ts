@@ -5,7 +5,7 @@ const RESERVED_SHARE = 0.1;
 const SMALL_SHARE = 0.01;
 
 /** Returns whether a caller may take another slot. `countOwn` counts the caller's slots, and is called only when few are left. */
-export function hasPlace(max: number, taken: number, countOwn: () => number): boolean {
+export function hasFreeSlot(max: number, taken: number, countOwn: () => number): boolean {
   if (taken >= max) return false;
   return taken < max - Math.floor(max * RESERVED_SHARE) || countOwn() < max * SMALL_SHARE;
 }
