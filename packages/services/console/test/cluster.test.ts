@@ -6,7 +6,7 @@ import { startBroker, startCluster } from '@skarab/testing';
 import type { Brokers, QuotaRow, UserRow } from '../src/api/cluster.ts';
 import type { Page, Session } from '../src/api/common.ts';
 import type { GroupDetails, GroupRow, ResetRow } from '../src/api/groups.ts';
-import type { CheckResult, Pulse } from '../src/api/health.ts';
+import type { CheckResult, MetricsSample } from '../src/api/health.ts';
 import type { SchemaVersion, SubjectDetails, SubjectRow } from '../src/api/services.ts';
 import type { TopicDetails, TopicRow } from '../src/api/topics.ts';
 import { startConsole, Visitor } from './visitor.ts';
@@ -83,7 +83,7 @@ test('a group is behind in records and in time, a marker is no lag, and a reset 
   await visitor.until<CheckResult>('health/groups', (result) =>
     assert.match(textsOf(result), /^The group slow has no members, and is 6\d minutes behind[^\n]*$/),
   );
-  await visitor.until<Pulse>('pulse', ({ topics, groups, samples }) =>
+  await visitor.until<MetricsSample>('pulse', ({ topics, groups, samples }) =>
     assert.deepEqual([topics, groups, samples.at(-1)!.lag], [2, 2, 7]),
   );
   assert.deepEqual(

@@ -1,8 +1,8 @@
 export { ForwardingError, forwardRequest, sendToNode } from './forwarding.ts';
 export { GroupWorker, type WorkerRole } from './group-worker.ts';
+export { type InternalTopic, type PreparedTopic, prepareTopic } from './internal-topic.ts';
 export { KafkaHealth } from './kafka-health.ts';
 export { OnDemand } from './on-demand.ts';
-export { type InternalTopic, type PreparedTopic, prepareTopic } from './internal-topic.ts';
 export { PropertyCatalogue } from './property-catalogue.ts';
 export { Service, type ServiceContext, type ServiceLogic, type ServiceOptions } from './service.ts';
 export type { ServiceCode, ServiceDefinition, ServiceEnvironment } from './start-service.ts';

@@ -1,19 +1,19 @@
 import type { BrokerRow, Brokers, Disk, Quorum, TieredTopic } from '../../src/api/cluster.ts';
 import type { Config } from '../../src/api/common.ts';
-import { linkTo } from '../parts/address.ts';
-import { urlOf } from '../parts/api.ts';
-import { Configs } from '../parts/configs.tsx';
-import { count, duration, estimate, size, words } from '../parts/format.ts';
-import { Badge, Bar, Facts, Heading } from '../parts/layout.tsx';
-import { RemoteList } from '../parts/list.tsx';
-import { useLoaded } from '../parts/loaded.ts';
-import { Empty, When } from '../parts/states.tsx';
-import { Table } from '../parts/table.tsx';
+import { urlOf } from '../shared/api.ts';
+import { Configs } from '../shared/configs.tsx';
+import { count, duration, estimate, size, words } from '../shared/format.ts';
+import { Badge, Bar, Facts, Heading } from '../shared/layout.tsx';
+import { RemoteList } from '../shared/list.tsx';
+import { useLoaded } from '../shared/loaded.ts';
+import { linkTo } from '../shared/route.ts';
+import { Empty, WhenLoaded } from '../shared/states.tsx';
+import { Table } from '../shared/table.tsx';
 
 const NEARLY_FULL = 0.85;
 
-const sumOf = ({ disks }: BrokerRow, figure: 'size' | 'replicaCount') =>
-  disks?.reduce((sum, disk) => sum + disk[figure], 0);
+const sumOf = ({ disks }: BrokerRow, metric: 'size' | 'replicaCount') =>
+  disks?.reduce((sum, disk) => sum + disk[metric], 0);
 
 function Usage({ disk: { error, totalBytes, usableBytes } }: { readonly disk: Disk }) {
   if (error !== undefined) return <Badge tone="critical">{error}</Badge>;
@@ -38,10 +38,10 @@ const BrokerTable = ({ brokers }: { readonly brokers: readonly BrokerRow[] }) =>
         title: 'State',
         cell: ({ isFenced }) => (isFenced ? <Badge tone="critical">Fenced</Badge> : <Badge tone="good">Active</Badge>),
       },
-      { title: 'Address', kind: 'code', cell: ({ address }) => address },
+      { title: 'Address', kind: 'code', cell: ({ address: currentRoute }) => currentRoute },
       { title: 'Rack', cell: ({ rack }) => rack ?? '–' },
-      { title: 'Replicas', kind: 'figure', cell: (broker) => count(sumOf(broker, 'replicaCount')) },
-      { title: 'Size', kind: 'figure', cell: (broker) => size(sumOf(broker, 'size')) },
+      { title: 'Replicas', kind: 'number', cell: (broker) => count(sumOf(broker, 'replicaCount')) },
+      { title: 'Size', kind: 'number', cell: (broker) => size(sumOf(broker, 'size')) },
     ]}
   />
 );
@@ -58,10 +58,10 @@ function Disks({ brokers }: { readonly brokers: readonly BrokerRow[] }) {
       columns={[
         { title: 'Broker', cell: ({ id }) => `Broker ${id}` },
         { title: 'Directory', kind: 'code', cell: ({ path }) => path },
-        { title: 'Replicas', kind: 'figure', cell: ({ replicaCount }) => count(replicaCount) },
-        { title: 'Size', kind: 'figure', cell: (disk) => size(disk.size) },
-        { title: 'Free', kind: 'figure', cell: ({ usableBytes }) => size(usableBytes) },
-        { title: 'Used', kind: 'figure', cell: (disk) => <Usage disk={disk} /> },
+        { title: 'Replicas', kind: 'number', cell: ({ replicaCount }) => count(replicaCount) },
+        { title: 'Size', kind: 'number', cell: (disk) => size(disk.size) },
+        { title: 'Free', kind: 'number', cell: ({ usableBytes }) => size(usableBytes) },
+        { title: 'Used', kind: 'number', cell: (disk) => <Usage disk={disk} /> },
       ]}
     />
   );
@@ -81,10 +81,10 @@ function QuorumTable({ quorum }: { readonly quorum: Quorum | undefined }) {
           title: 'Role',
           cell: ({ role }) => <Badge tone={role === 'leader' ? 'good' : 'neutral'}>{words(role)}</Badge>,
         },
-        { title: 'Lag', kind: 'figure', cell: ({ lag }) => count(lag) },
+        { title: 'Lag', kind: 'number', cell: ({ lag }) => count(lag) },
         {
           title: 'Last up to date',
-          kind: 'figure',
+          kind: 'number',
           cell: ({ lag, lagMs }) =>
             lagMs === undefined ? 'Never' : lag === 0 && lagMs < 2000 ? 'Now' : `${duration(lagMs)} ago`,
         },
@@ -107,7 +107,7 @@ const TieredTopics = () => (
       { title: 'Topic', cell: ({ name }) => <a href={linkTo(['topics', name, 'partitions'])}>{name}</a> },
       {
         title: 'Records only in the object store',
-        kind: 'figure',
+        kind: 'number',
         cell: ({ remoteOffsets, localOffsets }) => (
           <>
             {estimate(remoteOffsets)}
@@ -115,8 +115,8 @@ const TieredTopics = () => (
           </>
         ),
       },
-      { title: 'Local records', kind: 'figure', cell: ({ localOffsets }) => estimate(localOffsets) },
-      { title: 'Local size', kind: 'figure', cell: ({ localSize }) => size(localSize) },
+      { title: 'Local records', kind: 'number', cell: ({ localOffsets }) => estimate(localOffsets) },
+      { title: 'Local size', kind: 'number', cell: ({ localSize }) => size(localSize) },
     ]}
   />
 );
@@ -126,7 +126,7 @@ export function BrokerList() {
   return (
     <>
       <Heading title="Brokers" />
-      <When loaded={loaded}>
+      <WhenLoaded loaded={loaded}>
         {({ clusterId, brokers, quorum }) => (
           <>
             <Facts
@@ -147,7 +147,7 @@ export function BrokerList() {
             <TieredTopics />
           </>
         )}
-      </When>
+      </WhenLoaded>
     </>
   );
 }
@@ -157,7 +157,7 @@ export function Broker({ name }: { readonly name: string }) {
   return (
     <>
       <Heading parent="Brokers" title={`Broker ${name}`} />
-      <When loaded={loaded}>{({ configs }) => <Configs configs={configs} />}</When>
+      <WhenLoaded loaded={loaded}>{({ configs }) => <Configs configs={configs} />}</WhenLoaded>
     </>
   );
 }

@@ -1,12 +1,12 @@
 import type { RebalanceProgress, RebalanceProposal } from '../../src/api/services.ts';
-import { request, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { count, counted, size, words } from '../parts/format.ts';
-import { Icon } from '../parts/icon.tsx';
-import { Bar, Facts, Heading } from '../parts/layout.tsx';
-import { useLoaded } from '../parts/loaded.ts';
-import { useClusterRight } from '../parts/session.ts';
-import { Loading, When } from '../parts/states.tsx';
+import { ActionButton } from '../shared/action-button.tsx';
+import { request, urlOf } from '../shared/api.ts';
+import { count, counted, size, words } from '../shared/format.ts';
+import { Icon } from '../shared/icon.tsx';
+import { Bar, Facts, Heading } from '../shared/layout.tsx';
+import { useLoaded } from '../shared/loaded.ts';
+import { useClusterPermission } from '../shared/session.ts';
+import { Loading, WhenLoaded } from '../shared/states.tsx';
 
 /** The response of `rebalance/proposal`. It is an empty object while the proposal is still being computed. */
 type Proposed = RebalanceProposal | { readonly brokers?: undefined };
@@ -20,7 +20,7 @@ const LOADS = [
 const send = (method: string, outcome: string) => () => request(method, urlOf(['rebalance'])).then(() => outcome);
 
 /** Bar charts of each broker's load, now and after the proposed moves. */
-const Picture = ({ brokers }: Pick<RebalanceProposal, 'brokers'>) => (
+const LoadCharts = ({ brokers }: Pick<RebalanceProposal, 'brokers'>) => (
   <div class="columns">
     {LOADS.map(([load, title, format]) => {
       const whole = Math.max(...brokers.flatMap((broker) => [broker[load].before, broker[load].after]));
@@ -59,7 +59,7 @@ function Proposal({ proposal, isAllowed }: { readonly proposal: RebalanceProposa
       <div class="toolbar">
         <h2>{hasMoves ? `The rebalancer proposes to move ${moves}.` : 'No move would improve the balance.'}</h2>
         <div class="actions">
-          <Change
+          <ActionButton
             label="Start rebalance"
             title="Start the rebalance?"
             look="primary"
@@ -76,7 +76,7 @@ function Proposal({ proposal, isAllowed }: { readonly proposal: RebalanceProposa
           'Data to move': size(bytesToMove),
         }}
       />
-      <Picture brokers={brokers} />
+      <LoadCharts brokers={brokers} />
       <h2>Goals</h2>
       <ul class="card checks" aria-label="Goals">
         <li>
@@ -100,10 +100,10 @@ function Proposal({ proposal, isAllowed }: { readonly proposal: RebalanceProposa
   );
 }
 
-function Planning({ isAllowed }: { readonly isAllowed: boolean }) {
+function ProposalLoader({ isAllowed }: { readonly isAllowed: boolean }) {
   const loaded = useLoaded<Proposed>(urlOf(['rebalance', 'proposal']), ({ brokers }) => (brokers ? 60_000 : 1000));
   return (
-    <When loaded={loaded}>
+    <WhenLoaded loaded={loaded}>
       {(proposal) =>
         proposal.brokers ? (
           <Proposal proposal={proposal} isAllowed={isAllowed} />
@@ -111,16 +111,22 @@ function Planning({ isAllowed }: { readonly isAllowed: boolean }) {
           <Loading text="The rebalancer is computing a proposal…" />
         )
       }
-    </When>
+    </WhenLoaded>
   );
 }
 
-const Moving = ({ progress, isAllowed }: { readonly progress: RebalanceProgress; readonly isAllowed: boolean }) => (
+const RunningRebalance = ({
+  progress,
+  isAllowed,
+}: {
+  readonly progress: RebalanceProgress;
+  readonly isAllowed: boolean;
+}) => (
   <section class="card load stack">
     <div class="toolbar">
       <h2>A rebalance is running.</h2>
       <div class="actions">
-        <Change
+        <ActionButton
           label="Stop rebalance"
           title="Stop the rebalance?"
           look="danger"
@@ -144,15 +150,19 @@ const Moving = ({ progress, isAllowed }: { readonly progress: RebalanceProgress;
 
 export function Rebalance() {
   const loaded = useLoaded<RebalanceProgress>(urlOf(['rebalance']), ({ isRunning }) => (isRunning ? 1000 : 5000));
-  const isAllowed = useClusterRight('ALTER');
+  const isAllowed = useClusterPermission('ALTER');
   return (
     <>
       <Heading title="Rebalance" />
-      <When loaded={loaded}>
+      <WhenLoaded loaded={loaded}>
         {(progress) =>
-          progress.isRunning ? <Moving progress={progress} isAllowed={isAllowed} /> : <Planning isAllowed={isAllowed} />
+          progress.isRunning ? (
+            <RunningRebalance progress={progress} isAllowed={isAllowed} />
+          ) : (
+            <ProposalLoader isAllowed={isAllowed} />
+          )
         }
-      </When>
+      </WhenLoaded>
     </>
   );
 }

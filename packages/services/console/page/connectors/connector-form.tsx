@@ -2,11 +2,11 @@
 import { useState } from 'preact/hooks';
 import type { Page } from '../../src/api/common.ts';
 import type { ConnectorDetails, ConnectorRow, Plugin, PluginSetting } from '../../src/api/services.ts';
-import { Failed, request, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { Field, settingsOf, type Values } from '../parts/fields.tsx';
-import { ONCE, useLoaded } from '../parts/loaded.ts';
-import { When } from '../parts/states.tsx';
+import { ActionButton } from '../shared/action-button.tsx';
+import { RequestError, request, urlOf } from '../shared/api.ts';
+import { Field, parseSettings, type Values } from '../shared/fields.tsx';
+import { ONCE, useLoaded } from '../shared/loaded.ts';
+import { WhenLoaded } from '../shared/states.tsx';
 
 const CLASS = 'connector.class';
 /** The name of the free-text form field for settings that the plugin does not declare. */
@@ -62,7 +62,7 @@ function SettingFields({
   const isMain = ({ name, isRequired, importance }: Setting): boolean =>
     name in config || isRequired === true || (importance === 'HIGH' && !COMMON.test(name));
   return (
-    <When loaded={loaded}>
+    <WhenLoaded loaded={loaded}>
       {({ settings }) => {
         const all = new Map<string, Setting>(
           [...Object.keys(config).map((name) => ({ name })), ...settings].map((one) => [one.name, one]),
@@ -86,7 +86,7 @@ function SettingFields({
           </>
         );
       }}
-    </When>
+    </WhenLoaded>
   );
 }
 
@@ -101,21 +101,21 @@ function NewFields({ errors }: { readonly errors: Values }) {
   return (
     <>
       <Field label="Name" name="name" error={errors['name']} isRequired />
-      <When loaded={loaded}>
+      <WhenLoaded loaded={loaded}>
         {({ plugins }) => (
           <Field label="Plugin" name="" options={optionsOf(plugins)} initial={plugin} onInput={setPlugin} isRequired />
         )}
-      </When>
+      </WhenLoaded>
       {plugin && <SettingFields key={plugin} plugin={plugin} config={{}} errors={errors} />}
     </>
   );
 }
 
 /** Throws if a connector of this name exists, because the PUT request that creates a connector would silently replace it. */
-async function refuseExisting(name: string): Promise<void> {
+async function rejectIfExists(name: string): Promise<void> {
   const { rows } = await request<Page<ConnectorRow>>('GET', urlOf(['connectors'], { search: name, limit: 200 }));
   if (rows.some((row) => row.name === name))
-    throw new Failed({ message: `The connector ${name} exists.`, advice: 'Choose another name.' });
+    throw new RequestError({ message: `The connector ${name} exists.`, advice: 'Choose another name.' });
 }
 
 export function ConnectorForm({
@@ -131,30 +131,30 @@ export function ConnectorForm({
     if (!(CLASS in values)) throw new Error('Wait until the settings of the plugin are shown.');
     const name = connector?.name ?? values['name']!;
     const given = Object.entries(values).filter(([key, value]) => value !== '' || connector?.config[key] === '');
-    const config = { ...Object.fromEntries(given), ...settingsOf(further), name };
+    const config = { ...Object.fromEntries(given), ...parseSettings(further), name };
     const { settings } = await request<Settings>('POST', urlOf(['connector-validation']), { config });
     const wrong = settings
       .filter((one) => one.errors.length > 0)
       .map((one) => [one.name, one.errors.join(' ')] as const);
     setErrors(Object.fromEntries(wrong));
     if (wrong.length > 0)
-      throw new Failed({ message: `Correct ${wrong.map(([name]) => name).join(', ')}.`, advice: wrong[0]![1] });
-    if (connector === undefined) await refuseExisting(name);
+      throw new RequestError({ message: `Correct ${wrong.map(([name]) => name).join(', ')}.`, advice: wrong[0]![1] });
+    if (connector === undefined) await rejectIfExists(name);
     await request('PUT', urlOf(['connectors', name]), { config });
     return `The connector ${name} was ${connector ? 'changed' : 'created'}.`;
   };
   const common = { isAllowed, isWide: true, run };
   return connector ? (
-    <Change
+    <ActionButton
       {...common}
       label="Change settings"
       title={`Change ${connector.name}`}
       effect="Connect checks the settings, and then restarts the connector and its tasks with them."
     >
       <SettingFields plugin={connector.config[CLASS] ?? ''} config={connector.config} errors={errors} />
-    </Change>
+    </ActionButton>
   ) : (
-    <Change
+    <ActionButton
       {...common}
       label="Create connector"
       title="Create a connector"
@@ -162,6 +162,6 @@ export function ConnectorForm({
       effect="Connect checks the settings, and then the connector starts to copy records."
     >
       <NewFields errors={errors} />
-    </Change>
+    </ActionButton>
   );
 }

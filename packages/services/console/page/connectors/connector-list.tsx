@@ -1,9 +1,9 @@
 import type { ConnectorRow } from '../../src/api/services.ts';
-import { linkTo } from '../parts/address.ts';
-import { counted, words } from '../parts/format.ts';
-import { Badge, Heading, State } from '../parts/layout.tsx';
-import { RemoteList } from '../parts/list.tsx';
-import { useClusterRight } from '../parts/session.ts';
+import { counted, words } from '../shared/format.ts';
+import { Badge, Heading, State } from '../shared/layout.tsx';
+import { RemoteList } from '../shared/list.tsx';
+import { linkTo } from '../shared/route.ts';
+import { useClusterPermission } from '../shared/session.ts';
 import { ConnectorForm } from './connector-form.tsx';
 
 const tasksIn = (wanted: string, { tasks }: ConnectorRow): number =>
@@ -19,7 +19,7 @@ export function ConnectorState({ connector }: { readonly connector: ConnectorRow
 export const ConnectorList = () => (
   <>
     <Heading title="Connectors">
-      <ConnectorForm isAllowed={useClusterRight('ALTER')} />
+      <ConnectorForm isAllowed={useClusterPermission('ALTER')} />
     </Heading>
     <RemoteList<ConnectorRow>
       path="connectors"

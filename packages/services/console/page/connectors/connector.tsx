@@ -1,14 +1,14 @@
 import type { ConnectorDetails } from '../../src/api/services.ts';
-import { go, linkTo } from '../parts/address.ts';
-import { request, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { words } from '../parts/format.ts';
-import { Icon } from '../parts/icon.tsx';
-import { Code, Facts, Heading, State } from '../parts/layout.tsx';
-import { useLoaded } from '../parts/loaded.ts';
-import { useClusterRight } from '../parts/session.ts';
-import { Empty, When } from '../parts/states.tsx';
-import { Table } from '../parts/table.tsx';
+import { ActionButton } from '../shared/action-button.tsx';
+import { request, urlOf } from '../shared/api.ts';
+import { words } from '../shared/format.ts';
+import { Icon } from '../shared/icon.tsx';
+import { Code, Facts, Heading, State } from '../shared/layout.tsx';
+import { useLoaded } from '../shared/loaded.ts';
+import { linkTo, navigate } from '../shared/route.ts';
+import { useClusterPermission } from '../shared/session.ts';
+import { Empty, WhenLoaded } from '../shared/states.tsx';
+import { Table } from '../shared/table.tsx';
 import { ConnectorForm } from './connector-form.tsx';
 import { ConnectorState } from './connector-list.tsx';
 
@@ -33,15 +33,15 @@ const ACTIONS: readonly (readonly [string, string, (connector: ConnectorDetails)
 
 function Actions({ connector }: Props) {
   const { name } = connector;
-  const isAllowed = useClusterRight('ALTER');
+  const isAllowed = useClusterPermission('ALTER');
   const remove = async (): Promise<string> => {
     await request('DELETE', urlOf(['connectors', name]));
-    go(linkTo(['connectors']));
+    navigate(linkTo(['connectors']));
     return `The connector ${name} was deleted.`;
   };
   return (
     <>
-      <Change
+      <ActionButton
         label="Delete"
         confirm="Delete connector"
         title={`Delete ${name}?`}
@@ -51,7 +51,7 @@ function Actions({ connector }: Props) {
         effect="Its tasks stop and its settings are deleted. Its topics and offsets stay."
       />
       {ACTIONS.map(([action, effect, applies]) => (
-        <Change
+        <ActionButton
           key={action}
           label={words(action)}
           title={`${words(action)} ${name}?`}
@@ -132,7 +132,7 @@ export function Connector({ name }: { readonly name: string }) {
       <Heading parent="Connectors" title={name}>
         {loaded.data && <Actions connector={loaded.data} />}
       </Heading>
-      <When loaded={loaded}>{(connector) => <Details connector={connector} />}</When>
+      <WhenLoaded loaded={loaded}>{(connector) => <Details connector={connector} />}</WhenLoaded>
     </>
   );
 }

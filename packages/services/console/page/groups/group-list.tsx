@@ -1,8 +1,8 @@
 import type { GroupRow } from '../../src/api/groups.ts';
-import { linkTo } from '../parts/address.ts';
-import { count, duration, words } from '../parts/format.ts';
-import { Heading, State } from '../parts/layout.tsx';
-import { RemoteList } from '../parts/list.tsx';
+import { count, duration, words } from '../shared/format.ts';
+import { Heading, State } from '../shared/layout.tsx';
+import { RemoteList } from '../shared/list.tsx';
+import { linkTo } from '../shared/route.ts';
 
 const SHOWN_TOPICS = 3;
 
@@ -27,9 +27,9 @@ export const GroupTable = ({ topic }: { readonly topic?: string }) => (
       { title: 'State', cell: ({ state }) => <State state={state} /> },
       { title: 'Kind', cell: ({ kind }) => words(kind) },
       { title: 'Topics', cell: topicsOf },
-      { title: 'Members', kind: 'figure', cell: ({ memberCount }) => count(memberCount) },
-      { title: 'Lag', kind: 'figure', cell: ({ lag }) => count(lag) },
-      { title: 'Time behind', kind: 'figure', cell: timeBehind },
+      { title: 'Members', kind: 'number', cell: ({ memberCount }) => count(memberCount) },
+      { title: 'Lag', kind: 'number', cell: ({ lag }) => count(lag) },
+      { title: 'Time behind', kind: 'number', cell: timeBehind },
     ]}
   />
 );

@@ -1,12 +1,12 @@
 import type { GroupDetails, GroupOffset } from '../../src/api/groups.ts';
-import { go, linkTo } from '../parts/address.ts';
-import { request, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { count, counted, plain, words } from '../parts/format.ts';
-import { Bar, Facts, Heading, State, Tabs } from '../parts/layout.tsx';
-import { LocalList } from '../parts/list.tsx';
-import { useLoaded } from '../parts/loaded.ts';
-import { When } from '../parts/states.tsx';
+import { ActionButton } from '../shared/action-button.tsx';
+import { request, urlOf } from '../shared/api.ts';
+import { count, counted, plain, words } from '../shared/format.ts';
+import { Bar, Facts, Heading, State, Tabs } from '../shared/layout.tsx';
+import { LocalList } from '../shared/list.tsx';
+import { useLoaded } from '../shared/loaded.ts';
+import { linkTo, navigate } from '../shared/route.ts';
+import { WhenLoaded } from '../shared/states.tsx';
 import { timeBehind } from './group-list.tsx';
 import { Reset } from './reset.tsx';
 
@@ -16,28 +16,28 @@ interface Props {
 
 function Actions({ group }: Props) {
   const { groupId, members, operations } = group;
-  const obstacle =
+  const blockedReason =
     members.length === 0
       ? undefined
       : `Kafka allows this only for a group without members. Stop its ${counted(members.length, 'member')} first.`;
   const remove = async (): Promise<string> => {
     await request('DELETE', urlOf(['groups', groupId]));
-    go(linkTo(['groups']));
+    navigate(linkTo(['groups']));
     return `The group ${groupId} was deleted.`;
   };
   return (
     <>
-      <Change
+      <ActionButton
         label="Delete"
         confirm="Delete group"
         title={`Delete ${groupId}?`}
         look="danger"
         isAllowed={operations.includes('DELETE')}
-        obstacle={obstacle}
+        blockedReason={blockedReason}
         run={remove}
         effect="Its offsets are deleted. A consumer that joins it later starts where its auto.offset.reset says."
       />
-      <Reset group={group} obstacle={obstacle} />
+      <Reset group={group} blockedReason={blockedReason} />
     </>
   );
 }
@@ -53,11 +53,11 @@ function Offsets({ group: { offsets, members } }: Props) {
       keyOf={({ topic, partition }) => `${topic}-${partition}`}
       columns={[
         { title: 'Topic', cell: ({ topic }) => <a href={linkTo(['topics', topic])}>{topic}</a> },
-        { title: 'Partition', kind: 'figure', cell: ({ partition }) => partition },
+        { title: 'Partition', kind: 'number', cell: ({ partition }) => partition },
         { title: 'Client', cell: ({ memberId = '' }) => clients.get(memberId) ?? '–' },
         {
           title: 'Committed',
-          kind: 'figure',
+          kind: 'number',
           cell: ({ topic, partition, offset, lag }) =>
             lag ? (
               <a
@@ -70,10 +70,10 @@ function Offsets({ group: { offsets, members } }: Props) {
               plain(offset)
             ),
         },
-        { title: 'End offset', kind: 'figure', cell: ({ endOffset }) => plain(endOffset) },
+        { title: 'End offset', kind: 'number', cell: ({ endOffset }) => plain(endOffset) },
         {
           title: 'Lag',
-          kind: 'figure',
+          kind: 'number',
           cell: ({ lag }) => (
             <>
               {count(lag)}
@@ -81,7 +81,7 @@ function Offsets({ group: { offsets, members } }: Props) {
             </>
           ),
         },
-        { title: 'Time behind', kind: 'figure', cell: timeBehind },
+        { title: 'Time behind', kind: 'number', cell: timeBehind },
       ]}
     />
   );
@@ -113,7 +113,7 @@ export function Group({ name }: { readonly name: string }) {
       <Heading parent="Groups" title={name}>
         {loaded.data && <Actions group={loaded.data} />}
       </Heading>
-      <When loaded={loaded}>
+      <WhenLoaded loaded={loaded}>
         {(group) => (
           <>
             <Facts
@@ -132,7 +132,7 @@ export function Group({ name }: { readonly name: string }) {
             />
           </>
         )}
-      </When>
+      </WhenLoaded>
     </>
   );
 }

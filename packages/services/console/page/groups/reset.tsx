@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks';
 import type { GroupDetails, ResetQuery, ResetRow } from '../../src/api/groups.ts';
-import { request, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { Field, type Values } from '../parts/fields.tsx';
-import { count, counted, plain } from '../parts/format.ts';
-import { ONCE, useLoaded } from '../parts/loaded.ts';
-import { Empty, When } from '../parts/states.tsx';
-import { Table } from '../parts/table.tsx';
+import { ActionButton } from '../shared/action-button.tsx';
+import { request, urlOf } from '../shared/api.ts';
+import { Field, type Values } from '../shared/fields.tsx';
+import { count, counted, plain } from '../shared/format.ts';
+import { ONCE, useLoaded } from '../shared/loaded.ts';
+import { Empty, WhenLoaded } from '../shared/states.tsx';
+import { Table } from '../shared/table.tsx';
 
 const TARGETS = {
   earliest: 'The oldest record',
@@ -67,7 +67,7 @@ function ResetFields({ group }: { readonly group: GroupDetails }) {
         />
         <Field label="Partition" name="partition" type="number" min={0} placeholder="All" onInput={set('partition')} />
       </div>
-      {isComplete && <When loaded={{ ...preview, data }}>{({ rows }) => <Preview rows={rows} />}</When>}
+      {isComplete && <WhenLoaded loaded={{ ...preview, data }}>{({ rows }) => <Preview rows={rows} />}</WhenLoaded>}
     </>
   );
 }
@@ -83,9 +83,9 @@ function Preview({ rows }: { readonly rows: readonly ResetRow[] }) {
         keyOf={({ topic, partition }) => `${topic}-${partition}`}
         columns={[
           { title: 'Topic', cell: ({ topic }) => topic },
-          { title: 'Partition', kind: 'figure', cell: ({ partition }) => partition },
-          { title: 'Now', kind: 'figure', cell: ({ from }) => plain(from) },
-          { title: 'Then', kind: 'figure', cell: ({ to }) => to },
+          { title: 'Partition', kind: 'number', cell: ({ partition }) => partition },
+          { title: 'Now', kind: 'number', cell: ({ from }) => plain(from) },
+          { title: 'Then', kind: 'number', cell: ({ to }) => to },
           { title: 'Effect', cell: effectOf },
         ]}
       />
@@ -96,7 +96,13 @@ function Preview({ rows }: { readonly rows: readonly ResetRow[] }) {
   );
 }
 
-export function Reset({ group, obstacle }: { readonly group: GroupDetails; readonly obstacle: string | undefined }) {
+export function Reset({
+  group,
+  blockedReason,
+}: {
+  readonly group: GroupDetails;
+  readonly blockedReason: string | undefined;
+}) {
   const run = async (values: Values): Promise<string> => {
     if (values['rows'] === undefined) throw new Error('Wait until the preview shows the new offsets.');
     const rows: ResetRow[] = JSON.parse(values['rows']);
@@ -104,16 +110,16 @@ export function Reset({ group, obstacle }: { readonly group: GroupDetails; reado
     return `Reset the offsets of ${counted(rows.length, 'partition')}.`;
   };
   return (
-    <Change
+    <ActionButton
       label="Reset offsets"
       title={`Reset the offsets of ${group.groupId}`}
       isWide
       isAllowed={group.operations.includes('READ')}
-      obstacle={obstacle}
+      blockedReason={blockedReason}
       run={run}
       effect="The group continues from the offsets in the preview. It reads records again, or never reads those that it skips."
     >
       <ResetFields group={group} />
-    </Change>
+    </ActionButton>
   );
 }

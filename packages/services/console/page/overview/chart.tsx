@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import type { Sample } from '../../src/api/health.ts';
-import { count, short, time } from '../parts/format.ts';
+import { count, short, time } from '../shared/format.ts';
 
 const HEIGHT = 220;
 const MIN_SPAN_S = 30;
@@ -14,7 +14,7 @@ interface ChartProps {
   readonly unit: string;
   readonly colour: string;
   readonly samples: readonly Sample[];
-  readonly figure: 'recordsPerSecond' | 'lag';
+  readonly metric: 'recordsPerSecond' | 'lag';
 }
 
 const clockOf = (seconds: number): string => time(seconds * 1000).slice(11, 19);
@@ -41,7 +41,7 @@ function optionsOf(colour: string, width: number, onPoint: (plot: uPlot) => void
   };
 }
 
-export function Chart({ title, unit, colour, samples, figure }: ChartProps) {
+export function Chart({ title, unit, colour, samples, metric }: ChartProps) {
   const [box, pointed] = [useRef<HTMLDivElement>(null), useRef<HTMLSpanElement>(null)];
   const plot = useRef<uPlot>(undefined);
   useEffect(() => {
@@ -60,13 +60,13 @@ export function Chart({ title, unit, colour, samples, figure }: ChartProps) {
     };
   }, []);
   useEffect(() => {
-    plot.current!.setData([samples.map(({ timeMs }) => timeMs / 1000), samples.map((sample) => sample[figure])]);
+    plot.current!.setData([samples.map(({ timeMs }) => timeMs / 1000), samples.map((sample) => sample[metric])]);
   }, [samples]);
   return (
     <section class="card chart">
       <h2>{title}</h2>
       <p>
-        <strong>{count(samples.at(-1)?.[figure])}</strong> {unit} <span ref={pointed} />
+        <strong>{count(samples.at(-1)?.[metric])}</strong> {unit} <span ref={pointed} />
       </p>
       <div ref={box} style={{ height: `${HEIGHT}px` }} role="img" aria-label={`${title} in the last minutes`} />
     </section>

@@ -1,11 +1,11 @@
 /** The health panel of the overview: it runs the health checks and lists their problems. A check that could not run is never shown as healthy. */
 import type { CheckName, CheckResult, Problem } from '../../src/api/health.ts';
-import { linkTo } from '../parts/address.ts';
-import { urlOf } from '../parts/api.ts';
-import { counted, words } from '../parts/format.ts';
-import { Icon, type IconName } from '../parts/icon.tsx';
-import { type Loaded, useLoaded } from '../parts/loaded.ts';
-import { useCluster } from '../parts/session.ts';
+import { urlOf } from '../shared/api.ts';
+import { counted, words } from '../shared/format.ts';
+import { Icon, type IconName } from '../shared/icon.tsx';
+import { type Loaded, useLoaded } from '../shared/loaded.ts';
+import { linkTo } from '../shared/route.ts';
+import { useCluster } from '../shared/session.ts';
 
 const CHECKS: readonly CheckName[] = [
   'brokers',
@@ -35,7 +35,7 @@ function stateOf(check: Check): readonly [IconName, string] {
 
 const isUnreachable = ({ failure }: Check): boolean => failure?.status === 503;
 
-function verdictOf(checks: readonly Check[]): readonly [IconName, string] {
+function summarize(checks: readonly Check[]): readonly [IconName, string] {
   if (checks.some((check) => check.name === 'brokers' && isUnreachable(check)))
     return ['critical', 'The cluster does not respond'];
   const problems = checks.flatMap(problemsOf);
@@ -55,7 +55,7 @@ function ProblemRow({ problem: { severity, text, nextStep, link } }: { readonly 
     <li>
       <Icon name={severity} />
       <div>
-        <span class="unseen">{words(severity)}: </span>
+        <span class="visually-hidden">{words(severity)}: </span>
         <strong>{summary}</strong> {quote}
         <p>{nextStep}</p>
       </div>
@@ -98,12 +98,12 @@ export function Health() {
   const problems = checks
     .flatMap(problemsOf)
     .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
-  const [icon, verdict] = verdictOf(checks);
+  const [icon, summary] = summarize(checks);
   return (
     <section class="card health">
       <h2 aria-live="polite">
         <Icon name={icon} />
-        {verdict}
+        {summary}
       </h2>
       <ul class="problems">
         {problems.map((problem, index) => (
@@ -119,7 +119,7 @@ export function Health() {
               <span>
                 <Icon name={state} />
                 {words(check.name)}
-                <span class="unseen">: {state}</span>
+                <span class="visually-hidden">: {state}</span>
               </span>
               <small>{text}</small>
             </li>

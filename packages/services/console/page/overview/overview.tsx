@@ -1,16 +1,16 @@
-import type { Pulse } from '../../src/api/health.ts';
-import { linkTo } from '../parts/address.ts';
-import { urlOf } from '../parts/api.ts';
-import { counted } from '../parts/format.ts';
-import { Heading } from '../parts/layout.tsx';
-import { useLoaded } from '../parts/loaded.ts';
-import { Empty, When } from '../parts/states.tsx';
+import type { MetricsSample } from '../../src/api/health.ts';
+import { urlOf } from '../shared/api.ts';
+import { counted } from '../shared/format.ts';
+import { Heading } from '../shared/layout.tsx';
+import { useLoaded } from '../shared/loaded.ts';
+import { linkTo } from '../shared/route.ts';
+import { Empty, WhenLoaded } from '../shared/states.tsx';
 import { Chart } from './chart.tsx';
 import { Health } from './health.tsx';
 
 export function Overview() {
-  const pulse = useLoaded<Pulse>(urlOf(['pulse']), 2000);
-  const { data } = pulse;
+  const metrics = useLoaded<MetricsSample>(urlOf(['pulse']), 2000);
+  const { data } = metrics;
   return (
     <>
       <Heading title="Overview">
@@ -23,7 +23,7 @@ export function Overview() {
         )}
       </Heading>
       <Health />
-      <When loaded={pulse}>
+      <WhenLoaded loaded={metrics}>
         {({ topics, samples }) =>
           topics === 0 ? (
             <Empty title="Nothing flows yet.">
@@ -37,13 +37,13 @@ export function Overview() {
                 unit="records a second"
                 colour="#14a38b"
                 samples={samples}
-                figure="recordsPerSecond"
+                metric="recordsPerSecond"
               />
-              <Chart title="Lag of all groups" unit="records behind" colour="#7c83f0" samples={samples} figure="lag" />
+              <Chart title="Lag of all groups" unit="records behind" colour="#7c83f0" samples={samples} metric="lag" />
             </div>
           )
         }
-      </When>
+      </WhenLoaded>
     </>
   );
 }

@@ -1,10 +1,10 @@
 import { useState } from 'preact/hooks';
 import type { Field } from '../../src/api/records.ts';
-import { size } from '../parts/format.ts';
-import { Json } from '../parts/json.tsx';
-import { Code } from '../parts/layout.tsx';
-import { announce } from '../parts/toast.tsx';
-import { absenceOf } from './field-text.tsx';
+import { size } from '../shared/format.ts';
+import { Json } from '../shared/json.tsx';
+import { Code } from '../shared/layout.tsx';
+import { notify } from '../shared/toast.tsx';
+import { placeholderFor } from './field-text.tsx';
 
 const FORMATS: Record<Field['format'], string> = {
   null: 'No bytes',
@@ -62,8 +62,8 @@ export function FieldView({ title, field }: { readonly title: string; readonly f
   const isWhole = (isStored ? field.size : field.text.length) <= SHOWN_LENGTH;
   const copy = () =>
     navigator.clipboard.writeText(text).then(
-      () => announce(`The ${title.toLowerCase()} was copied.`),
-      () => announce('The browser does not allow copying.'),
+      () => notify(`The ${title.toLowerCase()} was copied.`),
+      () => notify('The browser does not allow copying.'),
     );
   return (
     <section aria-label={title}>
@@ -95,7 +95,7 @@ export function FieldView({ title, field }: { readonly title: string; readonly f
           </button>
         </div>
       )}
-      <Code>{absenceOf(field) ?? (form === 'Formatted' ? <Json text={text} /> : text)}</Code>
+      <Code>{placeholderFor(field) ?? (form === 'Formatted' ? <Json text={text} /> : text)}</Code>
       {note && <small>{note}</small>}
     </section>
   );

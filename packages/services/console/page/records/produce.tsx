@@ -1,11 +1,11 @@
 import { useState } from 'preact/hooks';
 import type { NewField, NewRecord, Produced } from '../../src/api/records.ts';
 import type { TopicDetails } from '../../src/api/topics.ts';
-import { request, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { Field, numberOf, pairsOf, type Values } from '../parts/fields.tsx';
-import { ONCE, useLoaded } from '../parts/loaded.ts';
-import { useCluster } from '../parts/session.ts';
+import { ActionButton } from '../shared/action-button.tsx';
+import { request, urlOf } from '../shared/api.ts';
+import { Field, numberOf, parsePairs, type Values } from '../shared/fields.tsx';
+import { ONCE, useLoaded } from '../shared/loaded.ts';
+import { useCluster } from '../shared/session.ts';
 
 export const sentText = ({ topic, partition, offset }: Produced): string =>
   `The record is at offset ${offset} of partition ${partition} in ${topic}.`;
@@ -48,13 +48,13 @@ export function Produce({ topic: { name, isInternal, operations } }: { readonly 
     const record: NewRecord = {
       key: values['keyFormat'] !== 'base64' && !values['key'] ? { format: 'null', text: '' } : fieldOf(values, 'key'),
       value: fieldOf(values, 'value'),
-      headers: pairsOf(values['headers']).map(([name, value]) => ({ name, value })),
+      headers: parsePairs(values['headers']).map(([name, value]) => ({ name, value })),
       partition: numberOf(values['partition']),
     };
     return sentText(await request<Produced>('POST', urlOf(['topics', name, 'records']), record));
   };
   return (
-    <Change
+    <ActionButton
       label="Produce"
       title={`Produce a record to ${name}`}
       look="primary"
@@ -70,6 +70,6 @@ export function Produce({ topic: { name, isInternal, operations } }: { readonly 
         hint="One name=value on each line. A name alone has the value null."
       />
       <Field label="Partition" name="partition" type="number" min={0} placeholder="Chosen by the key" />
-    </Change>
+    </ActionButton>
   );
 }

@@ -1,15 +1,15 @@
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { Produced, ShownRecord } from '../../src/api/records.ts';
 import type { TopicDetails } from '../../src/api/topics.ts';
-import { go, linkWith } from '../parts/address.ts';
-import { request, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { Field, type Values } from '../parts/fields.tsx';
-import { time } from '../parts/format.ts';
-import { Icon } from '../parts/icon.tsx';
-import { ONCE, useLoaded } from '../parts/loaded.ts';
-import { When } from '../parts/states.tsx';
-import { absenceOf } from './field-text.tsx';
+import { ActionButton } from '../shared/action-button.tsx';
+import { request, urlOf } from '../shared/api.ts';
+import { Field, type Values } from '../shared/fields.tsx';
+import { time } from '../shared/format.ts';
+import { Icon } from '../shared/icon.tsx';
+import { ONCE, useLoaded } from '../shared/loaded.ts';
+import { linkWith, navigate } from '../shared/route.ts';
+import { WhenLoaded } from '../shared/states.tsx';
+import { placeholderFor } from './field-text.tsx';
 import { FieldView } from './field-view.tsx';
 import { sentText } from './produce.tsx';
 
@@ -32,7 +32,7 @@ export function RecordPanel({ topic, place }: { readonly topic: TopicDetails; re
   const resend = async ({ to }: Values) =>
     sentText(await request<Produced>('POST', urlOf([...path, 'resend']), { to }));
   const onKeyDown = ({ key, target }: KeyboardEvent) =>
-    key === 'Escape' && !(target as Element).closest('dialog') && go(closed());
+    key === 'Escape' && !(target as Element).closest('dialog') && navigate(closed());
   return (
     <section ref={panel} class="card panel stack" aria-label="Record" tabIndex={-1} onKeyDown={onKeyDown}>
       <div class="toolbar">
@@ -40,20 +40,20 @@ export function RecordPanel({ topic, place }: { readonly topic: TopicDetails; re
           Partition {partition}, offset {offset}
         </h2>
         <div class="actions">
-          <Change
+          <ActionButton
             label="Send again"
             title="Send this record again"
             run={resend}
             effect="A copy with the same key, value and headers is appended to the topic. Its consumers will process it."
           >
             <Field label="Topic" name="to" initial={topic.name} isRequired />
-          </Change>
+          </ActionButton>
           <a class="button" href={closed()} aria-label="Close the record">
             <Icon name="close" />
           </a>
         </div>
       </div>
-      <When loaded={{ ...loaded, data: record }}>{() => content}</When>
+      <WhenLoaded loaded={{ ...loaded, data: record }}>{() => content}</WhenLoaded>
     </section>
   );
 }
@@ -77,7 +77,7 @@ const Content = ({ record: { timestamp, key, value, headers } }: { readonly reco
               <dt>{name}</dt>
               <dd>
                 {/^(bytes|int)/.test(value.format) && <span class="absent">{value.format}</span>}
-                {absenceOf(value) ?? value.text}
+                {placeholderFor(value) ?? value.text}
               </dd>
             </div>
           ))}

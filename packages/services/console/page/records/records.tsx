@@ -2,11 +2,11 @@ import { useEffect } from 'preact/hooks';
 import type { ShownRecord } from '../../src/api/records.ts';
 import type { TopicDetails } from '../../src/api/topics.ts';
 import { sourceOf } from '../../src/core/dead-letter.ts';
-import { address, go, linkWith } from '../parts/address.ts';
-import { events, urlOf } from '../parts/api.ts';
-import { count, counted, time } from '../parts/format.ts';
-import { Badge } from '../parts/layout.tsx';
-import { Alert, Empty } from '../parts/states.tsx';
+import { events, urlOf } from '../shared/api.ts';
+import { count, counted, time } from '../shared/format.ts';
+import { Badge } from '../shared/layout.tsx';
+import { currentRoute, linkWith, navigate } from '../shared/route.ts';
+import { Alert, Empty } from '../shared/states.tsx';
 import { FieldPreview } from './field-text.tsx';
 import { RecordPanel } from './record-panel.tsx';
 import { Redrive } from './redrive.tsx';
@@ -29,7 +29,7 @@ export function Records({ topic }: { readonly topic: TopicDetails }) {
 }
 
 function ReadableRecords({ topic }: { readonly topic: TopicDetails }) {
-  const { from, record, cursor } = address().query;
+  const { from, record, cursor } = currentRoute().query;
   const isLive = from === 'live';
   const search = useSearch(urlOf(['topics', topic.name, 'records'], searchQuery()), isLive);
   const { records, progress, failure, phase, restart } = search;
@@ -60,7 +60,11 @@ function ReadableRecords({ topic }: { readonly topic: TopicDetails }) {
         </div>
       </div>
       <div class="records">
-        {records.length > 0 ? <RecordTable records={records} /> : !failure && <Nothing phase={phase} isLive={isLive} />}
+        {records.length > 0 ? (
+          <RecordTable records={records} />
+        ) : (
+          !failure && <NoRecords phase={phase} isLive={isLive} />
+        )}
         {record && <RecordPanel topic={topic} place={record} />}
       </div>
     </>
@@ -108,7 +112,7 @@ function Progress({
   );
 }
 
-function Nothing({ phase, isLive }: { readonly phase: Search['phase']; readonly isLive: boolean }) {
+function NoRecords({ phase, isLive }: { readonly phase: Search['phase']; readonly isLive: boolean }) {
   if (phase === 'running')
     return isLive ? (
       <Empty title="Waiting for records…">New records appear here as they arrive.</Empty>
@@ -127,8 +131,8 @@ function RecordTable({ records }: { readonly records: readonly ShownRecord[] }) 
         <thead>
           <tr>
             <th class="time">Time</th>
-            <th class="figure partition">Partition</th>
-            <th class="figure offset">Offset</th>
+            <th class="number partition">Partition</th>
+            <th class="number offset">Offset</th>
             <th class="key">Key</th>
             <th>Value</th>
           </tr>
@@ -141,12 +145,12 @@ function RecordTable({ records }: { readonly records: readonly ShownRecord[] }) 
               // Clicking anywhere in the row opens the record. Keyboard users get the link in the offset cell.
               <tr
                 key={place}
-                aria-current={place === address().query['record']}
-                onClick={({ target }) => (target as Element).closest('a') ?? go(link)}
+                aria-current={place === currentRoute().query['record']}
+                onClick={({ target }) => (target as Element).closest('a') ?? navigate(link)}
               >
                 <td class="time">{time(record.timestamp)}</td>
-                <td class="figure partition">{record.partition}</td>
-                <td class="figure">
+                <td class="number partition">{record.partition}</td>
+                <td class="number">
                   <a href={link} aria-label={`Offset ${record.offset} of partition ${record.partition}`}>
                     {record.offset}
                   </a>

@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { RedriveProgress, RedriveTarget } from '../../src/api/records.ts';
-import { eventsOf, type Failed, failureOf, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { Field, type Values } from '../parts/fields.tsx';
-import { counted } from '../parts/format.ts';
+import { ActionButton } from '../shared/action-button.tsx';
+import { type RequestError, streamEvents, toRequestError, urlOf } from '../shared/api.ts';
+import { Field, type Values } from '../shared/fields.tsx';
+import { counted } from '../shared/format.ts';
 
 /** The dialog that redrives a dead letter queue (DLQ): it sends the records back to their source topics. */
 export function Redrive({ topic }: { readonly topic: string }) {
@@ -15,7 +15,7 @@ export function Redrive({ topic }: { readonly topic: string }) {
     let sent = 0;
     signal.addEventListener('abort', () => setProgress(undefined));
     try {
-      for await (const event of eventsOf<RedriveProgress>('POST', url, to ? { to } : { targets }, signal)) {
+      for await (const event of streamEvents<RedriveProgress>('POST', url, to ? { to } : { targets }, signal)) {
         setProgress(event);
         sent = event.sent;
       }
@@ -26,7 +26,7 @@ export function Redrive({ topic }: { readonly topic: string }) {
     return `Sent ${counted(sent, 'record')} back.`;
   };
   return (
-    <Change
+    <ActionButton
       label="Send back"
       title={`Send the dead letters of ${topic} back`}
       run={run}
@@ -40,7 +40,7 @@ export function Redrive({ topic }: { readonly topic: string }) {
           {counted(progress.sent, 'record')} sent
         </div>
       )}
-    </Change>
+    </ActionButton>
   );
 }
 
@@ -53,16 +53,16 @@ interface PreviewProps {
 
 /** Scans the DLQ and lists the topics that its records would be sent to, so that the user can confirm them. */
 function Preview({ url, targets, onTargets }: PreviewProps) {
-  const [state, setState] = useState<{ progress?: RedriveProgress; failure?: Failed }>({});
+  const [state, setState] = useState<{ progress?: RedriveProgress; failure?: RequestError }>({});
   useEffect(() => {
     const closed = new AbortController();
     const load = async (): Promise<void> => {
-      for await (const progress of eventsOf<RedriveProgress>('GET', url, undefined, closed.signal)) {
+      for await (const progress of streamEvents<RedriveProgress>('GET', url, undefined, closed.signal)) {
         setState({ progress });
         if (progress.type === 'end') onTargets(progress.targets);
       }
     };
-    load().catch((error: unknown) => setState({ failure: failureOf(error) }));
+    load().catch((error: unknown) => setState({ failure: toRequestError(error) }));
     return () => {
       closed.abort();
       onTargets(undefined);

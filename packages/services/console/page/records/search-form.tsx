@@ -1,20 +1,20 @@
 import { useEffect, useState } from 'preact/hooks';
-import { address, go, linkTo, type Query } from '../parts/address.ts';
-import { Field, valuesOf } from '../parts/fields.tsx';
-import { time } from '../parts/format.ts';
+import { Field, valuesOf } from '../shared/fields.tsx';
+import { time } from '../shared/format.ts';
+import { currentRoute, linkTo, navigate, type Query } from '../shared/route.ts';
 
 const STARTS = { newest: 'Newest', oldest: 'Oldest', offset: 'Offset', time: 'Time', live: 'Live' };
 const HOUR_MS = 3_600_000;
 
 /** Returns the URL query parameters that define the record search. */
 export function searchQuery(): Query {
-  const { from, at, partition, text, cel, uncommitted, cursor } = address().query;
+  const { from, at, partition, text, cel, uncommitted, cursor } = currentRoute().query;
   return { from, at, partition, text, cel, uncommitted, cursor };
 }
 
 /** The record search form. It navigates to the new search, or calls `onRepeat` if the submitted search is already in the URL. */
 export function SearchForm({ onRepeat }: { onRepeat(): void }) {
-  const { path, query } = address();
+  const { path, query } = currentRoute();
   const { from = 'newest', at, partition, text, cel, uncommitted } = query;
   const [start, setStart] = useState(from);
   useEffect(() => setStart(from), [from]);
@@ -23,7 +23,7 @@ export function SearchForm({ onRepeat }: { onRepeat(): void }) {
     const at = from === 'time' ? time && new Date(time).getTime() : from === 'offset' ? offset : undefined;
     const link = linkTo(path, { from: from === 'newest' ? undefined : from, at, ...filters });
     if (link === location.hash) onRepeat();
-    else go(link);
+    else navigate(link);
   };
   const onSubmit = (event: Event): void => {
     event.preventDefault();

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { SearchProgress, ShownRecord } from '../../src/api/records.ts';
-import { eventsOf, type Failed, failureOf } from '../parts/api.ts';
+import { type RequestError, streamEvents, toRequestError } from '../shared/api.ts';
 
 /** The maximum number of records that the live view keeps, however fast they arrive. */
 export const LIVE_LENGTH = 100;
@@ -9,7 +9,7 @@ interface SearchState {
   readonly phase: 'running' | 'ended' | 'stopped';
   readonly records: readonly ShownRecord[];
   readonly progress?: SearchProgress;
-  readonly failure?: Failed;
+  readonly failure?: RequestError;
 }
 
 export interface Search extends SearchState {
@@ -19,7 +19,7 @@ export interface Search extends SearchState {
 
 const BEGINNING: SearchState = { phase: 'running', records: [] };
 
-function advanced(last: SearchState, progress: SearchProgress, isLive: boolean): SearchState {
+function applyProgress(last: SearchState, progress: SearchProgress, isLive: boolean): SearchState {
   const records = isLive
     ? [...(progress.records ?? []).toReversed(), ...last.records].slice(0, LIVE_LENGTH)
     : (progress.records ?? last.records);
@@ -36,11 +36,12 @@ export function useSearch(url: string, isLive: boolean): Search {
     running.current = own;
     setState(BEGINNING);
     const run = async (): Promise<void> => {
-      for await (const progress of eventsOf<SearchProgress>('GET', url, undefined, own.signal))
-        setState((last) => advanced(last, progress, isLive));
+      for await (const progress of streamEvents<SearchProgress>('GET', url, undefined, own.signal))
+        setState((last) => applyProgress(last, progress, isLive));
     };
     run().catch(
-      (error) => own.signal.aborted || setState((last) => ({ ...last, phase: 'stopped', failure: failureOf(error) })),
+      (error) =>
+        own.signal.aborted || setState((last) => ({ ...last, phase: 'stopped', failure: toRequestError(error) })),
     );
     return () => own.abort();
   }, [url, round]);

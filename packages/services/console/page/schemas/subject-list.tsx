@@ -1,7 +1,7 @@
 import type { SubjectRow } from '../../src/api/services.ts';
-import { linkTo } from '../parts/address.ts';
-import { Badge, Heading } from '../parts/layout.tsx';
-import { RemoteList } from '../parts/list.tsx';
+import { Badge, Heading } from '../shared/layout.tsx';
+import { RemoteList } from '../shared/list.tsx';
+import { linkTo } from '../shared/route.ts';
 
 export const SubjectList = () => (
   <>
@@ -14,7 +14,7 @@ export const SubjectList = () => (
       columns={[
         { title: 'Subject', cell: ({ subject }) => <a href={linkTo(['schemas', subject])}>{subject}</a> },
         { title: 'Type', cell: ({ schemaType }) => <Badge>{schemaType}</Badge> },
-        { title: 'Latest version', kind: 'figure', cell: ({ latestVersion }) => latestVersion },
+        { title: 'Latest version', kind: 'number', cell: ({ latestVersion }) => latestVersion },
       ]}
     />
   </>

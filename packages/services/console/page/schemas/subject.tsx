@@ -1,14 +1,14 @@
 import { diffLines } from 'diff';
 import { useMemo } from 'preact/hooks';
 import type { SchemaVersion, SubjectDetails } from '../../src/api/services.ts';
-import { address, go, linkWith } from '../parts/address.ts';
-import { urlOf } from '../parts/api.ts';
-import { Field } from '../parts/fields.tsx';
-import { words } from '../parts/format.ts';
-import { indented, Json } from '../parts/json.tsx';
-import { Code, Facts, Heading } from '../parts/layout.tsx';
-import { ONCE, useLoaded } from '../parts/loaded.ts';
-import { When } from '../parts/states.tsx';
+import { urlOf } from '../shared/api.ts';
+import { Field } from '../shared/fields.tsx';
+import { words } from '../shared/format.ts';
+import { indented, Json } from '../shared/json.tsx';
+import { Code, Facts, Heading } from '../shared/layout.tsx';
+import { ONCE, useLoaded } from '../shared/loaded.ts';
+import { currentRoute, linkWith, navigate } from '../shared/route.ts';
+import { WhenLoaded } from '../shared/states.tsx';
 
 const DIFF_TIMEOUT_MS = 1000;
 
@@ -34,7 +34,7 @@ function Difference({ from, to }: { readonly from: SchemaVersion; readonly to: S
 }
 
 function Versions({ details: { subject, versions, compatibility } }: { readonly details: SubjectDetails }) {
-  const { version = String(versions.at(-1)), compare = '' } = address().query;
+  const { version = String(versions.at(-1)), compare = '' } = currentRoute().query;
   const urlFor = (number: string) => (number ? urlOf(['subjects', subject, 'versions', number]) : undefined);
   const [shown, other] = [
     useLoaded<SchemaVersion>(urlFor(version), ONCE),
@@ -57,7 +57,7 @@ function Versions({ details: { subject, versions, compatibility } }: { readonly 
           name="version"
           options={options}
           initial={version}
-          onInput={(version) => go(linkWith({ version }))}
+          onInput={(version) => navigate(linkWith({ version }))}
         />
         {versions.length > 1 && (
           <Field
@@ -65,19 +65,19 @@ function Versions({ details: { subject, versions, compatibility } }: { readonly 
             name="compare"
             options={{ ...options, '': 'No version' }}
             initial={compare}
-            onInput={(compare) => go(linkWith({ version, compare }))}
+            onInput={(compare) => navigate(linkWith({ version, compare }))}
           />
         )}
       </div>
-      <When loaded={shown}>
+      <WhenLoaded loaded={shown}>
         {(to) =>
           compare ? (
-            <When loaded={other}>{(from) => <Difference from={from} to={to} />}</When>
+            <WhenLoaded loaded={other}>{(from) => <Difference from={from} to={to} />}</WhenLoaded>
           ) : (
             <Code>{isJson(to) ? <Json text={to.schema} /> : to.schema}</Code>
           )
         }
-      </When>
+      </WhenLoaded>
     </>
   );
 }
@@ -87,7 +87,7 @@ export function Subject({ name }: { readonly name: string }) {
   return (
     <>
       <Heading parent="Schemas" title={name} />
-      <When loaded={loaded}>{(details) => <Versions details={details} />}</When>
+      <WhenLoaded loaded={loaded}>{(details) => <Versions details={details} />}</WhenLoaded>
     </>
   );
 }

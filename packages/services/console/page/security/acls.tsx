@@ -1,11 +1,11 @@
 import type { AclRow } from '../../src/api/cluster.ts';
-import { request, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { Field, type Values } from '../parts/fields.tsx';
-import { words } from '../parts/format.ts';
-import { Badge } from '../parts/layout.tsx';
-import { RemoteList } from '../parts/list.tsx';
-import { useClusterRight } from '../parts/session.ts';
+import { ActionButton } from '../shared/action-button.tsx';
+import { request, urlOf } from '../shared/api.ts';
+import { Field, type Values } from '../shared/fields.tsx';
+import { words } from '../shared/format.ts';
+import { Badge } from '../shared/layout.tsx';
+import { RemoteList } from '../shared/list.tsx';
+import { useClusterPermission } from '../shared/session.ts';
 
 const named = (names: string): Values => Object.fromEntries(names.split(' ').map((name) => [name, words(name)]));
 
@@ -35,7 +35,7 @@ const remove = (acl: AclRow): Promise<string> =>
   request('DELETE', urlOf(['acls']), acl).then(() => 'The ACL was deleted.');
 
 export function Acls() {
-  const isAllowed = useClusterRight('ALTER');
+  const isAllowed = useClusterPermission('ALTER');
   return (
     <RemoteList<AclRow>
       path="acls"
@@ -67,7 +67,7 @@ export function Acls() {
           title: 'Actions',
           kind: 'actions',
           cell: (acl) => (
-            <Change
+            <ActionButton
               label="Delete"
               confirm="Delete ACL"
               title="Delete this ACL?"
@@ -80,7 +80,7 @@ export function Acls() {
         },
       ]}
     >
-      <Change
+      <ActionButton
         label="Create ACL"
         title="Create an ACL"
         isAllowed={isAllowed}
@@ -107,7 +107,7 @@ export function Acls() {
           isRequired
         />
         <Field label="Host" name="host" initial="*" isRequired />
-      </Change>
+      </ActionButton>
     </RemoteList>
   );
 }

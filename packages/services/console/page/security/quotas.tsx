@@ -1,10 +1,10 @@
 import type { QuotaRow } from '../../src/api/cluster.ts';
-import { request, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { Field, numberOf, type Values } from '../parts/fields.tsx';
-import { size } from '../parts/format.ts';
-import { RemoteList } from '../parts/list.tsx';
-import { useClusterRight } from '../parts/session.ts';
+import { ActionButton } from '../shared/action-button.tsx';
+import { request, urlOf } from '../shared/api.ts';
+import { Field, numberOf, type Values } from '../shared/fields.tsx';
+import { size } from '../shared/format.ts';
+import { RemoteList } from '../shared/list.tsx';
+import { useClusterPermission } from '../shared/session.ts';
 
 const DEFAULT = '<default>';
 const ENTITIES = { user: 'User', clientId: 'Client ID', ip: 'IP address' };
@@ -67,10 +67,10 @@ const Limits = ({ quotas }: Pick<QuotaRow, 'quotas'>) => (
 );
 
 export function Quotas() {
-  const isAllowed = useClusterRight('ALTER_CONFIGS');
+  const isAllowed = useClusterPermission('ALTER_CONFIGS');
   const actionsOf = (row: QuotaRow) => (
     <>
-      <Change
+      <ActionButton
         label="Change"
         title={`Change the quotas of ${entityText(row)}`}
         isAllowed={isAllowed}
@@ -78,8 +78,8 @@ export function Quotas() {
         run={(values) => save(row, values)}
       >
         <Limits quotas={row.quotas} />
-      </Change>
-      <Change
+      </ActionButton>
+      <ActionButton
         label="Delete"
         confirm="Delete quotas"
         title={`Delete the quotas of ${entityText(row)}?`}
@@ -100,13 +100,13 @@ export function Quotas() {
         { title: 'Applies to', cell: entityText },
         ...QUOTAS.map(({ name, title, format }) => ({
           title,
-          kind: 'figure' as const,
+          kind: 'number' as const,
           cell: ({ quotas }: QuotaRow) => (name in quotas ? format(quotas[name]!) : '–'),
         })),
         { title: 'Actions', kind: 'actions', cell: actionsOf },
       ]}
     >
-      <Change
+      <ActionButton
         label="Create quota"
         title="Create a quota"
         isAllowed={isAllowed}
@@ -120,7 +120,7 @@ export function Quotas() {
           ))}
         </div>
         <Limits quotas={{}} />
-      </Change>
+      </ActionButton>
     </RemoteList>
   );
 }

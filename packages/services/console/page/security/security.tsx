@@ -1,4 +1,4 @@
-import { Heading, Tabs } from '../parts/layout.tsx';
+import { Heading, Tabs } from '../shared/layout.tsx';
 import { Acls } from './acls.tsx';
 import { Quotas } from './quotas.tsx';
 import { Users } from './users.tsx';

@@ -1,10 +1,10 @@
 import type { UserRow } from '../../src/api/cluster.ts';
-import { linkTo } from '../parts/address.ts';
-import { request, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { Field, type Values } from '../parts/fields.tsx';
-import { RemoteList } from '../parts/list.tsx';
-import { useClusterRight } from '../parts/session.ts';
+import { ActionButton } from '../shared/action-button.tsx';
+import { request, urlOf } from '../shared/api.ts';
+import { Field, type Values } from '../shared/fields.tsx';
+import { RemoteList } from '../shared/list.tsx';
+import { linkTo } from '../shared/route.ts';
+import { useClusterPermission } from '../shared/session.ts';
 
 async function setPassword({ name, mechanism, password }: Values): Promise<string> {
   await request('PUT', urlOf(['users', name!]), { mechanism, password });
@@ -22,10 +22,10 @@ const Password = ({ mechanism }: { readonly mechanism?: string | undefined }) =>
 );
 
 export function Users() {
-  const isAllowed = useClusterRight('ALTER');
+  const isAllowed = useClusterPermission('ALTER');
   const actionsOf = ({ name, mechanisms }: UserRow) => (
     <>
-      <Change
+      <ActionButton
         label="Set password"
         title={`Set the password of ${name}`}
         isAllowed={isAllowed}
@@ -33,8 +33,8 @@ export function Users() {
         effect="The old password of this mechanism stops working for new connections."
       >
         <Password mechanism={mechanisms[0]} />
-      </Change>
-      <Change
+      </ActionButton>
+      <ActionButton
         label="Delete"
         confirm="Delete user"
         title={`Delete ${name}?`}
@@ -61,7 +61,7 @@ export function Users() {
         { title: 'Actions', kind: 'actions', cell: actionsOf },
       ]}
     >
-      <Change
+      <ActionButton
         label="Create user"
         title="Create a user"
         isAllowed={isAllowed}
@@ -70,7 +70,7 @@ export function Users() {
       >
         <Field label="Name" name="name" isRequired />
         <Password />
-      </Change>
+      </ActionButton>
     </RemoteList>
   );
 }

@@ -1,12 +1,12 @@
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
 import type { Session } from '../../src/api/common.ts';
-import { address, linkTo, useAddress } from '../parts/address.ts';
-import { events } from '../parts/api.ts';
-import { Heading } from '../parts/layout.tsx';
-import { ONCE, useLoaded } from '../parts/loaded.ts';
-import { SessionContext, useCluster } from '../parts/session.ts';
-import { Alert, Empty, When } from '../parts/states.tsx';
-import { Toast } from '../parts/toast.tsx';
+import { events } from '../shared/api.ts';
+import { Heading } from '../shared/layout.tsx';
+import { ONCE, useLoaded } from '../shared/loaded.ts';
+import { currentRoute, linkTo, useRoute } from '../shared/route.ts';
+import { SessionContext, useCluster } from '../shared/session.ts';
+import { Alert, Empty, WhenLoaded } from '../shared/states.tsx';
+import { Toast } from '../shared/toast.tsx';
 import { Login } from './login.tsx';
 import { SECTIONS } from './sections.tsx';
 import { Sidebar } from './sidebar.tsx';
@@ -19,7 +19,7 @@ function onKey(event: KeyboardEvent): void {
 }
 
 export function App() {
-  const { cluster, path } = useAddress();
+  const { cluster, path } = useRoute();
   const loaded = useLoaded<Session>('api/session', ONCE);
   const session = loaded.data;
   const first = session?.clusters[0]?.name;
@@ -41,7 +41,7 @@ export function App() {
   if (session === undefined)
     return (
       <main class="alone">
-        <When loaded={loaded}>{() => null}</When>
+        <WhenLoaded loaded={loaded}>{() => null}</WhenLoaded>
       </main>
     );
   if (first === undefined) return <Login isOidc={session.login === 'oidc'} onLogin={loaded.retry} />;
@@ -61,7 +61,7 @@ function Content({ section }: { readonly section: string }) {
   const [error, retry] = useErrorBoundary(reportError);
   const cluster = useCluster();
   const found = SECTIONS.find(({ name }) => name === section);
-  const name = address().path[1];
+  const name = currentRoute().path[1];
   if (error)
     return (
       <Alert failure={{ message: `This view has failed: ${error}`, advice: 'Please report this.' }} retry={retry} />

@@ -1,17 +1,17 @@
 import { useState } from 'preact/hooks';
-import { queryText } from '../parts/address.ts';
-import { type Failed, failureOf, request } from '../parts/api.ts';
-import { Field, valuesOf } from '../parts/fields.tsx';
-import { Alert } from '../parts/states.tsx';
+import { type RequestError, request, toRequestError } from '../shared/api.ts';
+import { Field, valuesOf } from '../shared/fields.tsx';
+import { queryText } from '../shared/route.ts';
+import { Alert } from '../shared/states.tsx';
 import { Brand } from './brand.tsx';
 
 /** The login form. It leaves the URL unchanged, so that the user arrives at the requested view after logging in. */
 export function Login({ isOidc, onLogin }: { readonly isOidc: boolean; onLogin(): void }) {
-  const [failure, setFailure] = useState<Failed>();
+  const [failure, setFailure] = useState<RequestError>();
   const onSubmit = (event: Event): void => {
     event.preventDefault();
     request('POST', 'api/session', valuesOf(event.currentTarget as HTMLFormElement)).then(onLogin, (error) =>
-      setFailure(failureOf(error)),
+      setFailure(toRequestError(error)),
     );
   };
   return (

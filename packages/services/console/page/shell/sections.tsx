@@ -7,10 +7,10 @@ import { ConnectorList } from '../connectors/connector-list.tsx';
 import { Group } from '../groups/group.tsx';
 import { GroupList } from '../groups/group-list.tsx';
 import { Overview } from '../overview/overview.tsx';
-import type { IconName } from '../parts/icon.tsx';
 import { Subject } from '../schemas/subject.tsx';
 import { SubjectList } from '../schemas/subject-list.tsx';
 import { Security } from '../security/security.tsx';
+import type { IconName } from '../shared/icon.tsx';
 import { Topic } from '../topics/topic.tsx';
 import { TopicList } from '../topics/topic-list.tsx';
 

@@ -1,22 +1,22 @@
 import { useContext } from 'preact/hooks';
 import type { Logout } from '../../src/api/common.ts';
-import { address, go, linkTo } from '../parts/address.ts';
-import { failureOf, request } from '../parts/api.ts';
-import { Icon } from '../parts/icon.tsx';
-import { Badge } from '../parts/layout.tsx';
-import { SessionContext } from '../parts/session.ts';
-import { announce } from '../parts/toast.tsx';
+import { request, toRequestError } from '../shared/api.ts';
+import { Icon } from '../shared/icon.tsx';
+import { Badge } from '../shared/layout.tsx';
+import { currentRoute, linkTo, navigate } from '../shared/route.ts';
+import { SessionContext } from '../shared/session.ts';
+import { notify } from '../shared/toast.tsx';
 import { Brand } from './brand.tsx';
 import { SECTIONS } from './sections.tsx';
 import { ThemeSwitch } from './theme.tsx';
 
 export function Sidebar({ section, onLogout }: { readonly section: string; onLogout(): void }) {
   const { clusters, user, login, isReadOnly } = useContext(SessionContext);
-  const { cluster } = address();
+  const { cluster } = currentRoute();
   const logOut = () =>
     request<Logout>('DELETE', 'api/session').then(
       ({ location: next }) => (next === undefined ? onLogout() : location.assign(next)),
-      (error) => announce(failureOf(error).message),
+      (error) => notify(toRequestError(error).message),
     );
   return (
     <header class="sidebar">
@@ -31,7 +31,7 @@ export function Sidebar({ section, onLogout }: { readonly section: string; onLog
           class="cluster"
           aria-label="Cluster"
           value={cluster}
-          onChange={({ currentTarget }) => go(linkTo([section], {}, currentTarget.value))}
+          onChange={({ currentTarget }) => navigate(linkTo([section], {}, currentTarget.value))}
         >
           {clusters.map(({ name }) => (
             <option key={name} value={name}>

@@ -1,11 +1,11 @@
 import type { PartitionRow, TopicDetails } from '../../src/api/topics.ts';
-import { linkTo } from '../parts/address.ts';
-import { request, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { Field, type Values } from '../parts/fields.tsx';
-import { plain, size } from '../parts/format.ts';
-import { Badge, Bar } from '../parts/layout.tsx';
-import { LocalList } from '../parts/list.tsx';
+import { ActionButton } from '../shared/action-button.tsx';
+import { request, urlOf } from '../shared/api.ts';
+import { Field, type Values } from '../shared/fields.tsx';
+import { plain, size } from '../shared/format.ts';
+import { Badge, Bar } from '../shared/layout.tsx';
+import { LocalList } from '../shared/list.tsx';
+import { linkTo } from '../shared/route.ts';
 
 const replicasOf = ({ replicas, inSyncReplicas }: PartitionRow) =>
   replicas.map((id) =>
@@ -40,16 +40,16 @@ export function Partitions({ topic: { name, partitions, operations } }: { readon
           cell: ({ leader }) => (leader === null ? <Badge tone="critical">Offline</Badge> : `Broker ${leader}`),
         },
         { title: 'Replicas', cell: replicasOf },
-        { title: 'Start offset', kind: 'figure', cell: ({ startOffset }) => plain(startOffset) },
+        { title: 'Start offset', kind: 'number', cell: ({ startOffset }) => plain(startOffset) },
         partitions.some(({ localStartOffset }) => localStartOffset !== undefined) && {
           title: 'Local from',
-          kind: 'figure',
+          kind: 'number',
           cell: ({ localStartOffset }) => plain(localStartOffset),
         },
-        { title: 'End offset', kind: 'figure', cell: ({ endOffset }) => plain(endOffset) },
+        { title: 'End offset', kind: 'number', cell: ({ endOffset }) => plain(endOffset) },
         {
           title: 'Size',
-          kind: 'figure',
+          kind: 'number',
           cell: (row) => (
             <>
               {size(row.size)}
@@ -59,7 +59,7 @@ export function Partitions({ topic: { name, partitions, operations } }: { readon
         },
       ]}
     >
-      <Change
+      <ActionButton
         label="Add partitions"
         title={`Add partitions to ${name}`}
         isAllowed={operations.includes('ALTER')}
@@ -74,7 +74,7 @@ export function Partitions({ topic: { name, partitions, operations } }: { readon
           hint={`It has ${partitions.length} now.`}
           isRequired
         />
-      </Change>
+      </ActionButton>
     </LocalList>
   );
 }

@@ -1,10 +1,10 @@
 import type { Config } from '../../src/api/common.ts';
 import type { TopicChange, TopicDetails } from '../../src/api/topics.ts';
-import { request, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { Configs } from '../parts/configs.tsx';
-import { Field } from '../parts/fields.tsx';
-import { Empty } from '../parts/states.tsx';
+import { ActionButton } from '../shared/action-button.tsx';
+import { request, urlOf } from '../shared/api.ts';
+import { Configs } from '../shared/configs.tsx';
+import { Field } from '../shared/fields.tsx';
+import { Empty } from '../shared/states.tsx';
 
 const warningFor = (name: string): string =>
   /retention|cleanup/.test(name) ? ' Kafka may then delete records, which cannot be undone.' : '';
@@ -21,14 +21,14 @@ export function TopicConfigs({ topic }: { readonly topic: TopicDetails }) {
   };
   const actionsOf = ({ name, value, source }: Config) => (
     <>
-      <Change
+      <ActionButton
         label="Reset"
         title={`Reset ${name}?`}
         isAllowed={isAllowed && source === 'DYNAMIC_TOPIC_CONFIG'}
         run={() => set(name, null)}
         effect={`The topic ${topic.name} gets the cluster’s default instead of ${value}.${warningFor(name)}`}
       />
-      <Change
+      <ActionButton
         label="Change"
         title={`Change ${name}`}
         isAllowed={isAllowed}
@@ -36,7 +36,7 @@ export function TopicConfigs({ topic }: { readonly topic: TopicDetails }) {
         effect={`The new value applies to ${topic.name} at once.${warningFor(name)}`}
       >
         <Field label="Value" name="value" initial={value ?? ''} />
-      </Change>
+      </ActionButton>
     </>
   );
   return <Configs configs={topic.configs} actionsOf={actionsOf} />;

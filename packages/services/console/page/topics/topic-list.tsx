@@ -1,11 +1,11 @@
 import type { NewTopic, TopicRow } from '../../src/api/topics.ts';
-import { address, linkTo } from '../parts/address.ts';
-import { request, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { Field, numberOf, settingsOf, type Values } from '../parts/fields.tsx';
-import { count, estimate, size } from '../parts/format.ts';
-import { Badge, Heading } from '../parts/layout.tsx';
-import { RemoteList, Switch } from '../parts/list.tsx';
+import { ActionButton } from '../shared/action-button.tsx';
+import { request, urlOf } from '../shared/api.ts';
+import { Field, numberOf, parseSettings, type Values } from '../shared/fields.tsx';
+import { count, estimate, size } from '../shared/format.ts';
+import { Badge, Heading } from '../shared/layout.tsx';
+import { RemoteList, Switch } from '../shared/list.tsx';
+import { currentRoute, linkTo } from '../shared/route.ts';
 
 export function TopicHealth({ topic: { offlineCount, underReplicatedCount } }: { readonly topic: TopicRow }) {
   if (offlineCount > 0) return <Badge tone="critical">{count(offlineCount)} offline</Badge>;
@@ -18,7 +18,7 @@ async function create({ name, partitions, replicas, configs }: Values): Promise<
     name: name!,
     partitions: numberOf(partitions),
     replicationFactor: numberOf(replicas),
-    configs: settingsOf(configs),
+    configs: parseSettings(configs),
   };
   await request('POST', urlOf(['topics']), topic);
   return `The topic ${name} was created.`;
@@ -27,7 +27,7 @@ async function create({ name, partitions, replicas, configs }: Values): Promise<
 export const TopicList = () => (
   <>
     <Heading title="Topics">
-      <Change
+      <ActionButton
         label="Create topic"
         title="Create a topic"
         look="primary"
@@ -46,11 +46,11 @@ export const TopicList = () => (
           placeholder="cleanup.policy=compact"
           hint="One name=value on each line."
         />
-      </Change>
+      </ActionButton>
     </Heading>
     <RemoteList<TopicRow>
       path="topics"
-      query={{ internal: address().query['internal'] }}
+      query={{ internal: currentRoute().query['internal'] }}
       noun="topics"
       advice={
         <>
@@ -69,10 +69,10 @@ export const TopicList = () => (
         },
         { title: 'State', cell: (topic) => <TopicHealth topic={topic} /> },
         { title: 'Cleanup', cell: ({ cleanupPolicy }) => cleanupPolicy ?? '–' },
-        { title: 'Partitions', kind: 'figure', cell: ({ partitionCount }) => count(partitionCount) },
-        { title: 'Replicas', kind: 'figure', cell: ({ replicationFactor }) => replicationFactor },
-        { title: 'Records', kind: 'figure', cell: ({ estimatedRecords }) => estimate(estimatedRecords) },
-        { title: 'Size', kind: 'figure', cell: (topic) => size(topic.size) },
+        { title: 'Partitions', kind: 'number', cell: ({ partitionCount }) => count(partitionCount) },
+        { title: 'Replicas', kind: 'number', cell: ({ replicationFactor }) => replicationFactor },
+        { title: 'Records', kind: 'number', cell: ({ estimatedRecords }) => estimate(estimatedRecords) },
+        { title: 'Size', kind: 'number', cell: (topic) => size(topic.size) },
       ]}
     >
       <Switch name="internal" label="Show internal topics" />

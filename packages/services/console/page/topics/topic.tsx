@@ -1,15 +1,15 @@
 import type { TopicDetails } from '../../src/api/topics.ts';
 import { GroupTable } from '../groups/group-list.tsx';
-import { go, linkTo } from '../parts/address.ts';
-import { request, urlOf } from '../parts/api.ts';
-import { Change } from '../parts/change.tsx';
-import { Field, type Values } from '../parts/fields.tsx';
-import { count, counted, duration, estimate, size } from '../parts/format.ts';
-import { Facts, Heading, Tabs } from '../parts/layout.tsx';
-import { useLoaded } from '../parts/loaded.ts';
-import { When } from '../parts/states.tsx';
 import { Produce } from '../records/produce.tsx';
 import { Records } from '../records/records.tsx';
+import { ActionButton } from '../shared/action-button.tsx';
+import { request, urlOf } from '../shared/api.ts';
+import { Field, type Values } from '../shared/fields.tsx';
+import { count, counted, duration, estimate, size } from '../shared/format.ts';
+import { Facts, Heading, Tabs } from '../shared/layout.tsx';
+import { useLoaded } from '../shared/loaded.ts';
+import { linkTo, navigate } from '../shared/route.ts';
+import { WhenLoaded } from '../shared/states.tsx';
 import { Partitions } from './partitions.tsx';
 import { TopicConfigs } from './topic-configs.tsx';
 import { TopicHealth } from './topic-list.tsx';
@@ -24,11 +24,11 @@ function DeleteTopic({ topic: { name, isInternal, operations, partitionCount } }
   const run = async ({ repeated }: Values): Promise<string> => {
     if (repeated !== name) throw new Error(`Type ${name} to delete this topic.`);
     await request('DELETE', urlOf(['topics', name]));
-    go(linkTo(['topics']));
+    navigate(linkTo(['topics']));
     return `The topic ${name} was deleted.`;
   };
   return (
-    <Change
+    <ActionButton
       label="Delete"
       confirm="Delete topic"
       title={`Delete ${name}?`}
@@ -38,7 +38,7 @@ function DeleteTopic({ topic: { name, isInternal, operations, partitionCount } }
       run={run}
     >
       <Field label="Type the topic’s name" name="repeated" isRequired />
-    </Change>
+    </ActionButton>
   );
 }
 
@@ -54,7 +54,7 @@ export function Topic({ name }: { readonly name: string }) {
           </>
         )}
       </Heading>
-      <When loaded={loaded}>
+      <WhenLoaded loaded={loaded}>
         {(topic) => (
           <>
             <Facts
@@ -80,7 +80,7 @@ export function Topic({ name }: { readonly name: string }) {
             />
           </>
         )}
-      </When>
+      </WhenLoaded>
     </>
   );
 }

@@ -18,7 +18,7 @@ export interface CheckResult {
 }
 
 /** The response of `GET C/pulse`, which the overview polls every few seconds. Each request takes a new sample unless the last one is still fresh. */
-export interface Pulse {
+export interface MetricsSample {
   readonly topics: number;
   readonly partitions: number;
   readonly groups: number;

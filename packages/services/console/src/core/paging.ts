@@ -7,7 +7,7 @@ export interface PageQuery {
 }
 
 /** Returns one page of the items whose names contain the search term, sorted by name. Both ignore case. */
-export function pageOf<Item>(items: Iterable<Item>, nameOf: (item: Item) => string, query: PageQuery): Page<Item> {
+export function paginate<Item>(items: Iterable<Item>, nameOf: (item: Item) => string, query: PageQuery): Page<Item> {
   const search = query.search.toLowerCase();
   const found = Array.from(items, (item) => ({ item, name: nameOf(item).toLowerCase() }))
     .filter(({ name }) => name.includes(search))

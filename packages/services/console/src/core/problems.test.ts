@@ -2,18 +2,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Problem } from '../api/health.ts';
 import {
+  buildCheckResult,
   connectorProblems,
   diskProblems,
   groupProblems,
   quorumProblems,
-  resultOf,
   transactionProblems,
 } from './problems.ts';
 
 const said = (problems: readonly Problem[]): string[] => problems.map(({ severity, text }) => `${severity}: ${text}`);
 
 test('a controller that lags is critical if the quorum cannot lose another one, and an observer is no problem', () => {
-  const quorumOf = (lags: readonly (number | undefined)[]) => ({
+  const describeQuorum = (lags: readonly (number | undefined)[]) => ({
     leaderId: 0,
     leaderEpoch: 1,
     highWatermark: 9,
@@ -22,11 +22,11 @@ test('a controller that lags is critical if the quorum cannot lose another one, 
       { id: 9, role: 'observer', lag: 9, lagMs: 1e9 } as const,
     ],
   });
-  assert.deepEqual(said(quorumProblems(quorumOf([0, 500, 900]))), []);
-  assert.deepEqual(said(quorumProblems(quorumOf([0, 0, 180_000]))), [
+  assert.deepEqual(said(quorumProblems(describeQuorum([0, 500, 900]))), []);
+  assert.deepEqual(said(quorumProblems(describeQuorum([0, 0, 180_000]))), [
     'critical: Controller 2 is 3 minutes behind. The quorum would not survive the loss of another one.',
   ]);
-  assert.deepEqual(said(quorumProblems(quorumOf([0, 0, 0, 0, undefined]))), [
+  assert.deepEqual(said(quorumProblems(describeQuorum([0, 0, 0, 0, undefined]))), [
     'warning: Controller 4 has not caught up with the leader.',
   ]);
 });
@@ -68,7 +68,7 @@ test('a failed task is reported with the first line of its trace, the worst come
     tasks: [task],
   });
   const notices = Array<Problem>(20).fill({ severity: 'notice', text: '', nextStep: '' });
-  const lines = said(resultOf('', [...notices, ...failed]).problems);
+  const lines = said(buildCheckResult('', [...notices, ...failed]).problems);
   assert.deepEqual(
     [lines[0], lines.at(-1)],
     [

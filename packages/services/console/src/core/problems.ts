@@ -23,7 +23,7 @@ function durationText(ms: number): string {
   return counted(Math.round(ms / length), unit);
 }
 
-export function resultOf(scope: string, found: readonly Problem[]): CheckResult {
+export function buildCheckResult(scope: string, found: readonly Problem[]): CheckResult {
   const problems = found.toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
   const rest = problems.splice(MAX_PROBLEMS);
   if (rest.length > 0) {

@@ -5,7 +5,7 @@ import { simulateDelay } from '../../../../../tests/harness/delays.ts';
 import { until } from '../../../../../tests/harness/eventually.ts';
 import { CelFilter } from './cel-filter.ts';
 import { FilterThreads } from './filter-threads.ts';
-import type { FilterField, FilterRecord } from './record-group.ts';
+import type { FilterField, FilterRecord } from './record-batch.ts';
 
 const NUMBERS = JSON.stringify([...Array(100_000).keys()]);
 const ENDLESS = 'value.all(x, value.all(y, value.all(z, x + y + z >= 0)))';
@@ -26,7 +26,7 @@ function recordOf(given: string | FilterField): FilterRecord {
 }
 
 const verdictsOf = async (expression: string, ...values: (string | FilterField)[]) =>
-  (await CelFilter.compile(expression, threads, never)).verdictsOn(values.map(recordOf), never);
+  (await CelFilter.compile(expression, threads, never)).evaluateAll(values.map(recordOf), never);
 
 test('a filter sees each variable and each kind of field, and JSON with all digits; an idle thread ends', async () => {
   const json = '{"a":{"n":[1,9223372036854775807,1e30,0.5]},"none":null,"rawJSON":"1"}';
@@ -72,8 +72,8 @@ test('the thread of a filter ends when its time is over, when its search stops, 
     [() => threads.close(), /shutting down/],
   ] as const) {
     const filter = await CelFilter.compile(ENDLESS, threads, never);
-    const verdicts = filter.verdictsOn([recordOf(NUMBERS)], stop.signal.aborted ? never : stop.signal);
-    const failed = assert.rejects(verdicts, message);
+    const results = filter.evaluateAll([recordOf(NUMBERS)], stop.signal.aborted ? never : stop.signal);
+    const failed = assert.rejects(results, message);
     await simulateDelay(20);
     await Promise.all([end(), failed]);
     assert.equal(threads.count, 0);
@@ -85,7 +85,7 @@ test('one search takes at most two threads, and all of them four', async () => {
   const filters: CelFilter[] = [];
   while (filters.length < 3) filters.push(await CelFilter.compile(ENDLESS, threads, never));
   const runs = filters.map((filter) => {
-    const all = [1, 2, 3].map(() => assert.rejects(filter.verdictsOn([recordOf(NUMBERS)], stop.signal)));
+    const all = [1, 2, 3].map(() => assert.rejects(filter.evaluateAll([recordOf(NUMBERS)], stop.signal)));
     return { all, count: threads.count };
   });
   stop.abort();

@@ -1,10 +1,10 @@
 /** Interprets a filter in the Common Expression Language (CEL). An expression can access nothing but the record, but it can run for hours, so only a worker thread may use this file. */
 import { type CelInput, CelScalar, celEnv, celFunc, isCelError, parse, plan } from '@bufbuild/cel';
 import { VARIABLES } from './cel-values.ts';
-import type { FilterRecord, Variable } from './record-group.ts';
+import type { FilterRecord, Variable } from './record-batch.ts';
 
 /** Whether a record matches, or the error message if the expression has failed for it. */
-export type Verdict = boolean | string;
+export type FilterResult = boolean | string;
 
 const { BYTES, STRING } = CelScalar;
 /** The CEL functions that allocate large values, and are therefore metered. The thread's heap limit does not cover byte arrays, and one huge string can crash the whole process. */
@@ -52,7 +52,7 @@ export class CelProgram {
   }
 
   /** Walk: console-search 7 — in a worker thread, parses the fields that the expression uses, and evaluates it. */
-  verdictOn(record: FilterRecord): Verdict {
+  evaluate(record: FilterRecord): FilterResult {
     allocatedLength = 0;
     try {
       const inputs: Record<string, CelInput> = {};

@@ -2,19 +2,19 @@
 import { Buffer } from 'node:buffer';
 import { workerData } from 'node:worker_threads';
 import { serveCalls } from '@skarab/threads/calls';
-import { CelProgram, type Verdict } from './cel-program.ts';
-import { type RecordGroup, unpacked, type Variable } from './record-group.ts';
+import { CelProgram, type FilterResult } from './cel-program.ts';
+import { type RecordBatch, unpackBatch, type Variable } from './record-batch.ts';
 
 interface FilterRequest {
   readonly expression: string;
-  readonly group: RecordGroup;
+  readonly batch: RecordBatch;
 }
 
 export interface FilterResponse {
   /** The error message if the expression is not a valid filter. */
-  readonly refusal?: string;
+  readonly error?: string;
   readonly variables: readonly Variable[];
-  readonly verdicts: readonly Verdict[];
+  readonly results: readonly FilterResult[];
 }
 
 export interface FilterMethods {
@@ -29,15 +29,15 @@ Error.stackTraceLimit = 0;
 const buffer = Buffer.from(workerData as SharedArrayBuffer);
 let last: { readonly expression: string; readonly program: CelProgram } | undefined;
 
-function evaluate({ expression, group }: FilterRequest): FilterResponse {
+function evaluate({ expression, batch }: FilterRequest): FilterResponse {
   try {
     if (last?.expression !== expression) last = { expression, program: new CelProgram(expression) };
   } catch (error) {
-    return { refusal: (error as Error).message, variables: [], verdicts: [] };
+    return { error: (error as Error).message, variables: [], results: [] };
   }
   const { program } = last;
-  const verdicts = unpacked(group, program.variables, buffer).map((record) => program.verdictOn(record));
-  return { variables: program.variables, verdicts };
+  const results = unpackBatch(batch, program.variables, buffer).map((record) => program.evaluate(record));
+  return { variables: program.variables, results };
 }
 
 serveCalls({ ping() {}, evaluate } satisfies FilterMethods);

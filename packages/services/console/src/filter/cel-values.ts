@@ -3,7 +3,7 @@ import { type CelInput, celMap } from '@bufbuild/cel';
 import { getOrInsert } from '@skarab/base';
 import { parseExactJson } from '@skarab/serde';
 import { guessField, isStructured } from '../core/fields.ts';
-import type { FilterField, FilterRecord, Variable } from './record-group.ts';
+import type { FilterField, FilterRecord, Variable } from './record-batch.ts';
 
 export const VARIABLES: Readonly<Record<Variable, (record: FilterRecord) => CelInput>> = {
   key: ({ key }) => inputOf(key),
@@ -31,13 +31,13 @@ function inputOf(given: FilterField): CelInput {
   if (!isStructured(field)) return field.text;
   let exact: unknown;
   const exactly = (): unknown => (exact ??= parseExactJson(field.text));
-  return converted(parsed ?? JSON.parse(field.text), exactly);
+  return toCelValue(parsed ?? JSON.parse(field.text), exactly);
 }
 
 type Json = Readonly<Record<string | number, unknown>>;
 
 /** Converts parsed JSON to a CEL value; whole numbers become CEL integers. `exactly` returns the same value parsed losslessly, which is slow and only needed for very large numbers. */
-function converted(value: unknown, exactly: () => unknown): CelInput {
+function toCelValue(value: unknown, exactly: () => unknown): CelInput {
   if (typeof value === 'number') {
     if (Math.abs(value) <= Number.MAX_SAFE_INTEGER) return Number.isInteger(value) ? BigInt(value) : value;
     const digits = (exactly() as { readonly rawJSON?: string }).rawJSON ?? '';
@@ -45,7 +45,7 @@ function converted(value: unknown, exactly: () => unknown): CelInput {
   }
   if (typeof value !== 'object' || value === null) return value as CelInput;
   if (!Array.isArray(value)) return celMap(new LazyMap(value as Json, exactly));
-  return value.map((item, index) => converted(item, () => (exactly() as Json)[index]));
+  return value.map((item, index) => toCelValue(item, () => (exactly() as Json)[index]));
 }
 
 /** A JSON object as a CEL map, whose fields are converted only when the filter reads them. Inherited JavaScript properties such as `constructor` are not visible. */
@@ -70,7 +70,7 @@ class LazyMap implements ReadonlyMap<string, CelInput> {
 
   get(name: string): CelInput | undefined {
     if (!this.has(name)) return undefined;
-    const convert = (): CelInput => converted(this.#json[name], () => (this.#exactly() as Json)[name]);
+    const convert = (): CelInput => toCelValue(this.#json[name], () => (this.#exactly() as Json)[name]);
     if (typeof this.#json[name] !== 'object') return convert();
     this.#converted ??= new Map();
     return getOrInsert(this.#converted, name, convert);
@@ -92,8 +92,8 @@ class LazyMap implements ReadonlyMap<string, CelInput> {
     return this.entries();
   }
 
-  forEach(visit: (value: CelInput, name: string, map: ReadonlyMap<string, CelInput>) => void): void {
-    this.#whole().forEach(visit);
+  forEach(callback: (value: CelInput, name: string, map: ReadonlyMap<string, CelInput>) => void): void {
+    this.#whole().forEach(callback);
   }
 
   #whole(): Map<string, CelInput> {

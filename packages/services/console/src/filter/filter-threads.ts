@@ -2,18 +2,18 @@
 import { Buffer } from 'node:buffer';
 import { type Clock, ConcurrencyLimit, startThread, type Timer } from '@skarab/base';
 import { CallableThread } from '@skarab/threads/calls';
-import { Refusal } from '../host/failure.ts';
+import { ConsoleError } from '../host/console-error.ts';
 import type { FilterMethods, FilterResponse } from './cel-thread.ts';
-import { MAX_GROUP_SIZE, type RecordGroup } from './record-group.ts';
+import { MAX_BATCH_SIZE, type RecordBatch } from './record-batch.ts';
 
 const MAX_THREADS = 4;
 const MAX_HEAP_MB = 128;
 /** The time limit for evaluating one batch of records. */
-const MAX_GROUP_MS = 5000;
+const MAX_BATCH_MS = 5000;
 const IDLE_MS = 10_000;
 const SIMPLIFY = 'Simplify it, or add a text filter.';
 
-const shuttingDown = (): Refusal => new Refusal(503, 'The console is shutting down.');
+const shuttingDown = (): ConsoleError => new ConsoleError(503, 'The console is shutting down.');
 
 type FilterWorker = CallableThread<FilterMethods>;
 
@@ -45,7 +45,7 @@ export class FilterThreads {
    *
    * Walk: console-search 6 — passes a batch of records to a free thread, and terminates the thread if it takes too long or the search stops.
    */
-  evaluate(expression: string, pack: (buffer: Buffer) => RecordGroup, signal: AbortSignal): Promise<FilterResponse> {
+  evaluate(expression: string, pack: (buffer: Buffer) => RecordBatch, signal: AbortSignal): Promise<FilterResponse> {
     return this.#limit.run(async () => {
       if (this.#isClosed) throw shuttingDown();
       const idle = this.#idle.pop();
@@ -54,22 +54,22 @@ export class FilterThreads {
       const { worker, buffer } = thread;
       const onAbort = (): void => worker.close(signal.reason);
       const onTimeout = (): void =>
-        worker.close(new Refusal(400, 'The filter is too slow for these records.', SIMPLIFY));
+        worker.close(new ConsoleError(400, 'The filter is too slow for these records.', SIMPLIFY));
       signal.addEventListener('abort', onAbort);
       let timer: Timer | undefined;
 
       try {
         signal.throwIfAborted();
         if (idle === undefined) await worker.call('ping');
-        timer = this.#clock.after(MAX_GROUP_MS, onTimeout);
-        const response = await worker.call('evaluate', { expression, group: pack(buffer) });
+        timer = this.#clock.after(MAX_BATCH_MS, onTimeout);
+        const response = await worker.call('evaluate', { expression, batch: pack(buffer) });
         signal.throwIfAborted();
         this.#keep(thread);
         return response;
       } catch (error) {
         await worker.terminate();
         if ((error as { code?: unknown }).code !== 'ERR_WORKER_OUT_OF_MEMORY') throw error;
-        throw new Refusal(400, 'The filter needs too much memory for these records.', SIMPLIFY);
+        throw new ConsoleError(400, 'The filter needs too much memory for these records.', SIMPLIFY);
       } finally {
         timer?.cancel();
         signal.removeEventListener('abort', onAbort);
@@ -84,7 +84,7 @@ export class FilterThreads {
   }
 
   #start(): Thread {
-    const workerData = new SharedArrayBuffer(MAX_GROUP_SIZE);
+    const workerData = new SharedArrayBuffer(MAX_BATCH_SIZE);
     const resourceLimits = { maxOldGenerationSizeMb: MAX_HEAP_MB, maxYoungGenerationSizeMb: 12 };
     const started = startThread('cel-thread', import.meta.url, { name: 'filter', resourceLimits, workerData });
     const worker: FilterWorker = new CallableThread(started);

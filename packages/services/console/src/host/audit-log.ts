@@ -3,9 +3,9 @@ import { appendFile } from 'node:fs/promises';
 import { ConfigError } from '@skarab/base';
 import { checkOwnership } from '@skarab/base/private-directory';
 import type { ServiceContext } from '@skarab/service';
-import { Refusal } from './failure.ts';
+import { ConsoleError } from './console-error.ts';
 
-export interface Change {
+export interface AuditEvent {
   readonly user: string;
   readonly address: string;
   /** The cluster name; undefined for a login or a logout. */
@@ -34,14 +34,14 @@ export class AuditLog {
   }
 
   /** Records an action that changes nothing. If the file cannot be written, the entry goes to the console's log instead. It never rejects. */
-  note(action: Change, outcome: 'succeeded' | 'failed' = 'succeeded'): Promise<void> {
+  note(action: AuditEvent, outcome: 'succeeded' | 'failed' = 'succeeded'): Promise<void> {
     return this.#write(action, outcome).catch(() => {});
   }
 
   /** Runs a change between two entries: the attempt is recorded first, and the result afterwards. Errors: those of `make`; ConsoleError 503 if the attempt cannot be recorded. */
-  async around<Result>(change: Change, make: () => Promise<Result>): Promise<Result> {
+  async around<Result>(change: AuditEvent, make: () => Promise<Result>): Promise<Result> {
     await this.#write(change, 'attempted').catch(() => {
-      throw new Refusal(
+      throw new ConsoleError(
         503,
         'The audit log cannot be written, so nothing was changed.',
         'Check audit.log.file and its disk.',
@@ -58,7 +58,7 @@ export class AuditLog {
     }
   }
 
-  async #write(change: Change, outcome: string, error?: string): Promise<void> {
+  async #write(change: AuditEvent, outcome: string, error?: string): Promise<void> {
     const { clock, logger } = this.#context;
     const details: unknown = typeof change.details === 'function' ? change.details() : change.details;
     const entry = { ...change, details, outcome, error };

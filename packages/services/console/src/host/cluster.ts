@@ -9,8 +9,8 @@ import { type CallerClient, CallerClients, type CallerClientsOptions } from '@sk
 import type { ClusterSummary } from '../api/common.ts';
 import { Masks } from '../core/masks.ts';
 import type { clusterSettings, consoleSettings } from '../server/console-settings.ts';
-import { RestService, splitLogin } from './rest-service.ts';
-import { View } from './view.ts';
+import { ClusterView } from './cluster-view.ts';
+import { RestService, splitCredentials } from './rest-service.ts';
 
 export interface ClusterOptions extends Omit<OptionsOf<typeof clusterSettings>, 'bootstrapServers'> {
   readonly kafka: Kafka;
@@ -33,7 +33,7 @@ export class Cluster {
   readonly masks: Masks;
   readonly #context: ServiceContext;
   readonly #callers: CallerClients;
-  readonly #views = new WeakMap<CallerClient, View>();
+  readonly #views = new WeakMap<CallerClient, ClusterView>();
 
   /** Errors: ConfigError if a masking rule is invalid, or `user.mechanism` does not suit the login method. */
   constructor(options: ClusterOptions, { login, isReadOnly, masks }: ConsoleSettings, context: ServiceContext) {
@@ -41,7 +41,7 @@ export class Cluster {
     const client =
       registryUrl === undefined
         ? undefined
-        : new SchemaRegistry({ ...splitLogin(registryUrl), timeoutMs: 5000, retries: 0 });
+        : new SchemaRegistry({ ...splitCredentials(registryUrl), timeoutMs: 5000, retries: 0 });
     this.name = name;
     this.options = options;
     this.isReadOnly = isReadOnly || options.isReadOnly === true;
@@ -52,7 +52,7 @@ export class Cluster {
     this.#context = context;
     this.#callers = new CallerClients({
       ...context,
-      ...loginsOf(name, login, options.userMechanism),
+      ...resolveUserAuthentication(name, login, options.userMechanism),
       cluster: { kafka, producers: kafka, admins: kafka },
     });
   }
@@ -69,9 +69,9 @@ export class Cluster {
   }
 
   /** Returns the cluster as this caller sees it, through the caller's own Kafka clients. Errors: HttpError 503 if too many users are logged in. */
-  viewOf(caller: Caller): View {
+  viewOf(caller: Caller): ClusterView {
     const client = this.#callers.of(this.options.userMechanism === 'NONE' ? ANONYMOUS_CALLER : caller);
-    if (!this.#views.has(client)) this.#views.set(client, new View(client, this.#context.clock));
+    if (!this.#views.has(client)) this.#views.set(client, new ClusterView(client, this.#context.clock));
     return this.#views.get(client)!;
   }
 
@@ -83,7 +83,7 @@ export class Cluster {
 }
 
 /** Determines how a user's identity is passed on to Kafka. An unsuitable `user.mechanism` is an error, because silently giving every user the console's own permissions would be worse than having no login. */
-function loginsOf(
+function resolveUserAuthentication(
   name: string,
   login: LoginMethod,
   mechanism: ClusterOptions['userMechanism'],

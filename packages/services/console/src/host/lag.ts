@@ -4,8 +4,8 @@ import type { GroupListing, TopicPartition } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
 import type { GroupKind } from '../api/groups.ts';
 import { LogScanner } from '../records/log-scanner.ts';
-import { optional, partial } from './failure.ts';
-import type { View } from './view.ts';
+import type { ClusterView } from './cluster-view.ts';
+import { partialResults, unlessKafkaError } from './console-error.ts';
 
 export interface Position extends TopicPartition {
   readonly offset: number;
@@ -25,14 +25,17 @@ export const isConsuming = (group: GroupListing): boolean =>
   kindOf(group) !== 'classic' || ['', 'consumer'].includes(group.protocolType);
 
 /** Resolves with the committed offsets of each group that the user may see. `lag` is only filled in for share groups, for which Kafka reports it. */
-export async function committedOf(view: View, groups: readonly GroupListing[]): Promise<Map<string, Position[]>> {
+export async function fetchCommittedOffsets(
+  view: ClusterView,
+  groups: readonly GroupListing[],
+): Promise<Map<string, Position[]>> {
   const idsOf = (isShared: boolean) =>
     groups
       .filter((group) => isConsuming(group) && (kindOf(group) === 'share') === isShared)
       .map(({ groupId }) => groupId);
   const [plain, shared] = await Promise.all([
-    partial(view.admin.listGroupOffsets(idsOf(false))),
-    partial(view.admin.listShareGroupOffsets(idsOf(true))),
+    partialResults(view.admin.listGroupOffsets(idsOf(false))),
+    partialResults(view.admin.listShareGroupOffsets(idsOf(true))),
   ]);
   const all = new Map<string, Position[]>();
   for (const { groupId, offsets } of plain)
@@ -61,7 +64,7 @@ export function withEnd(position: Position, ends: ReadonlyMap<string, number>): 
 }
 
 /** Sets `lagMs` of lagging positions by fetching the first unread record of each, for up to `MAX_PROBES` distinct offsets. If there is no such record, as when only a transaction marker is left, the lag becomes 0. A position is left unchanged if the user may not read its topic, or if time runs out. */
-export async function probe(view: View, positions: readonly Position[]): Promise<void> {
+export async function probeTimeLag(view: ClusterView, positions: readonly Position[]): Promise<void> {
   const wanted = new Map<string, Map<number, Position[]>>();
   let count = 0;
   for (const position of positions.filter(({ lag = 0, endOffset }) => lag > 0 && endOffset !== undefined)) {
@@ -84,9 +87,9 @@ export async function probe(view: View, positions: readonly Position[]): Promise
   const ignoringTimeout = (error: unknown): void => {
     if (error !== deadline.signal.reason) throw error;
   };
-  await Promise.all([...wanted.values()].map((offsets) => optional(probeEach(offsets)).catch(ignoringTimeout))).finally(
-    () => timer.cancel(),
-  );
+  await Promise.all(
+    [...wanted.values()].map((offsets) => unlessKafkaError(probeEach(offsets)).catch(ignoringTimeout)),
+  ).finally(() => timer.cancel());
 }
 
 async function firstTimestamp(

@@ -2,10 +2,13 @@
 import { Buffer } from 'node:buffer';
 import { redact } from '@skarab/config';
 import { HttpClient } from '@skarab/http-client';
-import { Refusal } from './failure.ts';
+import { ConsoleError } from './console-error.ts';
 
 /** Splits the username and password off a URL. */
-export function splitLogin(text: string): { url: string; auth: { username: string; password: string } | undefined } {
+export function splitCredentials(text: string): {
+  url: string;
+  auth: { username: string; password: string } | undefined;
+} {
   const url = new URL(text);
   const [username, password] = [decodeURIComponent(url.username), decodeURIComponent(url.password)];
   return {
@@ -22,13 +25,13 @@ export class RestService {
 
   /** `title` is the service's name at the start of error messages, such as "Kafka Connect". */
   constructor(title: string, address: string) {
-    const { url, auth } = splitLogin(address);
-    const login = auth && {
+    const { url, auth } = splitCredentials(address);
+    const authorization = auth && {
       authorization: `Basic ${Buffer.from(`${auth.username}:${auth.password}`).toString('base64')}`,
     };
     this.#title = title;
     this.#url = url;
-    this.#headers = { accept: 'application/json', 'content-type': 'application/json', ...login };
+    this.#headers = { accept: 'application/json', 'content-type': 'application/json', ...authorization };
   }
 
   /** Sends a request, and resolves with the status, headers and parsed body. Errors: ConsoleError. */
@@ -41,14 +44,18 @@ export class RestService {
         body: body === undefined ? undefined : JSON.stringify(body),
       })
       .catch(({ message }: Error) => {
-        throw new Refusal(502, `${this.#title} cannot be reached: ${message}`, `Check that it runs at ${this.#url}.`);
+        throw new ConsoleError(
+          502,
+          `${this.#title} cannot be reached: ${message}`,
+          `Check that it runs at ${this.#url}.`,
+        );
       });
     const { status, ok } = response;
     const content = /^\s*[[{]/.test(response.text()) ? response.json() : undefined;
     if (ok) return { status, headers: response.headers, content: content as Result };
     const { message, errorMessage } = (content ?? {}) as { message?: string; errorMessage?: string };
     // Most statuses become 502. In particular, a 401 would send the user to the login page, although it is the console's own credentials that were rejected.
-    throw new Refusal(
+    throw new ConsoleError(
       [400, 404, 409].includes(status) ? status : 502,
       `${this.#title} responds: ${redact(String(message ?? errorMessage ?? status))}`,
     );
@@ -61,6 +68,6 @@ export class RestService {
 
 /** Encodes a name as a URL path segment. Errors: ConsoleError 400 for `.` and `..`, which a server would resolve as relative paths. */
 export function segment(name: string): string {
-  if (/^\.{1,2}$/.test(name)) throw new Refusal(400, `The name ${name} is not allowed.`);
+  if (/^\.{1,2}$/.test(name)) throw new ConsoleError(400, `The name ${name} is not allowed.`);
   return encodeURIComponent(name);
 }

@@ -1,15 +1,15 @@
 /** Finds hanging transactions, as kafka-transactions.sh does. */
 import type { TopicPartition } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
-import { partial } from './failure.ts';
-import { allEnds, allTopics } from './survey.ts';
-import { onlinePartitions, type View } from './view.ts';
+import { allEnds, allTopics } from './cluster-lag.ts';
+import { type ClusterView, onlinePartitions } from './cluster-view.ts';
+import { partialResults } from './console-error.ts';
 
 /** The default of `transaction.max.timeout.ms`. The coordinator would normally have aborted a transaction that has been idle for longer. */
 const HANGING_MS = 900_000;
 
 /** Resolves with the number of open transactions, and the hanging ones, which no coordinator will ever end. */
-export async function openTransactions(view: View) {
+export async function openTransactions(view: ClusterView) {
   const partitions = onlinePartitions(await allTopics(view));
   const [stable, { ends }] = await Promise.all([view.offsets(partitions, 'latest', true), allEnds(view)]);
   const held = partitions.filter(
@@ -21,7 +21,9 @@ export async function openTransactions(view: View) {
   const old = open.filter(({ idleMs }) => idleMs > HANGING_MS);
   if (old.length === 0) return { count, hanging: [] };
   const listed = await view.admin.listTransactions({ producerIds: old.map(({ producerId }) => producerId) });
-  const known = await partial(view.admin.describeTransactions(listed.map(({ transactionalId }) => transactionalId)));
+  const known = await partialResults(
+    view.admin.describeTransactions(listed.map(({ transactionalId }) => transactionalId)),
+  );
   const isKnown = (one: (typeof old)[number]): boolean =>
     known.some(
       ({ producerId, partitions }) =>
@@ -36,7 +38,7 @@ export async function openTransactions(view: View) {
   return { count, hanging };
 }
 
-async function transactionsIn(view: View, places: readonly TopicPartition[]) {
+async function transactionsIn(view: ClusterView, places: readonly TopicPartition[]) {
   const described = await view.admin.describeProducers(places.map(({ topic, partition }) => ({ topic, partition })));
   return described.flatMap(({ topic, partition, producers }) =>
     producers.flatMap(({ producerId, transactionStartOffset: startOffset, lastTimestamp }) =>

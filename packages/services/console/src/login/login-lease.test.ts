@@ -5,10 +5,10 @@ import { LoginLease } from './login-lease.ts';
 
 test('a login outlasts a short outage, is suspended in a long one, and ends for good with its password', async () => {
   const clock = new ManualClock(0);
-  let isRight: boolean | undefined;
-  const lease = new LoginLease(async () => isRight ?? Promise.reject(new Error('no broker')), clock);
+  let isCorrect: boolean | undefined;
+  const lease = new LoginLease(async () => isCorrect ?? Promise.reject(new Error('no broker')), clock);
   const after = (ms: number, state: boolean | undefined): Promise<boolean> => {
-    isRight = state;
+    isCorrect = state;
     clock.advance(ms);
     return lease.isValid();
   };

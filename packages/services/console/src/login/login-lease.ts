@@ -1,6 +1,6 @@
 /** Rechecks a session's password periodically, so that the session ends when the password is changed or deleted. That also protects clusters to which the password is never passed. */
 import type { Clock } from '@skarab/base';
-import { Refusal } from '../host/failure.ts';
+import { ConsoleError } from '../host/console-error.ts';
 
 const RECHECK_MS = 10_000;
 /** How long a session stays valid while its password cannot be checked, because the console is needed most during an outage. */
@@ -30,13 +30,13 @@ export class LoginLease {
     // Once an outage is known, requests within the grace period don't wait for each recheck to time out.
     if (this.#state === 'valid' || !isInGrace()) await this.#checking;
     if (this.#state === 'unknown' && !isInGrace())
-      throw new Refusal(503, 'The first cluster cannot confirm the login.', 'Check that its brokers run.');
+      throw new ConsoleError(503, 'The first cluster cannot confirm the login.', 'Check that its brokers run.');
     return this.#state !== 'ended';
   }
 
   async #recheck(): Promise<void> {
     this.#state = await this.#check().then(
-      (isRight) => (isRight ? 'valid' : 'ended'),
+      (isCorrect) => (isCorrect ? 'valid' : 'ended'),
       () => 'unknown' as const,
     );
     this.#checkedMs = this.#clock.monotonicMs();

@@ -3,7 +3,7 @@ import { ANONYMOUS_CALLER, type Caller, type HttpRequest, type HttpResponse, jso
 import { asIs, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { Logout, Session } from '../api/common.ts';
-import { Refusal } from '../host/failure.ts';
+import { ConsoleError } from '../host/console-error.ts';
 import { type Api, typed } from '../routes/api.ts';
 import { OidcLogin } from './oidc-login.ts';
 import { PasswordLogin } from './password-login.ts';
@@ -25,24 +25,24 @@ const redirect = (location: string): HttpResponse => ({
 
 /** Awaits a login attempt, and records its result in the audit log. Throttled attempts are left out, so that a password guesser cannot fill the disk. */
 async function audited<Result extends Login>(
-  { parts }: Api,
+  { dependencies }: Api,
   request: HttpRequest,
   claimed: string,
   attempt: Promise<Result>,
 ): Promise<Result> {
   const entry = { user: claimed, address: request.network, action: 'Logs in', target: {} };
   const login = await attempt.catch(async (error: unknown) => {
-    if (error instanceof Refusal && (error.status === 403 || (error.status === 401 && claimed !== '')))
-      await parts.audit.note({ ...entry, details: error.message }, 'failed');
+    if (error instanceof ConsoleError && (error.status === 403 || (error.status === 401 && claimed !== '')))
+      await dependencies.audit.note({ ...entry, details: error.message }, 'failed');
     throw error;
   });
-  await parts.audit.note({ ...entry, user: login.user });
+  await dependencies.audit.note({ ...entry, user: login.user });
   return login;
 }
 
 /** Errors: ConfigError if the settings of the login method are incomplete. */
 export function loginRoutes(api: Api): Route[] {
-  const { settings, sessions, clusters, context } = api.parts;
+  const { settings, sessions, clusters, context } = api.dependencies;
   const first = clusters.values().next().value!;
   const passwords = settings.login === 'KAFKA' ? new PasswordLogin(first.options, context.clock) : undefined;
   const sessionOf = (caller: Caller | undefined): Session => ({
@@ -61,7 +61,7 @@ export function loginRoutes(api: Api): Route[] {
       'Logs in',
       { body: object({ username: TEXT, password: TEXT }), returns },
       async (request, { body }) => {
-        if (passwords === undefined) throw new Refusal(400, 'This console takes no passwords.');
+        if (passwords === undefined) throw new ConsoleError(400, 'This console takes no passwords.');
         const { username, password } = await body();
         const login = await audited(api, request, username, passwords.logIn(username, password, request.network));
         return asIs(withCookie(json(200, sessionOf(await login.caller())), sessions.open(login)));
@@ -70,7 +70,7 @@ export function loginRoutes(api: Api): Route[] {
     api.open('DELETE /session', 'Logs out', {}, async (request) => {
       const { cookie, location, user } = await sessions.close(request);
       if (user !== undefined)
-        await api.parts.audit.note({ user, address: request.network, action: 'Logs out', target: {} });
+        await api.dependencies.audit.note({ user, address: request.network, action: 'Logs out', target: {} });
       return asIs(withCookie(json(200, { location } satisfies Logout), cookie));
     }),
     ...(settings.login === 'OIDC' ? oidcRoutes(api) : []),
@@ -78,7 +78,7 @@ export function loginRoutes(api: Api): Route[] {
 }
 
 function oidcRoutes(api: Api): Route[] {
-  const { settings, sessions, context } = api.parts;
+  const { settings, sessions, context } = api.dependencies;
   const oidc = new OidcLogin(settings, context.clock);
   const begin: Route['handle'] = async ({ query }) => {
     const { location, attempt } = await oidc.begin(query.get('return') ?? '');

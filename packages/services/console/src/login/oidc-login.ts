@@ -4,9 +4,9 @@ import { type Clock, ConfigError } from '@skarab/base';
 import { type Caller, isLoopback } from '@skarab/http';
 import { USER_TYPE } from '@skarab/security';
 import type { ClientAuth, Configuration, IDToken, TokenEndpointResponse } from 'openid-client';
-import { Refusal } from '../host/failure.ts';
+import { ConsoleError } from '../host/console-error.ts';
 import type { Settings } from '../routes/api.ts';
-import { needsUserInfo, userOf } from './oidc-users.ts';
+import { authorizeUser, needsUserInfo } from './oidc-users.ts';
 import type { Login } from './sessions.ts';
 
 /** An access token is refreshed this long before it expires. */
@@ -14,7 +14,7 @@ const MARGIN_MS = 20_000;
 const library = () => import('openid-client');
 
 /** Authenticates the console at the token endpoint, by default with HTTP Basic. It replaces the library's implementation, which percent-encodes even `-` and `.`, and not every provider decodes those. */
-const proofOf =
+const clientAuthentication =
   (secret: string | undefined): ClientAuth =>
   ({ token_endpoint_auth_methods_supported: methods }, { client_id: id }, body, headers) => {
     if (secret !== undefined && methods?.includes('client_secret_basic') !== false)
@@ -64,7 +64,8 @@ export class OidcLogin {
   async finish(query: URLSearchParams, attempt = ''): Promise<{ login: Login; location: string }> {
     const [pkceCodeVerifier = '', expectedState = '', view] = attempt.split('.');
     const again = `Open ${this.#home} to try again.`;
-    if (view === undefined) throw new Refusal(401, 'This login has expired, or has begun in another browser.', again);
+    if (view === undefined)
+      throw new ConsoleError(401, 'This login has expired, or has begun in another browser.', again);
     const [oidc, configuration] = await Promise.all([library(), this.#discovered()]);
     const tokens = await oidc
       .authorizationCodeGrant(configuration, new URL(`${this.#home}login/callback?${query}`), {
@@ -73,17 +74,17 @@ export class OidcLogin {
         idTokenExpected: true,
       })
       .catch((error: Error & { error?: string }) => {
-        throw new Refusal(401, `The login has failed: ${error.error ?? error.message}`, again);
+        throw new ConsoleError(401, `The login has failed: ${error.error ?? error.message}`, again);
       });
     const claims = tokens.claims()!;
-    const user = await this.#userOf(claims, tokens.access_token);
+    const user = await this.#resolveUser(claims, tokens.access_token);
     const location = Object.assign(new URL(this.#home), { hash: Buffer.from(view, 'base64url').toString() }).href;
-    return { login: this.#loginOf(user, claims, tokens), location };
+    return { login: this.#createLogin(user, claims, tokens), location };
   }
 
   /** Returns the user's name, fetching the userinfo endpoint if the ID token lacks a needed claim. Errors: ConsoleError 401, 403. */
-  async #userOf(claims: IDToken, accessToken: string): Promise<string> {
-    if (!needsUserInfo(claims, this.#settings)) return userOf(claims, this.#settings);
+  async #resolveUser(claims: IDToken, accessToken: string): Promise<string> {
+    if (!needsUserInfo(claims, this.#settings)) return authorizeUser(claims, this.#settings);
     const [oidc, configuration] = await Promise.all([library(), this.#discovered()]);
     const info = await oidc.fetchUserInfo(configuration, accessToken, claims.sub).catch(() => undefined);
     // `email` and `email_verified` must come from the same source, or one address could borrow another's verification.
@@ -91,11 +92,11 @@ export class OidcLogin {
       email: info.email,
       email_verified: info.email_verified ?? (info.email === claims['email'] ? claims['email_verified'] : undefined),
     };
-    return userOf({ ...info, ...claims, ...email }, this.#settings);
+    return authorizeUser({ ...info, ...claims, ...email }, this.#settings);
   }
 
   /** Creates the session's login, which refreshes its tokens. It ends when the provider refuses a refresh, so a user whom the provider has blocked is soon logged out. */
-  #loginOf(user: string, claims: IDToken, first: TokenEndpointResponse): Login {
+  #createLogin(user: string, claims: IDToken, first: TokenEndpointResponse): Login {
     const stateOf = (tokens: TokenEndpointResponse, earlier?: TokenEndpointResponse) => {
       const lifetimeMs = 1000 * (tokens.expires_in ?? claims.exp - claims.iat);
       const renewAtMs = this.#clock.nowMs() + Math.max(lifetimeMs / 2, lifetimeMs - MARGIN_MS);
@@ -112,7 +113,7 @@ export class OidcLogin {
       const isLimited = this.#settings.oidcGroups.length + this.#settings.oidcDomains.length > 0;
       if (
         isLimited &&
-        (await this.#userOf(tokens.claims() ?? { sub, iss, aud, iat, exp }, tokens.access_token)) !== user
+        (await this.#resolveUser(tokens.claims() ?? { sub, iss, aud, iat, exp }, tokens.access_token)) !== user
       )
         return undefined;
       return stateOf(tokens, state.tokens);
@@ -124,7 +125,7 @@ export class OidcLogin {
       return current;
     };
     const latest = async (): Promise<string> =>
-      (await fresh())?.tokens.access_token ?? Promise.reject(new Refusal(401, 'The login has ended.'));
+      (await fresh())?.tokens.access_token ?? Promise.reject(new ConsoleError(401, 'The login has ended.'));
     // Use one `Caller` object for the whole session, so that a refreshed token resets neither the user's Kafka connections nor the chart history.
     const caller: Caller = {
       principal: { type: USER_TYPE, name: user },
@@ -149,14 +150,14 @@ export class OidcLogin {
     const issuer = new URL(oidcIssuer!);
     this.#configuration ??= library()
       .then(({ discovery, allowInsecureRequests }) =>
-        discovery(issuer, oidcClientId!, undefined, proofOf(oidcClientSecret), {
+        discovery(issuer, oidcClientId!, undefined, clientAuthentication(oidcClientSecret), {
           timeout: 10,
           execute: issuer.protocol === 'http:' ? [allowInsecureRequests] : [],
         }),
       )
       .catch(({ message }: Error) => {
         this.#configuration = undefined;
-        throw new Refusal(502, `The issuer ${oidcIssuer} cannot be used: ${message}`, 'Check oidc.issuer.url.');
+        throw new ConsoleError(502, `The issuer ${oidcIssuer} cannot be used: ${message}`, 'Check oidc.issuer.url.');
       });
     return this.#configuration;
   }

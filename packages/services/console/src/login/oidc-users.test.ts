@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { userOf } from './oidc-users.ts';
+import { authorizeUser } from './oidc-users.ts';
 
 const RULES = {
   oidcUserClaim: 'email',
@@ -12,16 +12,16 @@ const RULES = {
 const ALICE = { email: 'alice@example.com', email_verified: true, realm: { roles: ['ops'] } };
 
 test('an address that the issuer has not verified names no user', () => {
-  assert.equal(userOf(ALICE, RULES), ALICE.email);
+  assert.equal(authorizeUser(ALICE, RULES), ALICE.email);
   for (const email_verified of [false, 'false'])
-    assert.throws(() => userOf({ ...ALICE, email_verified }, RULES), /not verified/);
+    assert.throws(() => authorizeUser({ ...ALICE, email_verified }, RULES), /not verified/);
 });
 
 test('a user must pass each list that is set', () => {
   const rules = { ...RULES, oidcGroups: ['ops'], oidcDomains: ['Example.com'] };
-  assert.equal(userOf(ALICE, { ...rules, oidcUsers: [ALICE.email] }), ALICE.email);
-  assert.throws(() => userOf(ALICE, { ...rules, oidcUsers: ['bob'] }), /may not use/);
+  assert.equal(authorizeUser(ALICE, { ...rules, oidcUsers: [ALICE.email] }), ALICE.email);
+  assert.throws(() => authorizeUser(ALICE, { ...rules, oidcUsers: ['bob'] }), /may not use/);
   for (const change of [{ realm: undefined }, { email: 'a@example.com@evil.com' }, { email_verified: undefined }])
-    assert.throws(() => userOf({ ...ALICE, ...change }, rules), /may not use/);
-  assert.throws(() => userOf({ email: 'ANONYMOUS' }, RULES), /may not use/);
+    assert.throws(() => authorizeUser({ ...ALICE, ...change }, rules), /may not use/);
+  assert.throws(() => authorizeUser({ email: 'ANONYMOUS' }, RULES), /may not use/);
 });

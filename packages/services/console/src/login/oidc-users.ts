@@ -1,6 +1,6 @@
 /** Decides which OIDC users may log in, and under which name. */
 import { ANONYMOUS, isUnverified } from '@skarab/security';
-import { Refusal } from '../host/failure.ts';
+import { ConsoleError } from '../host/console-error.ts';
 import type { Settings } from '../routes/api.ts';
 
 type Claims = Readonly<Record<string, unknown>>;
@@ -28,13 +28,13 @@ export function needsUserInfo(
  *
  * @throws ConsoleError 401 if the name claim is missing or unverified, and 403 if the allowlists do not admit the user.
  */
-export function userOf(claims: Claims, rules: Rules): string {
+export function authorizeUser(claims: Claims, rules: Rules): string {
   const { oidcUserClaim: claim, oidcUsers, oidcGroups, oidcGroupsClaim, oidcDomains } = rules;
   const user = claims[claim];
   if (typeof user !== 'string' || user === '')
-    throw new Refusal(401, `The issuer has sent no claim ${claim}.`, 'Check oidc.user.claim and oidc.scope.');
+    throw new ConsoleError(401, `The issuer has sent no claim ${claim}.`, 'Check oidc.user.claim and oidc.scope.');
   if (isUnverified(claims, claim))
-    throw new Refusal(401, `The issuer has not verified the claim ${claim}.`, 'Verify it in your account there.');
+    throw new ConsoleError(401, `The issuer has not verified the claim ${claim}.`, 'Verify it in your account there.');
 
   const groups = [claimAt(claims, oidcGroupsClaim)].flat();
   const domain =
@@ -46,5 +46,5 @@ export function userOf(claims: Claims, rules: Rules): string {
     (oidcGroups.length === 0 || oidcGroups.some((group) => groups.includes(group))) &&
     (oidcDomains.length === 0 || oidcDomains.some((one) => one.toLowerCase() === domain?.toLowerCase()));
   if (isAllowed) return user;
-  throw new Refusal(403, `${user} may not use this console.`, 'Ask its administrators; see oidc.allowed.*.');
+  throw new ConsoleError(403, `${user} may not use this console.`, 'Ask its administrators; see oidc.allowed.*.');
 }

@@ -4,7 +4,7 @@ import { PasswordAuthenticator } from '@skarab/http';
 import { USER_TYPE } from '@skarab/security';
 import type { PasswordMechanism } from '@skarab/service/callers';
 import type { ClusterOptions } from '../host/cluster.ts';
-import { Refusal } from '../host/failure.ts';
+import { ConsoleError } from '../host/console-error.ts';
 import { LoginLease } from './login-lease.ts';
 import type { Login } from './sessions.ts';
 
@@ -36,11 +36,11 @@ export class PasswordLogin {
 
   /** Checks the password, and resolves with the new login. Errors: ConsoleError 401, 502; HttpError 429, 503; KafkaError. */
   async logIn(username: string, password: string, network: string): Promise<Login> {
-    const isRight = await this.#logins.check(network, { username, password }).catch((error: unknown) => {
+    const isCorrect = await this.#logins.check(network, { username, password }).catch((error: unknown) => {
       if (!(error instanceof KafkaError && error.code === 'AUTHENTICATION')) throw error;
-      throw new Refusal(502, error.message, 'Check user.mechanism and client.ssl.* of the console.');
+      throw new ConsoleError(502, error.message, 'Check user.mechanism and client.ssl.* of the console.');
     });
-    if (!isRight) throw new Refusal(401, 'The name or the password is wrong.');
+    if (!isCorrect) throw new ConsoleError(401, 'The name or the password is wrong.');
 
     const caller = {
       principal: { type: USER_TYPE, name: username },

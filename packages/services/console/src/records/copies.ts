@@ -6,17 +6,17 @@ import type { RedriveTarget } from '../api/records.ts';
 import { originalHeaders, sourceOf } from '../core/dead-letter.ts';
 import type { Masks } from '../core/masks.ts';
 import type { Range } from '../core/record-page.ts';
-import { Refusal } from '../host/failure.ts';
-import type { View } from '../host/view.ts';
+import type { ClusterView } from '../host/cluster-view.ts';
+import { ConsoleError } from '../host/console-error.ts';
 import type { LogScanner } from './log-scanner.ts';
 
-export class Copier {
-  readonly #view: View;
+export class RecordCopier {
+  readonly #view: ClusterView;
   readonly #masks: Masks;
   readonly #from: string;
   readonly #checked = new Set<string>();
 
-  constructor(view: View, masks: Masks, from: string) {
+  constructor(view: ClusterView, masks: Masks, from: string) {
     this.#view = view;
     this.#masks = masks;
     this.#from = from;
@@ -26,7 +26,11 @@ export class Copier {
   async check(to: string): Promise<void> {
     if (this.#checked.has(to)) return;
     if (!this.#masks.allowsCopy(this.#from, to))
-      throw new Refusal(403, `The topic ${to} would show fields that ${this.#from} masks.`, 'Add it to mask.fields.');
+      throw new ConsoleError(
+        403,
+        `The topic ${to} would show fields that ${this.#from} masks.`,
+        'Add it to mask.fields.',
+      );
     await this.#view.topic(to);
     this.#checked.add(to);
   }
@@ -61,17 +65,17 @@ const MAX_TARGETS = 100;
  */
 export class Redrive {
   readonly counts = { sent: 0, scanned: 0, total: 0 };
-  readonly #view: View;
-  readonly #copier: Copier;
+  readonly #view: ClusterView;
+  readonly #copier: RecordCopier;
   readonly #topic: string;
   readonly #groupId: string;
   readonly #to: string | undefined;
   /** The number of records for each target topic: found so far in a preview, or sent so far in a run. */
   readonly #targets = new Map<string, number>();
 
-  constructor(view: View, masks: Masks, topic: string, to: string | undefined) {
+  constructor(view: ClusterView, masks: Masks, topic: string, to: string | undefined) {
     this.#view = view;
-    this.#copier = new Copier(view, masks, topic);
+    this.#copier = new RecordCopier(view, masks, topic);
     this.#topic = topic;
     this.#groupId = `skarab-console-redrive-${topic}`;
     this.#to = to;
@@ -109,7 +113,7 @@ export class Redrive {
         this.counts.scanned += passed;
         if (unconfirmed === undefined) continue;
         const text = `The record at offset ${unconfirmed.offset} of ${nameOf(unconfirmed)} and its target were not confirmed.`;
-        throw new Refusal(409, text, 'Open the preview again, and confirm its targets.');
+        throw new ConsoleError(409, text, 'Open the preview again, and confirm its targets.');
       }
     }
   }
@@ -131,13 +135,17 @@ export class Redrive {
     const to = this.#to ?? sourceOf(record.headers);
     if (to !== undefined && to !== this.#topic && reasonInvalidTopicName(to) === null) return to;
     const text = `The record at offset ${record.offset} of ${nameOf(record)} does not say which other topic it has come from.`;
-    throw new Refusal(400, text, 'Name the topic to send the records to.');
+    throw new ConsoleError(400, text, 'Name the topic to send the records to.');
   }
 
   #count(to: string): void {
     this.#targets.set(to, (this.#targets.get(to) ?? 0) + 1);
     if (this.#targets.size > MAX_TARGETS)
-      throw new Refusal(400, `The records name more than ${MAX_TARGETS} topics.`, 'Name the topic to send them to.');
+      throw new ConsoleError(
+        400,
+        `The records name more than ${MAX_TARGETS} topics.`,
+        'Name the topic to send them to.',
+      );
   }
 
   /** Returns the target topic of each record, up to the first record that the user's confirmation does not cover. */

@@ -14,7 +14,7 @@ import {
   shortened,
 } from '../core/fields.ts';
 import { type MaskedNames, maskJson, maskTest, mentionsMasked } from '../core/masks.ts';
-import type { FilterRecord } from '../filter/record-group.ts';
+import type { FilterRecord } from '../filter/record-batch.ts';
 import type { Cluster } from '../host/cluster.ts';
 import { segment } from '../host/rest-service.ts';
 
@@ -170,7 +170,7 @@ export class RecordDecoder {
 }
 
 /** Shortens a record for search results. It keeps the last headers, because DLQ headers are appended at the end. */
-export const briefly = (record: ShownRecord): ShownRecord => ({
+export const toSearchResult = (record: ShownRecord): ShownRecord => ({
   ...record,
   key: shortened(record.key),
   value: shortened(record.value),

@@ -3,11 +3,11 @@ import { Buffer } from 'node:buffer';
 import { ConcurrencyLimit } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 import type { Field, SearchProgress, ShownRecord } from '../api/records.ts';
-import { type Cursor, merged, nextCursor, type Range, windowsBackwards } from '../core/record-page.ts';
+import { type Cursor, mergeByTimestamp, nextCursor, type Range, windowsBackwards } from '../core/record-page.ts';
 import type { CelFilter } from '../filter/cel-filter.ts';
-import type { FilterRecord } from '../filter/record-group.ts';
+import type { FilterRecord } from '../filter/record-batch.ts';
 import type { LogScanner } from './log-scanner.ts';
-import { briefly, type RecordDecoder } from './record-decoder.ts';
+import { type RecordDecoder, toSearchResult } from './record-decoder.ts';
 
 export interface SearchPlan {
   readonly topic: string;
@@ -23,7 +23,7 @@ export interface SearchPlan {
 /** Limits the memory of a search, because each partition being read holds fetched records and its own page of matches. */
 const PARTITIONS_AT_ONCE = 8;
 /** The batch size for a CEL filter. It is large because waking a worker thread costs as much as filtering dozens of records. */
-const RECORDS_PER_HANDOVER = 1000;
+const RECORDS_PER_BATCH = 1000;
 
 export class RecordSearch {
   readonly #plan: SearchPlan;
@@ -60,7 +60,7 @@ export class RecordSearch {
     const type = hasEnded ? 'end' : 'progress';
     if (direction === 'live') {
       const records = await Promise.all(
-        this.#newest.splice(0).map(async (record) => briefly(await this.#decoder.decode(record))),
+        this.#newest.splice(0).map(async (record) => toSearchResult(await this.#decoder.decode(record))),
       );
       return { type, records, total: undefined, ...this.#counts };
     }
@@ -97,10 +97,10 @@ export class RecordSearch {
     this.#pending.add(found);
     for (const window of isBackwards ? windowsBackwards(range, limit) : [range]) {
       const newerCount = found.length;
-      for await (const { records, passed } of scanner.read(topic, window, cel && RECORDS_PER_HANDOVER)) {
+      for await (const { records, passed } of scanner.read(topic, window, cel && RECORDS_PER_BATCH)) {
         const matches = await this.#matchesIn(records, passed, scanner.signal);
         const kept = isBackwards ? matches.slice(newerCount - limit).reverse() : matches.slice(0, limit - found.length);
-        const shown = await Promise.all(kept.map(async (record) => briefly(await this.#decoder.decode(record))));
+        const shown = await Promise.all(kept.map(async (record) => toSearchResult(await this.#decoder.decode(record))));
         found.splice(isBackwards ? newerCount : found.length, 0, ...shown);
         found.splice(limit);
         this.#hasChanged ||= shown.length > 0;
@@ -113,7 +113,7 @@ export class RecordSearch {
   }
 
   #merged(a: readonly ShownRecord[], b: readonly ShownRecord[]): readonly ShownRecord[] {
-    return merged(a, b, this.#plan.direction === 'backwards', this.#plan.limit);
+    return mergeByTimestamp(a, b, this.#plan.direction === 'backwards', this.#plan.limit);
   }
 
   /** Walk: console-search 4 — drops the records that lack the search string, and passes the others to the CEL filter. */
@@ -135,17 +135,17 @@ export class RecordSearch {
         inputs.push(shown ?? this.#decoder.undecoded(record) ?? (await this.#decoder.decode(record)));
       candidates.push(record);
     }
-    const verdicts = cel === undefined ? [] : await cel.verdictsOn(inputs, signal);
-    const matches = candidates.filter((_, index) => this.#accepts(verdicts[index] ?? true));
+    const results = cel === undefined ? [] : await cel.evaluateAll(inputs, signal);
+    const matches = candidates.filter((_, index) => this.#accepts(results[index] ?? true));
     this.#counts.scanned += passed;
     this.#counts.matched += matches.length;
     return matches;
   }
 
-  #accepts(verdict: boolean | string): boolean {
-    if (typeof verdict === 'boolean') return verdict;
+  #accepts(result: boolean | string): boolean {
+    if (typeof result === 'boolean') return result;
     this.#counts.failed++;
-    this.#counts.firstFailure ??= verdict;
+    this.#counts.firstFailure ??= result;
     return false;
   }
 }

@@ -16,15 +16,15 @@ import * as v from 'valibot';
 import type { FilterThreads } from '../filter/filter-threads.ts';
 import type { AuditLog } from '../host/audit-log.ts';
 import type { Cluster } from '../host/cluster.ts';
-import { explained, Refusal } from '../host/failure.ts';
-import type { View } from '../host/view.ts';
+import type { ClusterView } from '../host/cluster-view.ts';
+import { ConsoleError, toConsoleError } from '../host/console-error.ts';
 import type { Sessions } from '../login/sessions.ts';
 import type { consoleSettings } from '../server/console-settings.ts';
 import { Jobs } from './jobs.ts';
 
 export type Settings = SettingsOf<typeof consoleSettings>;
 
-export interface ConsoleParts {
+export interface ConsoleDependencies {
   readonly settings: Settings;
   readonly context: ServiceContext;
   readonly clusters: ReadonlyMap<string, Cluster>;
@@ -34,10 +34,10 @@ export interface ConsoleParts {
 }
 
 /** The context of an authenticated request to one cluster. */
-export interface Visit {
+export interface RequestContext {
   readonly request: HttpRequest;
   readonly cluster: Cluster;
-  readonly view: View;
+  readonly view: ClusterView;
   /** Returns a path parameter. */
   param(name: string): string;
   /** Makes a change, with audit log entries before and after it. `details` must contain no secrets. */
@@ -65,16 +65,16 @@ export const FLAG = v.optional(
 const HEADERS = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' };
 
 export class Api {
-  readonly parts: ConsoleParts;
+  readonly dependencies: ConsoleDependencies;
   readonly jobs: Jobs = new Jobs(this);
   /** Declares a route below `api/` that needs no login. */
   readonly open: DeclareRoute<HttpRequest>;
   /** Declares a route below `api/clusters/NAME`. */
-  readonly route: DeclareRoute<Visit>;
+  readonly route: DeclareRoute<RequestContext>;
 
-  constructor(parts: ConsoleParts) {
-    const { clock } = parts.context;
-    this.parts = parts;
+  constructor(dependencies: ConsoleDependencies) {
+    const { clock } = dependencies.context;
+    this.dependencies = dependencies;
     this.open = routesIn({
       prefix: '/api',
       clock,
@@ -83,44 +83,49 @@ export class Api {
     this.route = routesIn({
       prefix: '/api/clusters/:cluster',
       clock,
-      serve: (request, respond, route) => this.#serve(request, async () => respond(await this.#visit(request, route))),
+      serve: (request, respond, route) =>
+        this.#serve(request, async () => respond(await this.#createContext(request, route))),
     });
   }
 
   /** Resolves with the request's user, or with undefined if the request has no valid session. */
   async callerOf(request: HttpRequest): Promise<Caller | undefined> {
-    return this.parts.settings.login === 'NONE' ? request.caller : this.parts.sessions.callerOf(request);
+    return this.dependencies.settings.login === 'NONE' ? request.caller : this.dependencies.sessions.callerOf(request);
   }
 
   /** Converts an error for a streaming response that has already started. An unexpected error is logged, and replaced by a generic one. */
   explain(error: unknown): HttpError {
-    const known = explained(error);
+    const known = toConsoleError(error);
     if (known instanceof HttpError) return known;
-    this.parts.context.logger.error({ error: stackOf(error) }, 'A request has failed');
-    return new Refusal(500, 'The console has failed.', 'Its log has the reason.');
+    this.dependencies.context.logger.error({ error: stackOf(error) }, 'A request has failed');
+    return new ConsoleError(500, 'The console has failed.', 'Its log has the reason.');
   }
 
   async #serve(request: HttpRequest, respond: () => Promise<HttpResponse>): Promise<HttpResponse> {
     const { headers, method } = request;
     // This is the CSRF protection: a page from another origin cannot send this header.
     if (isChange(method) && headers['x-skarab-confirmed'] !== 'true')
-      throw new Refusal(428, 'A change must be confirmed.', 'Send the header x-skarab-confirmed: true.');
-    const response = await respond().catch((error: unknown) => Promise.reject(explained(error)));
+      throw new ConsoleError(428, 'A change must be confirmed.', 'Send the header x-skarab-confirmed: true.');
+    const response = await respond().catch((error: unknown) => Promise.reject(toConsoleError(error)));
     return { ...response, headers: { ...HEADERS, ...response.headers } };
   }
 
   /** Walk: console-search 1 — checks the login, and finds the user's own Kafka clients for the cluster. */
-  async #visit(request: HttpRequest, route: DeclaredRoute): Promise<Visit> {
-    const { settings, clusters, audit } = this.parts;
+  async #createContext(request: HttpRequest, route: DeclaredRoute): Promise<RequestContext> {
+    const { settings, clusters, audit } = this.dependencies;
     const caller = await this.callerOf(request);
-    if (caller === undefined) throw new Refusal(401, 'Log in first.');
+    if (caller === undefined) throw new ConsoleError(401, 'Log in first.');
     if (isChange(request.method) && settings.isReadOnly)
-      throw new Refusal(403, 'This console is read-only.', 'Start it with read.only=false to make changes.');
+      throw new ConsoleError(403, 'This console is read-only.', 'Start it with read.only=false to make changes.');
     const { cluster: name, ...target } = request.params;
     const cluster = clusters.get(name!);
-    if (cluster === undefined) throw new Refusal(404, `The console knows no cluster ${name}.`);
+    if (cluster === undefined) throw new ConsoleError(404, `The console knows no cluster ${name}.`);
     if (isChange(request.method) && cluster.isReadOnly)
-      throw new Refusal(403, `The cluster ${name} is read-only.`, `See clusters.${name}.read.only of the console.`);
+      throw new ConsoleError(
+        403,
+        `The cluster ${name} is read-only.`,
+        `See clusters.${name}.read.only of the console.`,
+      );
     checkParameters(route.query ?? {}, request.query);
     const view = cluster.viewOf(caller);
     const who = { user: caller.principal.name, address: request.network, cluster: cluster.name };
@@ -131,7 +136,7 @@ export class Api {
       param: (name) => request.params[name]!,
       note: (details) => audit.note({ ...who, action: route.summary!, target, details }),
       change: (details, make) =>
-        audit.around({ ...who, action: route.summary!, target, details }, make).finally(() => view.forget()),
+        audit.around({ ...who, action: route.summary!, target, details }, make).finally(() => view.clearCache()),
     };
   }
 }

@@ -4,9 +4,9 @@ import { nameOf } from '@skarab/client/parts';
 import type { Route } from '@skarab/http';
 import type { BrokerRow, Brokers, Disk, Quorum, QuorumMember, TieredTopic } from '../api/cluster.ts';
 import type { Config, Page } from '../api/common.ts';
-import { pageOf, sumOf } from '../core/paging.ts';
-import { optional, partial, Refusal } from '../host/failure.ts';
-import { onlinePartitions, type View } from '../host/view.ts';
+import { paginate, sumOf } from '../core/paging.ts';
+import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
+import { ConsoleError, partialResults, unlessKafkaError } from '../host/console-error.ts';
 import { type Api, PAGE_QUERY, typed } from './api.ts';
 
 export const TIERING = 'remote.storage.enable';
@@ -16,14 +16,14 @@ export const configsOf = (entries: readonly ConfigEntry[]): Config[] =>
     .map(({ name, value, source }) => ({ name, value, source, isDefault: source === 'DEFAULT_CONFIG' }))
     .sort((a, b) => a.name.localeCompare(b.name));
 
-export async function brokersOf(view: View): Promise<Omit<BrokerRow, 'disks'>[]> {
+export async function describeBrokers(view: ClusterView): Promise<Omit<BrokerRow, 'disks'>[]> {
   const { nodes } = await view.description();
   return nodes
     .map(({ nodeId, host, port, rack, isFenced }) => ({ id: nodeId, address: `${host}:${port}`, rack, isFenced }))
     .sort((a, b) => a.id - b.id);
 }
 
-export async function disksOf(view: View): Promise<ReadonlyMap<number, Disk[]>> {
+export async function describeDisks(view: ClusterView): Promise<ReadonlyMap<number, Disk[]>> {
   const entries = (await view.logDirs()).map(({ brokerId, logDirs }) => {
     const disks = logDirs.map(({ path, error, totalBytes, usableBytes, replicas }) => {
       const size = replicas.reduce((sum, replica) => sum + replica.size, 0);
@@ -34,7 +34,7 @@ export async function disksOf(view: View): Promise<ReadonlyMap<number, Disk[]>> 
   return new Map(entries);
 }
 
-export async function quorumOf(view: View): Promise<Quorum> {
+export async function describeQuorum(view: ClusterView): Promise<Quorum> {
   const { leaderId, leaderEpoch, highWatermark, voters, observers } = await view.admin.describeMetadataQuorum();
   // These timestamps come from the leader's clock, which may differ from ours. So use the leader's own timestamp as the current time.
   const nowMs = voters.find(({ nodeId }) => nodeId === leaderId)?.lastCaughtUpTimestamp ?? view.clock.nowMs();
@@ -47,13 +47,13 @@ export async function quorumOf(view: View): Promise<Quorum> {
   return { leaderId, leaderEpoch, highWatermark, members };
 }
 
-async function tieredTopics(view: View): Promise<string[]> {
+async function tieredTopics(view: ClusterView): Promise<string[]> {
   const queries = (await view.topicList()).map(({ name }) => ({ type: 'TOPIC' as const, name, configs: [TIERING] }));
-  const described = await partial(view.admin.describeConfigs(queries));
+  const described = await partialResults(view.admin.describeConfigs(queries));
   return described.filter(({ configs }) => configs[0]?.value === 'true').map(({ name }) => name);
 }
 
-async function tiersOf(view: View, names: readonly string[]): Promise<TieredTopic[]> {
+async function describeTieredTopics(view: ClusterView, names: readonly string[]): Promise<TieredTopic[]> {
   const topics = await view.describe(names);
   const all = onlinePartitions(topics);
   const [starts, locals, ends, sizes] = await Promise.all([
@@ -81,9 +81,9 @@ export function brokerRoutes({ route }: Api): Route[] {
     route('GET /brokers', 'Describes the brokers and the quorum', { returns: typed<Brokers>() }, async ({ view }) => {
       const [{ clusterId, authorizedOperations = [] }, brokers, disks, quorum] = await Promise.all([
         view.description(),
-        brokersOf(view),
-        optional(disksOf(view)),
-        optional(quorumOf(view)),
+        describeBrokers(view),
+        unlessKafkaError(describeDisks(view)),
+        unlessKafkaError(describeQuorum(view)),
       ]);
       return {
         clusterId,
@@ -99,9 +99,10 @@ export function brokerRoutes({ route }: Api): Route[] {
       async ({ view, param }) => {
         const name = param('id');
         // Check the broker first, because the Admin client would wait for an unknown or fenced broker until its timeout.
-        const broker = (await brokersOf(view)).find(({ id }) => String(id) === name);
-        if (broker === undefined) throw new Refusal(404, `There is no broker ${name}.`, 'Go back to the list.');
-        if (broker.isFenced) throw new Refusal(503, `Broker ${name} is down.`, 'Start it to see its configuration.');
+        const broker = (await describeBrokers(view)).find(({ id }) => String(id) === name);
+        if (broker === undefined) throw new ConsoleError(404, `There is no broker ${name}.`, 'Go back to the list.');
+        if (broker.isFenced)
+          throw new ConsoleError(503, `Broker ${name} is down.`, 'Start it to see its configuration.');
         return { configs: configsOf((await view.admin.describeConfigs({ type: 'BROKER', name })).configs) };
       },
     ),
@@ -110,8 +111,8 @@ export function brokerRoutes({ route }: Api): Route[] {
       'Lists the topics with tiered storage',
       { query: PAGE_QUERY, returns: typed<Page<TieredTopic>>() },
       async ({ view }, { query }) => {
-        const { total, rows } = pageOf(await view.recent('tiered', () => tieredTopics(view)), (name) => name, query);
-        return { total, rows: await tiersOf(view, rows) };
+        const { total, rows } = paginate(await view.cached('tiered', () => tieredTopics(view)), (name) => name, query);
+        return { total, rows: await describeTieredTopics(view, rows) };
       },
     ),
   ];

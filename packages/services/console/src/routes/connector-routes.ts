@@ -6,10 +6,10 @@ import * as v from 'valibot';
 import type { Page } from '../api/common.ts';
 import type { ConnectorDetails, ConnectorRow, Plugin, PluginSetting } from '../api/services.ts';
 import { NEVER_SECRET } from '../core/connect-configs.ts';
-import { pageOf } from '../core/paging.ts';
-import { Refusal } from '../host/failure.ts';
+import { paginate } from '../core/paging.ts';
+import { ConsoleError } from '../host/console-error.ts';
 import { segment } from '../host/rest-service.ts';
-import { type Api, PAGE_QUERY, typed, type Visit } from './api.ts';
+import { type Api, PAGE_QUERY, type RequestContext, typed } from './api.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -53,14 +53,14 @@ const ACTIONS = {
 
 /** Checks the user's permission, and then calls Kafka Connect. */
 async function call<Result>(
-  { cluster, view, request }: Visit,
+  { cluster, view, request }: RequestContext,
   method: string,
   path: string,
   body?: unknown,
 ): Promise<Result> {
   if (cluster.connect === undefined)
-    throw new Refusal(404, 'This cluster has no Kafka Connect.', 'Set connect.url of the console.');
-  await view.requireRight(request.method === 'GET' ? 'DESCRIBE' : 'ALTER');
+    throw new ConsoleError(404, 'This cluster has no Kafka Connect.', 'Set connect.url of the console.');
+  await view.requirePermission(request.method === 'GET' ? 'DESCRIBE' : 'ALTER');
   return (await cluster.connect.call<Result>(method, path, body)).content;
 }
 
@@ -91,18 +91,19 @@ function settingOf(
   };
 }
 
-export async function connectorsOf(visit: Visit): Promise<ConnectorRow[]> {
-  const all = await call<Record<string, { status: Status }>>(visit, 'GET', '/connectors?expand=status');
+export async function listConnectors(context: RequestContext): Promise<ConnectorRow[]> {
+  const all = await call<Record<string, { status: Status }>>(context, 'GET', '/connectors?expand=status');
   return Object.values(all).map(({ status }) => rowOf(status));
 }
 
-const definitionsOf = (visit: Visit, plugin = '') =>
-  call<Definition[]>(visit, 'GET', `/connector-plugins/${segment(plugin)}/config`);
-const configOf = (visit: Visit, name: string) => call<Texts>(visit, 'GET', `/connectors/${segment(name)}/config`);
+const fetchDefinitions = (context: RequestContext, plugin = '') =>
+  call<Definition[]>(context, 'GET', `/connector-plugins/${segment(plugin)}/config`);
+const fetchConfig = (context: RequestContext, name: string) =>
+  call<Texts>(context, 'GET', `/connectors/${segment(name)}/config`);
 
 /** Redacts the secrets in a connector configuration, because a JVM worker returns passwords in plain text. */
-async function withoutSecrets(visit: Visit, config: Texts): Promise<Texts> {
-  const definitions = await definitionsOf(visit, config['connector.class']).catch(() => undefined);
+async function withoutSecrets(context: RequestContext, config: Texts): Promise<Texts> {
+  const definitions = await fetchDefinitions(context, config['connector.class']).catch(() => undefined);
   const isSecret = (name: string, value: string): boolean =>
     mayBeSecret(name, value) ||
     (definitions?.some((one) => one.name === name && one.type === 'PASSWORD') ?? !NEVER_SECRET.test(name));
@@ -115,11 +116,11 @@ async function withoutSecrets(visit: Visit, config: Texts): Promise<Texts> {
   );
 }
 
-async function withSecrets(visit: Visit, name: string, config: Texts): Promise<Texts> {
+async function withSecrets(context: RequestContext, name: string, config: Texts): Promise<Texts> {
   if (!Object.values(config).includes(HIDDEN)) return config;
-  const current = await configOf(visit, name);
+  const current = await fetchConfig(context, name);
   if (config['connector.class'] !== current['connector.class'])
-    throw new Refusal(400, 'Hidden settings cannot be passed to another plugin.', 'Enter their values again.');
+    throw new ConsoleError(400, 'Hidden settings cannot be passed to another plugin.', 'Enter their values again.');
   const restored: Texts = Object.fromEntries(
     Object.entries(config).map(([key, value]) => [key, value === HIDDEN ? (current[key] ?? value) : value]),
   );
@@ -127,53 +128,58 @@ async function withSecrets(visit: Visit, name: string, config: Texts): Promise<T
     (key) => isAddressName(key) && current[key] !== restored[key],
   );
   if (moved !== undefined)
-    throw new Refusal(400, `Hidden settings cannot be kept while ${moved} changes.`, 'Enter their values again.');
+    throw new ConsoleError(400, `Hidden settings cannot be kept while ${moved} changes.`, 'Enter their values again.');
   return restored;
 }
 
-async function validated(visit: Visit, config: Texts): Promise<PluginSetting[]> {
+async function validateConfig(context: RequestContext, config: Texts): Promise<PluginSetting[]> {
   const path = `/connector-plugins/${segment(config['connector.class'] ?? '')}/config/validate`;
-  const whole = await withSecrets(visit, config['name'] ?? '', config);
-  const { configs } = await call<Validation>(visit, 'PUT', path, whole);
+  const whole = await withSecrets(context, config['name'] ?? '', config);
+  const { configs } = await call<Validation>(context, 'PUT', path, whole);
   return configs.map(({ definition, value }) =>
     settingOf(definition ?? { ...UNDECLARED, name: value.name }, value.errors, value.recommended_values),
   );
 }
 
 export function connectorRoutes({ route }: Api): Route[] {
-  const pathOf = ({ param }: Visit): string => `/connectors/${segment(param('connector'))}`;
+  const pathOf = ({ param }: RequestContext): string => `/connectors/${segment(param('connector'))}`;
   return [
     route(
       'GET /connectors',
       'Lists connectors',
       { query: PAGE_QUERY, returns: typed<Page<ConnectorRow>>() },
-      async (visit, { query }) => pageOf(await connectorsOf(visit), ({ name }) => name, query),
+      async (context, { query }) => paginate(await listConnectors(context), ({ name }) => name, query),
     ),
     route(
       'GET /connectors/:connector',
       'Describes a connector',
       { returns: typed<ConnectorDetails>() },
-      async (visit) => {
+      async (context) => {
         const [status, config] = await Promise.all([
-          call<Status>(visit, 'GET', `${pathOf(visit)}/status`),
-          configOf(visit, visit.param('connector')),
+          call<Status>(context, 'GET', `${pathOf(context)}/status`),
+          fetchConfig(context, context.param('connector')),
         ]);
-        return { ...rowOf(status), config: await withoutSecrets(visit, config) };
+        return { ...rowOf(status), config: await withoutSecrets(context, config) };
       },
     ),
-    route('PUT /connectors/:connector', 'Configures a connector', { body: CONFIG }, async (visit, { body }) => {
+    route('PUT /connectors/:connector', 'Configures a connector', { body: CONFIG }, async (context, { body }) => {
       const { config } = await body();
-      await visit.change({ settings: Object.keys(config) }, async () =>
-        call(visit, 'PUT', `${pathOf(visit)}/config`, await withSecrets(visit, visit.param('connector'), config)),
+      await context.change({ settings: Object.keys(config) }, async () =>
+        call(
+          context,
+          'PUT',
+          `${pathOf(context)}/config`,
+          await withSecrets(context, context.param('connector'), config),
+        ),
       );
     }),
-    route('DELETE /connectors/:connector', 'Deletes a connector', {}, (visit) =>
-      visit.change(undefined, () => call<undefined>(visit, 'DELETE', pathOf(visit))),
+    route('DELETE /connectors/:connector', 'Deletes a connector', {}, (context) =>
+      context.change(undefined, () => call<undefined>(context, 'DELETE', pathOf(context))),
     ),
     ...Object.entries(ACTIONS).map(([action, request]) =>
-      route(`POST /connectors/:connector/${action}`, `Tells a connector to ${action}`, {}, async (visit) => {
+      route(`POST /connectors/:connector/${action}`, `Tells a connector to ${action}`, {}, async (context) => {
         const [method, path] = request.split(' ');
-        await visit.change(undefined, () => call(visit, method!, `${pathOf(visit)}/${path}`));
+        await context.change(undefined, () => call(context, method!, `${pathOf(context)}/${path}`));
       }),
     ),
   ];
@@ -182,22 +188,27 @@ export function connectorRoutes({ route }: Api): Route[] {
 export function pluginRoutes({ route }: Api): Route[] {
   const settings = typed<{ settings: PluginSetting[] }>();
   return [
-    route('GET /connector-plugins', 'Lists plugins', { returns: typed<{ plugins: Plugin[] }>() }, async (visit) => ({
-      plugins: await call<Plugin[]>(visit, 'GET', '/connector-plugins'),
+    route('GET /connector-plugins', 'Lists plugins', { returns: typed<{ plugins: Plugin[] }>() }, async (context) => ({
+      plugins: await call<Plugin[]>(context, 'GET', '/connector-plugins'),
     })),
-    route('GET /connector-plugins/:plugin', 'Lists the settings of a plugin', { returns: settings }, async (visit) => ({
-      settings: (await definitionsOf(visit, visit.param('plugin'))).map((definition) => settingOf(definition)),
-    })),
+    route(
+      'GET /connector-plugins/:plugin',
+      'Lists the settings of a plugin',
+      { returns: settings },
+      async (context) => ({
+        settings: (await fetchDefinitions(context, context.param('plugin'))).map((definition) => settingOf(definition)),
+      }),
+    ),
     route(
       'POST /connector-validation',
       'Validates the settings of a connector',
       { body: CONFIG, returns: settings },
-      async (visit, { body }) => {
+      async (context, { body }) => {
         const { config } = await body();
         // Validation is audited like a change, because the worker connects to the addresses in the settings.
         return {
-          settings: await visit.change({ plugin: config['connector.class'], settings: Object.keys(config) }, () =>
-            validated(visit, config),
+          settings: await context.change({ plugin: config['connector.class'], settings: Object.keys(config) }, () =>
+            validateConfig(context, config),
           ),
         };
       },

@@ -13,12 +13,20 @@ import { COUNT, integer, maybe, object, orDigits, type QueryOf } from '@skarab/h
 import * as v from 'valibot';
 import type { Page } from '../api/common.ts';
 import type { GroupDetails, GroupMember, GroupOffset, GroupRow, ResetRow } from '../api/groups.ts';
-import { pageOf } from '../core/paging.ts';
-import { partial, Refusal } from '../host/failure.ts';
-import { committedOf, isConsuming, kindOf, type Position, probe, totalOf, withEnd } from '../host/lag.ts';
-import { allCommitted } from '../host/survey.ts';
-import { onlinePartitions, type View } from '../host/view.ts';
-import { type Api, PAGE_QUERY, typed, type Visit } from './api.ts';
+import { paginate } from '../core/paging.ts';
+import { allCommitted } from '../host/cluster-lag.ts';
+import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
+import { ConsoleError, partialResults } from '../host/console-error.ts';
+import {
+  fetchCommittedOffsets,
+  isConsuming,
+  kindOf,
+  type Position,
+  probeTimeLag,
+  totalOf,
+  withEnd,
+} from '../host/lag.ts';
+import { type Api, PAGE_QUERY, type RequestContext, typed } from './api.ts';
 
 const RESET = {
   to: v.picklist(['earliest', 'latest', 'time', 'offset', 'shift']),
@@ -56,17 +64,20 @@ const tasksText = (role: string, tasks: readonly StreamsTasks[]): string[] =>
   );
 
 /** Describes each group with the Admin call for its type. The assignments of a classic group with another protocol, such as Kafka Connect's, cannot be decoded and are left out. */
-async function describeGroups({ admin }: View, groups: readonly GroupListing[]): Promise<Map<string, Described>> {
+async function describeGroups(
+  { admin }: ClusterView,
+  groups: readonly GroupListing[],
+): Promise<Map<string, Described>> {
   const callOf = (group: GroupListing) =>
     kindOf(group) === 'classic' && isConsuming(group) ? 'consumer' : kindOf(group);
   const ids = (call: string): string[] =>
     groups.filter((group) => callOf(group) === call).map(({ groupId }) => groupId);
   const options = { includeAuthorizedOperations: true };
   const [consumers, shares, classics, streams] = await Promise.all([
-    partial(admin.describeConsumerGroups(ids('consumer'), options)),
-    partial(admin.describeShareGroups(ids('share'), options)),
-    partial(admin.describeClassicGroups(ids('classic'), options)),
-    partial(admin.describeStreamsGroups(ids('streams'), options)),
+    partialResults(admin.describeConsumerGroups(ids('consumer'), options)),
+    partialResults(admin.describeShareGroups(ids('share'), options)),
+    partialResults(admin.describeClassicGroups(ids('classic'), options)),
+    partialResults(admin.describeStreamsGroups(ids('streams'), options)),
   ]);
   const all: Described[] = [
     ...[...consumers, ...shares].map((group) => ({
@@ -88,8 +99,8 @@ async function describeGroups({ admin }: View, groups: readonly GroupListing[]):
   return new Map(all.map((group) => [group.groupId, group]));
 }
 
-async function measure(view: View, groups: readonly GroupListing[]) {
-  const [described, committed] = await Promise.all([describeGroups(view, groups), committedOf(view, groups)]);
+async function measure(view: ClusterView, groups: readonly GroupListing[]) {
+  const [described, committed] = await Promise.all([describeGroups(view, groups), fetchCommittedOffsets(view, groups)]);
   const all = [...committed.values()].flat();
   const used = new Set(all.map(nameOf));
   const online = onlinePartitions(await view.describe(all.map(({ topic }) => topic)));
@@ -102,7 +113,7 @@ async function measure(view: View, groups: readonly GroupListing[]) {
     description: described.get(group.groupId),
     positions: (committed.get(group.groupId) ?? []).map((position) => withEnd(position, ends)),
   }));
-  await probe(
+  await probeTimeLag(
     view,
     measured.flatMap(({ positions }) => positions).sort((a, b) => (b.lag ?? 0) - (a.lag ?? 0)),
   );
@@ -133,19 +144,22 @@ function offsetsOf(positions: readonly Position[], members: readonly Member[]): 
 }
 
 /** Finds the request's group in the group listing, which is the only source of its type. Errors: ConsoleError 404. */
-async function listingOf({ view, param }: Visit): Promise<GroupListing> {
+async function findGroup({ view, param }: RequestContext): Promise<GroupListing> {
   const found = (await view.groupList()).find(({ groupId }) => groupId === param('group'));
   if (found === undefined)
-    throw new Refusal(404, `There is no group ${param('group')}, or you may not see it.`, 'Go back to the list.');
+    throw new ConsoleError(404, `There is no group ${param('group')}, or you may not see it.`, 'Go back to the list.');
   return found;
 }
 
-async function preview(visit: Visit, { to, at, topic, partition }: QueryOf<typeof RESET>): Promise<ResetRow[]> {
-  const { view } = visit;
+async function preview(
+  context: RequestContext,
+  { to, at, topic, partition }: QueryOf<typeof RESET>,
+): Promise<ResetRow[]> {
+  const { view } = context;
   if (at === undefined && to !== 'earliest' && to !== 'latest')
-    throw new Refusal(400, `A reset by ${to} needs a value.`);
-  const group = await listingOf(visit);
-  const positions = (await committedOf(view, [group])).get(group.groupId) ?? [];
+    throw new ConsoleError(400, `A reset by ${to} needs a value.`);
+  const group = await findGroup(context);
+  const positions = (await fetchCommittedOffsets(view, [group])).get(group.groupId) ?? [];
   const current = new Map(positions.map((position) => [nameOf(position), position.offset]));
   const topics =
     topic === undefined
@@ -180,12 +194,12 @@ export function groupRoutes({ route }: Api): Route[] {
         const committed = query.topic === undefined ? undefined : await allCommitted(view);
         const reads = ({ groupId }: GroupListing): boolean =>
           committed === undefined || (committed.get(groupId) ?? []).some(({ topic }) => topic === query.topic);
-        const { total, rows } = pageOf((await view.groupList()).filter(reads), ({ groupId }) => groupId, query);
+        const { total, rows } = paginate((await view.groupList()).filter(reads), ({ groupId }) => groupId, query);
         return { total, rows: (await measure(view, rows)).map(({ row }) => row) };
       },
     ),
-    route('GET /groups/:group', 'Describes a group', { returns: typed<GroupDetails>() }, async (visit) => {
-      const { row, description, positions } = (await measure(visit.view, [await listingOf(visit)]))[0]!;
+    route('GET /groups/:group', 'Describes a group', { returns: typed<GroupDetails>() }, async (context) => {
+      const { row, description, positions } = (await measure(context.view, [await findGroup(context)]))[0]!;
       const { members = [], coordinator, authorizedOperations: operations = [] } = description ?? {};
       const offsets = offsetsOf(positions, members);
       return {
@@ -200,15 +214,15 @@ export function groupRoutes({ route }: Api): Route[] {
       'GET /groups/:group/reset-preview',
       'Shows what a reset would do',
       { query: RESET, returns: typed<{ rows: ResetRow[] }>() },
-      async (visit, { query }) => ({
-        rows: await preview(visit, query),
+      async (context, { query }) => ({
+        rows: await preview(context, query),
       }),
     ),
-    route('PUT /groups/:group/offsets', 'Resets the offsets of a group', { body: ROWS }, async (visit, { body }) => {
-      const [group, { rows }] = [await listingOf(visit), await body()];
+    route('PUT /groups/:group/offsets', 'Resets the offsets of a group', { body: ROWS }, async (context, { body }) => {
+      const [group, { rows }] = [await findGroup(context), await body()];
       const offsets = rows.map(({ topic, partition, to }) => ({ topic, partition, offset: to }));
       const call = kindOf(group) === 'share' ? 'alterShareGroupOffsets' : 'alterGroupOffsets';
-      await visit.change(rows, () => visit.view.admin[call](group.groupId, offsets));
+      await context.change(rows, () => context.view.admin[call](group.groupId, offsets));
     }),
     route('DELETE /groups/:group', 'Deletes a group', {}, ({ view, param, change }) =>
       change(undefined, () => view.admin.deleteGroups(param('group'))),

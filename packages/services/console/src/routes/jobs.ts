@@ -3,57 +3,60 @@ import { type Clock, sleep } from '@skarab/base';
 import type { ConsumerOptions } from '@skarab/client';
 import { type Caller, type HttpError, type HttpRequest, type HttpResponse, text } from '@skarab/http';
 import { hasFreeSlot } from '@skarab/service/callers';
-import { failureOf, Refusal } from '../host/failure.ts';
-import type { View } from '../host/view.ts';
+import type { ClusterView } from '../host/cluster-view.ts';
+import { ConsoleError, failureOf } from '../host/console-error.ts';
 import { LogScanner } from '../records/log-scanner.ts';
 
 const REPORT_MS = 200;
 
 export interface Job {
-  readonly fetching: ConsumerOptions<never, never>;
+  readonly fetchOptions: ConsumerOptions<never, never>;
   run(scanner: LogScanner): Promise<void>;
   progress(hasEnded: boolean): Promise<object> | object;
 }
 
 /** The parts of `Api` and `RequestContext` that jobs need. They are repeated here to avoid an import cycle. */
 interface Api {
-  readonly parts: { readonly settings: { readonly maxSearches: number }; readonly context: { readonly clock: Clock } };
+  readonly dependencies: {
+    readonly settings: { readonly maxSearches: number };
+    readonly context: { readonly clock: Clock };
+  };
   callerOf(request: HttpRequest): Promise<Caller | undefined>;
   explain(error: unknown): HttpError;
 }
-interface Visit {
+interface RequestContext {
   readonly request: HttpRequest;
-  readonly view: View;
+  readonly view: ClusterView;
 }
 
 export class Jobs {
   readonly #api: Api;
   /** The running jobs, each with its user's view, so that they can be counted per user. */
-  readonly #running = new Map<Job, View>();
+  readonly #running = new Map<Job, ClusterView>();
 
   constructor(api: Api) {
     this.#api = api;
   }
 
   /** Starts a job, and returns its streaming response. The job ends when the client disconnects or is logged out. A slow client gets fewer progress events, so nothing is buffered. */
-  respond(visit: Visit, job: Job): HttpResponse {
-    const response = text(200, this.#lines(visit, job), 'application/x-ndjson');
+  respond(context: RequestContext, job: Job): HttpResponse {
+    const response = text(200, this.#lines(context, job), 'application/x-ndjson');
     // Without this header, nginx would buffer the progress events.
     return { ...response, headers: { ...response.headers, 'x-accel-buffering': 'no' } };
   }
 
-  async *#lines({ request, view }: Visit, job: Job): AsyncGenerator<string> {
-    const { settings, context } = this.#api.parts;
+  async *#lines({ request, view }: RequestContext, job: Job): AsyncGenerator<string> {
+    const { settings, context: service } = this.#api.dependencies;
     const stop = new AbortController();
     const countOwn = (): number => [...this.#running.values()].filter((one) => one === view).length;
     try {
       if (!hasFreeSlot(settings.maxSearches, this.#running.size, countOwn))
-        throw new Refusal(429, 'Too many searches are running.', 'Stop one, or raise max.searches.');
+        throw new ConsoleError(429, 'Too many searches are running.', 'Stop one, or raise max.searches.');
       this.#running.set(job, view);
       await using scanner = new LogScanner(
         view.kafka,
-        job.fetching,
-        context.clock,
+        job.fetchOptions,
+        service.clock,
         AbortSignal.any([request.signal, stop.signal]),
       );
       let outcome: { readonly error?: unknown } | undefined;
@@ -68,11 +71,11 @@ export class Jobs {
           stop.abort();
         });
       for (;;) {
-        await sleep(context.clock, REPORT_MS, stop.signal);
+        await sleep(service.clock, REPORT_MS, stop.signal);
         if (request.signal.aborted) return;
         const caller = await this.#api.callerOf(request);
         if (caller === undefined || caller.isRevoked?.())
-          throw new Refusal(401, 'The login has ended.', 'Log in again.');
+          throw new ConsoleError(401, 'The login has ended.', 'Log in again.');
         const seen = outcome;
         yield `${JSON.stringify(await job.progress(seen !== undefined && !('error' in seen)))}\n`;
         if (seen === undefined) continue;

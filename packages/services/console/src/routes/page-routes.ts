@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { gunzipSync } from 'node:zlib';
 import type { HttpRequest, HttpResponse, Route } from '@skarab/http';
-import { Refusal } from '../host/failure.ts';
+import { ConsoleError } from '../host/console-error.ts';
 
 const TYPES: Readonly<Record<string, string>> = {
   html: 'text/html; charset=utf-8',
@@ -23,7 +23,7 @@ const ACCEPTS_GZIP = /(^|,)\s*gzip\s*(?!\s*;\s*q=0(\.0*)?\s*(,|$))(;|,|$)/i;
 async function fileAt(path: string, request: HttpRequest): Promise<HttpResponse> {
   const files: Readonly<Record<string, string>> = (await import('../../dist/page.json', { with: { type: 'json' } }))
     .default;
-  if (files[path] === undefined) throw new Refusal(404, 'The page has no such file.', 'Load the page again.');
+  if (files[path] === undefined) throw new ConsoleError(404, 'The page has no such file.', 'Load the page again.');
   const compressed = Buffer.from(files[path], 'base64');
   const headers: Record<string, string> = {
     'content-type': TYPES[path.split('.').at(-1)!]!,

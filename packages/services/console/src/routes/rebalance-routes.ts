@@ -2,8 +2,8 @@
 import { json, type Route } from '@skarab/http';
 import { asIs } from '@skarab/http/api';
 import type { RebalanceProgress, RebalanceProposal } from '../api/services.ts';
-import { Refusal } from '../host/failure.ts';
-import { type Api, typed, type Visit } from './api.ts';
+import { ConsoleError } from '../host/console-error.ts';
+import { type Api, type RequestContext, typed } from './api.ts';
 
 const MIB = 1 << 20;
 
@@ -33,10 +33,10 @@ interface ExecutorState
   readonly state: string;
 }
 
-async function call<Result>({ cluster, view }: Visit, method: string, endpoint: string, task?: string) {
+async function call<Result>({ cluster, view }: RequestContext, method: string, endpoint: string, task?: string) {
   if (cluster.rebalancer === undefined)
-    throw new Refusal(404, 'This cluster has no rebalancer.', 'Set rebalancer.url of the console.');
-  await view.requireRight(method === 'GET' ? 'DESCRIBE' : 'ALTER');
+    throw new ConsoleError(404, 'This cluster has no rebalancer.', 'Set rebalancer.url of the console.');
+  await view.requirePermission(method === 'GET' ? 'DESCRIBE' : 'ALTER');
   return cluster.rebalancer.call<Result>(
     method,
     `/kafkacruisecontrol/${endpoint}json=true`,
@@ -73,10 +73,10 @@ export function rebalanceRoutes({ route }: Api): Route[] {
   /** The user task ID of the proposal being computed, by cluster. Without it, each poll would start another computation. */
   const pending = new Map<string, string>();
   return [
-    route('GET /rebalance/proposal', 'Proposes moves', { returns: typed<RebalanceProposal>() }, async (visit) => {
-      const { name } = visit.cluster;
+    route('GET /rebalance/proposal', 'Proposes moves', { returns: typed<RebalanceProposal>() }, async (context) => {
+      const { name } = context.cluster;
       const { status, headers, content } = await call<Optimization>(
-        visit,
+        context,
         'GET',
         'proposals?verbose=true&',
         pending.get(name),
@@ -89,9 +89,9 @@ export function rebalanceRoutes({ route }: Api): Route[] {
       'GET /rebalance',
       'Shows the progress of the moves',
       { returns: typed<RebalanceProgress>() },
-      async (visit) => {
-        const state = (await call<{ ExecutorState: ExecutorState }>(visit, 'GET', 'state?substates=executor&')).content
-          .ExecutorState;
+      async (context) => {
+        const state = (await call<{ ExecutorState: ExecutorState }>(context, 'GET', 'state?substates=executor&'))
+          .content.ExecutorState;
         return {
           isRunning: state.state !== 'NO_TASK_IN_PROGRESS',
           moves: state.numTotalPartitionMovements ?? 0,
@@ -101,11 +101,11 @@ export function rebalanceRoutes({ route }: Api): Route[] {
         };
       },
     ),
-    route('POST /rebalance', 'Starts a rebalance', {}, async (visit) => {
-      await visit.change(undefined, () => call(visit, 'POST', 'rebalance?dryrun=false&'));
+    route('POST /rebalance', 'Starts a rebalance', {}, async (context) => {
+      await context.change(undefined, () => call(context, 'POST', 'rebalance?dryrun=false&'));
     }),
-    route('DELETE /rebalance', 'Stops a rebalance', {}, async (visit) => {
-      await visit.change(undefined, () => call(visit, 'POST', 'stop_proposal_execution?'));
+    route('DELETE /rebalance', 'Stops a rebalance', {}, async (context) => {
+      await context.change(undefined, () => call(context, 'POST', 'stop_proposal_execution?'));
     }),
   ];
 }

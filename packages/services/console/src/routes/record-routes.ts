@@ -7,11 +7,11 @@ import type { ShownRecord } from '../api/records.ts';
 import { CURSOR, parseCursor, type Range, remainderOf } from '../core/record-page.ts';
 import { CelFilter } from '../filter/cel-filter.ts';
 import type { FilterThreads } from '../filter/filter-threads.ts';
-import { Refusal } from '../host/failure.ts';
+import { ConsoleError } from '../host/console-error.ts';
 import { LogScanner } from '../records/log-scanner.ts';
 import { RecordDecoder } from '../records/record-decoder.ts';
 import { RecordSearch, type SearchPlan } from '../records/record-search.ts';
-import { type Api, FLAG, PAGE_QUERY, typed, type Visit } from './api.ts';
+import { type Api, FLAG, PAGE_QUERY, type RequestContext, typed } from './api.ts';
 
 const FILTER = v.optional(v.pipe(v.string(), v.maxLength(500)));
 const SEARCH = {
@@ -26,7 +26,7 @@ const SEARCH = {
 };
 export const ONE_RECORD = '/topics/:topic/records/:partition/:offset';
 
-export const fetching = (isCommitted: boolean, fetchMaxWaitMs = 5) =>
+export const fetchOptions = (isCommitted: boolean, fetchMaxWaitMs = 5) =>
   ({
     isolationLevel: isCommitted ? 'read_committed' : 'read_uncommitted',
     fetchMaxWaitMs,
@@ -34,40 +34,44 @@ export const fetching = (isCommitted: boolean, fetchMaxWaitMs = 5) =>
   }) as const;
 
 /** Checks the user's permission on the topic, and returns the chosen partition, or all of them. Errors: ConsoleError 403, 404; KafkaError. */
-export async function describedFor(operation: 'READ' | 'WRITE', { view, param }: Visit, partition: number | undefined) {
+export async function describeAuthorized(
+  operation: 'READ' | 'WRITE',
+  { view, param }: RequestContext,
+  partition: number | undefined,
+) {
   const { name, partitions, authorizedOperations } = await view.topic(param('topic'));
   if (!authorizedOperations?.includes(operation))
-    throw new Refusal(
+    throw new ConsoleError(
       403,
       `This needs the right ${operation} on the topic ${name}.`,
       'Ask the administrators of the cluster for an ACL.',
     );
   const chosen = partitions.filter((one) => one.partition === (partition ?? one.partition));
   if (chosen.length === 0)
-    throw new Refusal(404, `The topic ${name} has only the partitions 0 to ${partitions.length - 1}.`);
+    throw new ConsoleError(404, `The topic ${name} has only the partitions 0 to ${partitions.length - 1}.`);
   return chosen;
 }
 
 /** Resolves with each partition's offset range from `start` to its end. So that a search never omits records silently, it fails for an offline partition, and counts in `withheld` what open transactions hide. */
-export async function rangesOf(
-  visit: Visit,
+export async function listRanges(
+  context: RequestContext,
   start: OffsetSpec,
   isCommitted: boolean,
   partition?: number,
 ): Promise<(Range & { readonly withheld: number })[]> {
-  const topic = visit.param('topic');
-  const chosen = await describedFor('READ', visit, partition);
+  const topic = context.param('topic');
+  const chosen = await describeAuthorized('READ', context, partition);
   const offline = chosen.filter(({ leader }) => leader === null).map((one) => one.partition);
   if (offline.length > 0)
-    throw new Refusal(
+    throw new ConsoleError(
       503,
       `These partitions of ${topic} have no leader: ${offline.slice(0, 20).join(', ')}.`,
       'Choose another partition.',
     );
   const listed = (at: OffsetSpec, isStable: boolean) =>
-    visit.view.admin.listOffsets(
+    context.view.admin.listOffsets(
       chosen.map(({ partition }) => ({ topic, partition, at })),
-      { isolationLevel: fetching(isStable).isolationLevel },
+      { isolationLevel: fetchOptions(isStable).isolationLevel },
     );
   const [starts, highs] = await Promise.all([listed(start, isCommitted), listed('latest', false)]);
   // Read the last stable offsets after the high watermarks, so that a record that arrives in between does not seem to be withheld.
@@ -81,11 +85,20 @@ export async function rangesOf(
 }
 
 /** Walk: console-search 2 — checks the READ permission, finds the offsets to read in each partition, and compiles the CEL filter in a worker thread. */
-async function planOf(visit: Visit, query: QueryOf<typeof SEARCH>, threads: FilterThreads): Promise<SearchPlan> {
+async function buildSearchPlan(
+  context: RequestContext,
+  query: QueryOf<typeof SEARCH>,
+  threads: FilterThreads,
+): Promise<SearchPlan> {
   const { from, at, limit } = query;
   const direction = from === 'newest' ? 'backwards' : from === 'live' ? 'live' : 'forwards';
   const cursor = parseCursor(query.cursor);
-  const whole = await rangesOf(visit, from === 'time' ? new Date(at) : 'earliest', !query.uncommitted, query.partition);
+  const whole = await listRanges(
+    context,
+    from === 'time' ? new Date(at) : 'earliest',
+    !query.uncommitted,
+    query.partition,
+  );
   const ranges = whole.map((range) => {
     if (from === 'live') return { ...range, from: range.to, to: Number.POSITIVE_INFINITY };
     return remainderOf(
@@ -94,10 +107,10 @@ async function planOf(visit: Visit, query: QueryOf<typeof SEARCH>, threads: Filt
       from === 'newest',
     );
   });
-  const cel = query.cel ? await CelFilter.compile(query.cel, threads, visit.request.signal) : undefined;
+  const cel = query.cel ? await CelFilter.compile(query.cel, threads, context.request.signal) : undefined;
   const withheld = whole.reduce((sum, range) => sum + range.withheld, 0);
   return {
-    topic: visit.param('topic'),
+    topic: context.param('topic'),
     direction,
     ranges,
     withheld,
@@ -109,47 +122,50 @@ async function planOf(visit: Visit, query: QueryOf<typeof SEARCH>, threads: Filt
 }
 
 /** Fetches the record at the partition and offset in the request's path. Errors: ConsoleError 404. */
-export async function oneRecord(visit: Visit): Promise<ConsumerRecord> {
-  const { view, param, request } = visit;
+export async function fetchRecord(context: RequestContext): Promise<ConsumerRecord> {
+  const { view, param, request } = context;
   const [partition, offset] = [Number(param('partition')), Number(param('offset'))];
-  const [range] = await rangesOf(visit, 'earliest', false, partition);
+  const [range] = await listRanges(context, 'earliest', false, partition);
   await using scanner = new LogScanner(
     view.kafka,
-    { ...fetching(false), maxPartitionFetchBytes: 4096 },
+    { ...fetchOptions(false), maxPartitionFetchBytes: 4096 },
     view.clock,
     request.signal,
   );
   if (Number.isInteger(offset) && offset >= range!.from && offset < range!.to)
     for await (const { records } of scanner.read(param('topic'), { partition, from: offset, to: offset + 1 }))
       if (records.length > 0) return records[0]!;
-  throw new Refusal(
+  throw new ConsoleError(
     404,
     `There is no record at offset ${param('offset')}.`,
     'Retention or compaction may have removed it.',
   );
 }
 
-export function recordRoutes({ route, parts, jobs }: Api): Route[] {
-  const decoderOf = ({ cluster, param }: Visit) =>
+export function recordRoutes({ route, dependencies, jobs }: Api): Route[] {
+  const decoderOf = ({ cluster, param }: RequestContext) =>
     new RecordDecoder(cluster.registry, cluster.masks.of(param('topic')));
   return [
-    route('GET /topics/:topic/records', 'Searches records', { query: SEARCH }, async (visit, { query }) => {
-      const search = new RecordSearch(await planOf(visit, query, parts.filterThreads), decoderOf(visit));
+    route('GET /topics/:topic/records', 'Searches records', { query: SEARCH }, async (context, { query }) => {
+      const search = new RecordSearch(
+        await buildSearchPlan(context, query, dependencies.filterThreads),
+        decoderOf(context),
+      );
       // The filters are left out of the audit log, because they may contain personal data.
-      await visit.note({ from: query.from, partition: query.partition });
-      const options = fetching(!query.uncommitted, query.from === 'live' ? 200 : undefined);
+      await context.note({ from: query.from, partition: query.partition });
+      const options = fetchOptions(!query.uncommitted, query.from === 'live' ? 200 : undefined);
       return asIs(
-        jobs.respond(visit, {
-          fetching: options,
+        jobs.respond(context, {
+          fetchOptions: options,
           run: (scanner) => search.run(scanner),
           progress: (hasEnded) => search.progress(hasEnded),
         }),
       );
     }),
-    route(`GET ${ONE_RECORD}`, 'Shows a record', { returns: typed<ShownRecord>() }, async (visit) => {
-      const record = await oneRecord(visit);
-      await visit.note();
-      return decoderOf(visit).decodeWithBytes(record);
+    route(`GET ${ONE_RECORD}`, 'Shows a record', { returns: typed<ShownRecord>() }, async (context) => {
+      const record = await fetchRecord(context);
+      await context.note();
+      return decoderOf(context).decodeWithBytes(record);
     }),
   ];
 }

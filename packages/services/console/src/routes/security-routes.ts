@@ -5,7 +5,7 @@ import { mapOf, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { AclRow, QuotaRow, UserRow } from '../api/cluster.ts';
 import type { Page } from '../api/common.ts';
-import { pageOf } from '../core/paging.ts';
+import { paginate } from '../core/paging.ts';
 import { type Api, PAGE_QUERY, typed } from './api.ts';
 
 const NAME = v.pipe(v.string(), v.nonEmpty());
@@ -45,7 +45,7 @@ export function securityRoutes({ route }: Api): Route[] {
   const query = PAGE_QUERY;
   return [
     route('GET /acls', 'Lists ACLs', { query, returns: typed<Page<AclRow>>() }, async ({ view }, input) =>
-      pageOf(
+      paginate(
         await view.admin.describeAcls(),
         (acl) => `${acl.principal} ${acl.resourceType} ${acl.resourceName} ${acl.operation}`,
         input.query,
@@ -65,7 +65,7 @@ export function securityRoutes({ route }: Api): Route[] {
         name: user,
         mechanisms: credentials.map(({ mechanism }) => mechanism),
       }));
-      return pageOf(rows, ({ name }) => name, input.query);
+      return paginate(rows, ({ name }) => name, input.query);
     }),
     route(
       'PUT /users/:user',
@@ -87,7 +87,7 @@ export function securityRoutes({ route }: Api): Route[] {
       }),
     ),
     route('GET /quotas', 'Lists quotas', { query, returns: typed<Page<QuotaRow>>() }, async ({ view }, input) =>
-      pageOf(await view.admin.describeQuotas(), ({ entity }) => Object.values(entity).join(' '), input.query),
+      paginate(await view.admin.describeQuotas(), ({ entity }) => Object.values(entity).join(' '), input.query),
     ),
     route('PUT /quotas', 'Changes quotas', { body: QUOTA }, async ({ view, change }, { body }) => {
       const quota = await body();

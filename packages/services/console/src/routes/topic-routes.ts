@@ -6,10 +6,10 @@ import { integer, mapOf, maybe, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { Page } from '../api/common.ts';
 import type { PartitionRow, TopicDetails, TopicRow } from '../api/topics.ts';
-import { pageOf, sumOf } from '../core/paging.ts';
+import { paginate, sumOf } from '../core/paging.ts';
 import { isOffline, isUnderReplicated } from '../core/problems.ts';
-import { optional, partial } from '../host/failure.ts';
-import { onlinePartitions, type View } from '../host/view.ts';
+import { type ClusterView, onlinePartitions } from '../host/cluster-view.ts';
+import { partialResults, unlessKafkaError } from '../host/console-error.ts';
 import { type Api, FLAG, PAGE_QUERY, typed } from './api.ts';
 import { configsOf, TIERING } from './broker-routes.ts';
 
@@ -27,7 +27,7 @@ const valueIn = (configs: readonly ConfigEntry[] | undefined, wanted: string): s
   configs?.find(({ name }) => name === wanted)?.value ?? undefined;
 
 /** Reads the offsets and sizes of the topics. Resolves with a function that returns the partition rows of any one of them. */
-async function measure(view: View, topics: readonly TopicDescription[], isTiered = false) {
+async function measure(view: ClusterView, topics: readonly TopicDescription[], isTiered = false) {
   const online = onlinePartitions(topics);
   const [starts, ends, locals, sizes] = await Promise.all([
     view.offsets(online, 'earliest'),
@@ -72,12 +72,12 @@ export function topicRoutes({ route }: Api): Route[] {
       { query: { ...PAGE_QUERY, internal: FLAG }, returns: typed<Page<TopicRow>>() },
       async ({ view }, { query }) => {
         const listed = (await view.topicList()).filter(({ isInternal }) => query.internal || !isInternal);
-        const { total, rows } = pageOf(listed, ({ name }) => name, query);
+        const { total, rows } = paginate(listed, ({ name }) => name, query);
         const topics = await view.describe(rows.map(({ name }) => name));
         const [partitionsOf, described] = await Promise.all([
           measure(view, topics),
-          optional(
-            partial(
+          unlessKafkaError(
+            partialResults(
               view.admin.describeConfigs(
                 topics.map(({ name }) => ({ type: 'TOPIC' as const, name, configs: [POLICY] })),
               ),
@@ -95,7 +95,7 @@ export function topicRoutes({ route }: Api): Route[] {
       async ({ cluster, view, param }) => {
         const name = param('topic');
         const topic = await view.topic(name);
-        const configs = (await optional(view.admin.describeConfigs({ type: 'TOPIC', name })))?.configs;
+        const configs = (await unlessKafkaError(view.admin.describeConfigs({ type: 'TOPIC', name })))?.configs;
         const partitions = (await measure(view, [topic], valueIn(configs, TIERING) === 'true'))(topic);
         return {
           ...rowOf(topic, partitions, configs),
@@ -117,7 +117,7 @@ export function topicRoutes({ route }: Api): Route[] {
         Object.entries(configs).flatMap(([key, value]) => (value === null ? [] : [[key, value]])),
       );
       const removed = Object.keys(configs).filter((key) => configs[key] === null);
-      const before = await optional(view.admin.describeConfigs({ type: 'TOPIC', name }));
+      const before = await unlessKafkaError(view.admin.describeConfigs({ type: 'TOPIC', name }));
       const former = Object.fromEntries(Object.keys(configs).map((key) => [key, valueIn(before?.configs, key)]));
       await change({ configs, former, partitions }, async () => {
         if (Object.keys(configs).length > 0)

@@ -26,7 +26,7 @@ const CLUSTER_RESTRICTIONS = {
   masks: consoleSettings.masks,
 };
 
-const isOfCluster = (name: string): boolean =>
+const isClusterProperty = (name: string): boolean =>
   name.startsWith(CLIENT_PREFIX) || Object.values(clusterSettings).some(({ kafkaName }) => kafkaName === name);
 
 const catalogue = new PropertyCatalogue({
@@ -34,7 +34,7 @@ const catalogue = new PropertyCatalogue({
   tables: [consoleSettings, clusterSettings],
   isPassedOn: (name) => {
     const own = FURTHER_CLUSTER.exec(name)?.[2] ?? name;
-    return isOfCluster(own) || Object.values(CLUSTER_RESTRICTIONS).some(({ kafkaName }) => kafkaName === own);
+    return isClusterProperty(own) || Object.values(CLUSTER_RESTRICTIONS).some(({ kafkaName }) => kafkaName === own);
   },
 });
 
@@ -43,7 +43,7 @@ function withPrefix(prefix: string, properties: Properties): Map<string, string>
   return new Map(own.map(([name, value]) => [name.slice(prefix.length), value]));
 }
 
-function clusterOf(properties: Properties, login: string, { clients }: ServiceEnvironment): ClusterOptions {
+function buildClusterOptions(properties: Properties, login: string, { clients }: ServiceEnvironment): ClusterOptions {
   const { bootstrapServers, ...settings } = readSettings(clusterSettings, properties);
   const client = new Map([
     ...Object.entries(CLIENT_DEFAULTS),
@@ -59,7 +59,7 @@ function clusterOf(properties: Properties, login: string, { clients }: ServiceEn
   return { ...settings, kafka: Kafka.fromProperties(client, clients) };
 }
 
-function furtherCluster(
+function buildAdditionalCluster(
   name: string,
   properties: Properties,
   login: string,
@@ -70,7 +70,7 @@ function furtherCluster(
   const servers = `${prefix}bootstrap.servers`;
   if (!properties.has(servers)) throw new ConfigError(servers, null, '', `The cluster ${name} needs ${servers}`);
   try {
-    return { ...clusterOf(own, login, environment), ...readSettings(CLUSTER_RESTRICTIONS, own), name };
+    return { ...buildClusterOptions(own, login, environment), ...readSettings(CLUSTER_RESTRICTIONS, own), name };
   } catch (error) {
     throw withFullName(prefix, error);
   }
@@ -81,14 +81,14 @@ export const serviceCode: ServiceCode<ConsoleOptions> = {
   catalogue,
   optionsOf: (properties, environment) => {
     const settings = readSettings(consoleSettings, properties);
-    const { kafka, ...cluster } = clusterOf(properties, settings.login, environment);
+    const { kafka, ...cluster } = buildClusterOptions(properties, settings.login, environment);
     const names = new Set(properties.keys().flatMap((name) => FURTHER_CLUSTER.exec(name)?.slice(1, 2) ?? []));
     return {
       ...catalogue.commonOptions(properties, environment),
       settings,
       kafka,
       cluster,
-      furtherClusters: [...names].map((name) => furtherCluster(name, properties, settings.login, environment)),
+      furtherClusters: [...names].map((name) => buildAdditionalCluster(name, properties, settings.login, environment)),
     };
   },
   start: (options) => ConsoleServer.start(options),

@@ -7,10 +7,10 @@ import { consoleService } from '../definition.ts';
 import { FilterThreads } from '../filter/filter-threads.ts';
 import { AuditLog } from '../host/audit-log.ts';
 import { Cluster, type ClusterOptions } from '../host/cluster.ts';
-import { Refusal, renderError } from '../host/failure.ts';
+import { ConsoleError, renderError } from '../host/console-error.ts';
 import { loginRoutes } from '../login/login-routes.ts';
 import { Sessions } from '../login/sessions.ts';
-import { Api, type ConsoleParts } from '../routes/api.ts';
+import { Api, type ConsoleDependencies } from '../routes/api.ts';
 import { brokerRoutes } from '../routes/broker-routes.ts';
 import { connectorRoutes, pluginRoutes } from '../routes/connector-routes.ts';
 import { groupRoutes } from '../routes/group-routes.ts';
@@ -84,7 +84,7 @@ export function consoleLogic(options: ConsoleOptions, context: ServiceContext): 
   const all = [{ ...cluster, kafka }, ...furtherClusters].map((one) => new Cluster(one, settings, context));
   const clusters = new Map(all.map((one) => [one.name, one]));
   if (clusters.size < all.length) throw new ConfigError('cluster.name', null, '', 'Two clusters have the same name');
-  const parts: ConsoleParts = {
+  const dependencies: ConsoleDependencies = {
     settings,
     context,
     clusters,
@@ -92,17 +92,17 @@ export function consoleLogic(options: ConsoleOptions, context: ServiceContext): 
     sessions: new Sessions(settings, context),
     audit: new AuditLog(settings.auditFile, context),
   };
-  const api = new Api(parts);
+  const api = new Api(dependencies);
   const routes = [...pageRoutes(), ...loginRoutes(api), ...CLUSTER_ROUTES.flatMap((routesOf) => routesOf(api))];
   return {
     api: { routes, renderError, publicUrl: settings.publicUrl, hasOwnLogin: settings.login !== 'NONE' },
     authorizeMetrics: async (request) => {
       if (!settings.hasPublicMetrics && (await api.callerOf(request)) === undefined)
-        throw new Refusal(401, 'Log in first.', 'For a scraper, set metrics.allow.anonymous=true.');
+        throw new ConsoleError(401, 'Log in first.', 'For a scraper, set metrics.allow.anonymous=true.');
     },
-    open: () => parts.audit.open(),
+    open: () => dependencies.audit.open(),
     // Always ready, because the console is needed most when its cluster is down.
     reasonNotReady: () => undefined,
-    close: async () => void (await Promise.all([...all, parts.filterThreads].map((one) => one.close()))),
+    close: async () => void (await Promise.all([...all, dependencies.filterThreads].map((one) => one.close()))),
   };
 }

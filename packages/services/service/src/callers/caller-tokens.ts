@@ -85,7 +85,8 @@ export class CallerTokens {
 
   /** Finds the service's principal by creating a throwaway token, because the response names the requester. */
   #findOwnPrincipal(): Promise<string> {
-    const ownPrincipal = this.#ownPrincipal ?? this.#options.admin().createDelegationToken({ maxLifetimeMs: 1 }).then(requesterOf);
+    const ownPrincipal =
+      this.#ownPrincipal ?? this.#options.admin().createDelegationToken({ maxLifetimeMs: 1 }).then(requesterOf);
     this.#ownPrincipal = ownPrincipal;
     ownPrincipal.catch(() => {
       this.#ownPrincipal = undefined;

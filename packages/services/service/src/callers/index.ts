@@ -3,8 +3,8 @@ export type { CallerClient } from './caller-client.ts';
 export {
   CallerClients,
   type CallerClientsOptions,
-  type RenewableCredentials,
   type PasswordMechanism,
+  type RenewableCredentials,
 } from './caller-clients.ts';
 export type { TokenMechanism } from './caller-tokens.ts';
 export { hasFreeSlot } from './reserved-slots.ts';

@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
-interface Address {
+interface Route {
   readonly cluster: string;
   readonly path: readonly string[];
   readonly query: Readonly<Record<string, string>>;
@@ -17,7 +17,7 @@ function decoded(part: string): string {
   }
 }
 
-function parse(hash: string): Address {
+function parse(hash: string): Route {
   const [, path = '', query = ''] = /^#?\/?([^?]*)\??(.*)$/s.exec(hash)!;
   const [cluster = '', ...rest] = path.split('/').map(decoded);
   return { cluster, path: rest, query: Object.fromEntries(new URLSearchParams(query)) };
@@ -25,10 +25,10 @@ function parse(hash: string): Address {
 
 let current = parse(location.hash);
 
-export const address = (): Address => current;
+export const currentRoute = (): Route => current;
 
 /** Subscribes to route changes. The root component calls this, so that the whole page is rendered again when the URL changes. */
-export function useAddress(): Address {
+export function useRoute(): Route {
   const [, show] = useState(current);
   useEffect(() => {
     const update = (): void => {
@@ -54,4 +54,4 @@ export const linkTo = (path: readonly string[], query: Query = {}, cluster = cur
 /** Returns a link to the current view with some query parameters changed. */
 export const linkWith = (changes: Query): string => linkTo(current.path, { ...current.query, ...changes });
 
-export const go = (link: string): void => location.assign(link);
+export const navigate = (link: string): void => location.assign(link);

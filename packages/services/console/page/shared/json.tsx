@@ -6,7 +6,7 @@ const MAX_DEPTH = 40;
 const MAX_COLOURED = 10_000;
 
 /** Returns the JSON's tokens, with line breaks and indentation inserted between them. */
-function laidOut(json: string): string[] {
+function layOutJson(json: string): string[] {
   let depth = 0;
   const newLine = (step: number): string => {
     depth += step;
@@ -20,10 +20,10 @@ function laidOut(json: string): string[] {
   });
 }
 
-export const indented = (json: string): string => laidOut(json).join('');
+export const indented = (json: string): string => layOutJson(json).join('');
 
 export function Json({ text }: { readonly text: string }) {
-  const tokens = laidOut(text);
+  const tokens = layOutJson(text);
   if (tokens.length > MAX_COLOURED) return <>{tokens.join('')}</>;
   const coloured = tokens.map((token, index) => {
     if (!/^["\w-]/.test(token)) return token;

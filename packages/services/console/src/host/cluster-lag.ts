@@ -4,13 +4,13 @@ import type { TopicDescription } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
 import type { GroupRow } from '../api/groups.ts';
 import type { Sample } from '../api/health.ts';
-import { optional, partial } from './failure.ts';
-import { committedOf, type Position, probe, totalOf, withEnd } from './lag.ts';
-import { onlinePartitions, type View } from './view.ts';
+import { type ClusterView, onlinePartitions } from './cluster-view.ts';
+import { partialResults, unlessKafkaError } from './console-error.ts';
+import { fetchCommittedOffsets, type Position, probeTimeLag, totalOf, withEnd } from './lag.ts';
 
 const HISTORY_MS = 600_000;
 
-interface Survey {
+interface LagReport {
   /** Sorted by lag, largest first. */
   readonly groups: readonly Pick<GroupRow, 'groupId' | 'state' | 'lag' | 'lagMs'>[];
   readonly samples: readonly Sample[];
@@ -21,35 +21,35 @@ interface History {
   readonly samples: readonly Sample[];
 }
 
-const histories = new WeakMap<View, History>();
+const histories = new WeakMap<ClusterView, History>();
 
-export function allTopics(view: View): Promise<readonly TopicDescription[]> {
-  return view.recent('all topics', async () => {
+export function allTopics(view: ClusterView): Promise<readonly TopicDescription[]> {
+  return view.cached('all topics', async () => {
     const listed = await view.topicList();
     // Describing topics by ID takes one request. By name, it takes one request after another for every 2,000 partitions.
     const ids = listed.filter(({ topicId }) => topicId !== ZERO_UUID).map(({ topicId }) => ({ topicId }));
-    const described = await optional(partial(view.admin.describeTopics(ids)));
+    const described = await unlessKafkaError(partialResults(view.admin.describeTopics(ids)));
     return described?.length === listed.length ? described : view.describe(listed.map(({ name }) => name));
   });
 }
 
-export function allCommitted(view: View): Promise<ReadonlyMap<string, Position[]>> {
-  return view.recent('all offsets', async () => committedOf(view, await view.groupList()));
+export function allCommitted(view: ClusterView): Promise<ReadonlyMap<string, Position[]>> {
+  return view.cached('all offsets', async () => fetchCommittedOffsets(view, await view.groupList()));
 }
 
 /** Resolves with the end offsets of all partitions. They are read after the groups' committed offsets, as `withEnd` requires. */
-export function allEnds(view: View) {
-  return view.recent('all ends', async () => {
+export function allEnds(view: ClusterView) {
+  return view.cached('all ends', async () => {
     const committed = allCommitted(view);
-    const [topics] = await Promise.all([allTopics(view), optional(committed)]);
+    const [topics] = await Promise.all([allTopics(view), unlessKafkaError(committed)]);
     const ends = await view.offsets(onlinePartitions(topics), 'latest');
     return { topics, committed, ends, timeMs: view.clock.nowMs() };
   });
 }
 
 /** Measures the lag of all groups, and adds a sample to the history of the overview's charts. */
-export function survey(view: View): Promise<Survey> {
-  return view.recent('survey', async () => {
+export function measureLag(view: ClusterView): Promise<LagReport> {
+  return view.cached('survey', async () => {
     const [listed, read] = await Promise.all([view.groupList(), allEnds(view)]);
     const { topics, timeMs } = read;
     const [committed, ends] = [await read.committed, new Map(read.ends)];
@@ -66,7 +66,7 @@ export function survey(view: View): Promise<Survey> {
     });
     all.sort((a, b) => b.lag - a.lag);
     // The number of probes is limited, so put each group's worst partition first.
-    await probe(view, [
+    await probeTimeLag(view, [
       ...all.flatMap(({ positions }) => positions.slice(0, 1)),
       ...all.flatMap(({ positions }) => positions.slice(1)),
     ]);
@@ -76,7 +76,11 @@ export function survey(view: View): Promise<Survey> {
   });
 }
 
-function addSample(view: View, ends: ReadonlyMap<string, number>, { timeMs, lag }: Omit<Sample, 'recordsPerSecond'>) {
+function addSample(
+  view: ClusterView,
+  ends: ReadonlyMap<string, number>,
+  { timeMs, lag }: Omit<Sample, 'recordsPerSecond'>,
+) {
   const before = histories.get(view);
   const kept = before?.samples.filter((sample) => sample.timeMs > timeMs - HISTORY_MS && sample.timeMs < timeMs) ?? [];
   let added = 0;

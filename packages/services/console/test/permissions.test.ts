@@ -15,7 +15,7 @@ import { startBroker, type TestBroker } from '@skarab/testing';
 import { exportJWK, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
 import type { AclRow } from '../src/api/cluster.ts';
 import type { Logout, Page, Session } from '../src/api/common.ts';
-import type { Pulse } from '../src/api/health.ts';
+import type { MetricsSample } from '../src/api/health.ts';
 import type { TopicRow } from '../src/api/topics.ts';
 import { ConsoleServer, consoleLogic } from '../src/server/console-server.ts';
 import { startConsole, Visitor } from './visitor.ts';
@@ -387,7 +387,7 @@ test('with OAUTHBEARER, the broker gets the newest token of the user, the charts
   );
   await visitor.search('orders');
   assert.match(await visitor.outcome('GET', 'topics/visible/records'), /^403/);
-  const firstSample = async () => (await visitor.get<Pulse>('pulse')).samples[0];
+  const firstSample = async () => (await visitor.get<MetricsSample>('pulse')).samples[0];
   assert.deepEqual(await firstSample(), await firstSample());
   const { cookie } = visitor;
   const { location } = await visitor.call<Logout>('DELETE', '/api/session');

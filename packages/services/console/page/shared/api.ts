@@ -1,8 +1,8 @@
 /** The browser's HTTP client for the console's API. */
 import type { Failure } from '../../src/api/common.ts';
-import { address, type Query, queryText } from './address.ts';
+import { currentRoute, type Query, queryText } from './route.ts';
 
-export class Failed extends Error implements Failure {
+export class RequestError extends Error implements Failure {
   readonly advice: string | undefined;
   readonly status: number;
 
@@ -21,12 +21,12 @@ export const events = new EventTarget();
 
 /** Returns the API URL for a path below the currently selected cluster. */
 export const urlOf = (path: readonly (string | number)[], query: Query = {}): string =>
-  `api/clusters/${[address().cluster, ...path].map(encodeURIComponent).join('/')}${queryText(query)}`;
+  `api/clusters/${[currentRoute().cluster, ...path].map(encodeURIComponent).join('/')}${queryText(query)}`;
 
 /** Converts any error to a `RequestError`. A TypeError means a lost connection, because that is how `fetch` and its streams report one. */
-export function failureOf(error: unknown): Failed {
-  if (error instanceof Failed) return error;
-  return new Failed(error instanceof TypeError ? UNREACHABLE : { message: (error as Error).message });
+export function toRequestError(error: unknown): RequestError {
+  if (error instanceof RequestError) return error;
+  return new RequestError(error instanceof TypeError ? UNREACHABLE : { message: (error as Error).message });
 }
 
 async function send(method: string, url: string, body: unknown, signal: AbortSignal | null): Promise<Response> {
@@ -39,7 +39,7 @@ async function send(method: string, url: string, body: unknown, signal: AbortSig
   const failure = await response
     .json()
     .catch(() => ({ ...UNREACHABLE, message: `The response has status ${status}.` }));
-  throw new Failed(failure, status);
+  throw new RequestError(failure, status);
 }
 
 export async function request<Result>(
@@ -53,7 +53,7 @@ export async function request<Result>(
 }
 
 /** Yields the events of a streaming NDJSON response, up to the `end` event. Errors: RequestError, also if the response breaks off. */
-export async function* eventsOf<Progress extends { readonly type: 'progress' | 'end' }>(
+export async function* streamEvents<Progress extends { readonly type: 'progress' | 'end' }>(
   method: string,
   url: string,
   body: unknown,
@@ -69,12 +69,12 @@ export async function* eventsOf<Progress extends { readonly type: 'progress' | '
       if ('message' in event) {
         // The stream may have failed because the session has ended, so have the app check it.
         events.dispatchEvent(new Event('login'));
-        throw new Failed(event);
+        throw new RequestError(event);
       }
       signal.throwIfAborted();
       yield event;
       if (event.type === 'end') return;
     }
   }
-  throw new Failed(UNREACHABLE);
+  throw new RequestError(UNREACHABLE);
 }

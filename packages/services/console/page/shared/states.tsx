@@ -35,13 +35,13 @@ export const Alert = ({ failure, retry }: { readonly failure: Failure; readonly 
   </div>
 );
 
-interface WhenProps<Data> {
+interface WhenLoadedProps<Data> {
   readonly loaded: Loaded<Data>;
   children(data: Data): ComponentChildren;
 }
 
 /** Renders `children` once the data has arrived. If a refresh fails, the old data stays on screen, so that an open dialog is not lost. */
-export function When<Data>({ loaded: { data, failure, retry }, children }: WhenProps<Data>) {
+export function WhenLoaded<Data>({ loaded: { data, failure, retry }, children }: WhenLoadedProps<Data>) {
   // A missing permission (403) or a disabled feature (409) is shown as an empty state, not as an error.
   if (data === undefined && (failure?.status === 403 || failure?.status === 409))
     return <Empty title={failure.message}>{failure.advice}</Empty>;

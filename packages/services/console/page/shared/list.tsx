@@ -2,11 +2,11 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { Page } from '../../src/api/common.ts';
-import { address, go, linkWith, type Query } from './address.ts';
 import { urlOf } from './api.ts';
 import { count } from './format.ts';
 import { useLoaded } from './loaded.ts';
-import { Empty, When } from './states.tsx';
+import { currentRoute, linkWith, navigate, type Query } from './route.ts';
+import { Empty, WhenLoaded } from './states.tsx';
 import { Table, type TableProps } from './table.tsx';
 
 const LIMIT = 50;
@@ -20,7 +20,7 @@ interface ListProps<Row> extends TableProps<Row> {
 }
 
 function wanted(): { search: string; skip: number } {
-  const { search = '', skip } = address().query;
+  const { search = '', skip } = currentRoute().query;
   return { search, skip: Math.max(0, Math.trunc(Number(skip)) || 0) };
 }
 
@@ -36,7 +36,7 @@ export function RemoteList<Row>({
       <Toolbar noun={props.noun} total={loaded.data?.total}>
         {props.children}
       </Toolbar>
-      <When loaded={loaded}>{(page) => <Rows {...props} page={page} />}</When>
+      <WhenLoaded loaded={loaded}>{(page) => <Rows {...props} page={page} />}</WhenLoaded>
     </>
   );
 }
@@ -89,7 +89,7 @@ function Toolbar({
       location.replace(linkWith({ search: input.current!.value, skip: undefined }));
     }, TYPING_MS);
   };
-  const turn = (rows: number) => () => go(linkWith({ skip: Math.max(0, skip + rows) || undefined }));
+  const turn = (rows: number) => () => navigate(linkWith({ skip: Math.max(0, skip + rows) || undefined }));
   return (
     <div class="toolbar">
       <input
@@ -127,8 +127,8 @@ export const Switch = ({ name, label }: { readonly name: string; readonly label:
   <label class="check">
     <input
       type="checkbox"
-      checked={address().query[name] === 'true'}
-      onChange={({ currentTarget }) => go(linkWith({ [name]: currentTarget.checked, skip: undefined }))}
+      checked={currentRoute().query[name] === 'true'}
+      onChange={({ currentTarget }) => navigate(linkWith({ [name]: currentTarget.checked, skip: undefined }))}
     />
     {label}
   </label>

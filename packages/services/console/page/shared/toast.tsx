@@ -5,7 +5,7 @@ const SHOWN_MS = 6000;
 let show: (text: string) => void = () => {};
 
 /** Shows a notification with the result of an action for a few seconds. */
-export const announce = (text: string): void => show(text);
+export const notify = (text: string): void => show(text);
 
 export function Toast() {
   const [message, setMessage] = useState<{ readonly text: string }>();

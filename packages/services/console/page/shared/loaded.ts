@@ -1,10 +1,10 @@
 import { useEffect, useState } from 'preact/hooks';
-import { events, type Failed, failureOf, request } from './api.ts';
+import { events, type RequestError, request, toRequestError } from './api.ts';
 
 export interface Loaded<Data> {
   /** The latest response. It is kept while a new URL loads, and when a refresh fails with any status but 404. */
   readonly data?: Data | undefined;
-  readonly failure?: Failed | undefined;
+  readonly failure?: RequestError | undefined;
   /** Whether `data` is still the response for a previous URL. */
   readonly isStale: boolean;
   retry(): void;
@@ -17,7 +17,7 @@ export function useLoaded<Data>(
   url: string | undefined,
   pauseMs: number | ((data: Data) => number) = 5000,
 ): Loaded<Data> {
-  const [state, setState] = useState<{ url?: string; data?: Data | undefined; failure?: Failed }>({});
+  const [state, setState] = useState<{ url?: string; data?: Data | undefined; failure?: RequestError }>({});
   const [round, setRound] = useState(0);
   const retry = (): void => setRound((last) => last + 1);
   useEffect(() => {
@@ -38,7 +38,7 @@ export function useLoaded<Data>(
         if (typeof pauseMs === 'function') delayMs = pauseMs(data);
       } catch (error) {
         if (signal.aborted) return;
-        const failure = failureOf(error);
+        const failure = toRequestError(error);
         setState((last) => ({
           url,
           data: last.url === url && failure.status !== 404 ? last.data : undefined,

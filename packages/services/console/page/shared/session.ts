@@ -2,17 +2,17 @@ import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { Brokers } from '../../src/api/cluster.ts';
 import type { ClusterSummary, Session } from '../../src/api/common.ts';
-import { address } from './address.ts';
 import { urlOf } from './api.ts';
 import { ONCE, useLoaded } from './loaded.ts';
+import { currentRoute } from './route.ts';
 
 export const SessionContext = createContext<Session>(undefined as never);
 
 export const useCluster = (): ClusterSummary =>
-  useContext(SessionContext).clusters.find(({ name }) => name === address().cluster)!;
+  useContext(SessionContext).clusters.find(({ name }) => name === currentRoute().cluster)!;
 
 /** Returns whether the ACLs allow the user an operation on the cluster. */
-export function useClusterRight(operation: string): boolean {
+export function useClusterPermission(operation: string): boolean {
   const { isReadOnly } = useContext(SessionContext);
   return (
     useLoaded<Brokers>(isReadOnly ? undefined : urlOf(['brokers']), ONCE).data?.operations.includes(operation) ?? false

@@ -3,15 +3,15 @@ import type { Clock } from '@skarab/base';
 import type { Admin, Kafka, OffsetSpec, Producer, TopicDescription, TopicPartition } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
 import type { CallerClient } from '@skarab/service/callers';
-import { optional, partial, Refusal } from './failure.ts';
+import { ConsoleError, partialResults, unlessKafkaError } from './console-error.ts';
 
 /** How long a result stays cached, so that the requests of one page load can share it. */
-const FRESH_MS = 2000;
+const CACHE_TTL_MS = 2000;
 
-export class View {
+export class ClusterView {
   readonly clock: Clock;
   readonly #client: CallerClient;
-  readonly #recent = new Map<string, Promise<unknown>>();
+  readonly #cached = new Map<string, Promise<unknown>>();
 
   constructor(client: CallerClient, clock: Clock) {
     this.#client = client;
@@ -31,33 +31,33 @@ export class View {
   }
 
   /** Returns the cached or pending result with this name, or else calls `load` and caches its result. */
-  recent<Result>(name: string, load: () => Promise<Result>): Promise<Result> {
-    const known = this.#recent.get(name);
+  cached<Result>(name: string, load: () => Promise<Result>): Promise<Result> {
+    const known = this.#cached.get(name);
     if (known !== undefined) return known as Promise<Result>;
     const result = load();
-    const forget = (): void => void (this.#recent.get(name) === result && this.#recent.delete(name));
-    this.#recent.set(name, result);
-    void result.then(() => this.clock.after(FRESH_MS, forget), forget);
+    const clearCache = (): void => void (this.#cached.get(name) === result && this.#cached.delete(name));
+    this.#cached.set(name, result);
+    void result.then(() => this.clock.after(CACHE_TTL_MS, clearCache), clearCache);
     return result;
   }
 
   /** Clears the cache. Call this after a change, so that the user sees its effect. */
-  forget(): void {
-    this.#recent.clear();
+  clearCache(): void {
+    this.#cached.clear();
   }
 
   topicList() {
-    return this.recent('topics', () => this.admin.listTopics({ includeInternal: true }));
+    return this.cached('topics', () => this.admin.listTopics({ includeInternal: true }));
   }
 
   groupList() {
-    return this.recent('groups', () => this.admin.listGroups());
+    return this.cached('groups', () => this.admin.listGroups());
   }
 
   /** Describes the cluster, including fenced brokers if it can list them, which needs Kafka 4.0. */
   description() {
     const options = { includeAuthorizedOperations: true };
-    return this.recent('cluster', () =>
+    return this.cached('cluster', () =>
       this.admin.describeCluster({ ...options, includeFencedBrokers: true }).catch((error: { code?: string }) => {
         if (!error.code?.startsWith('UNSUPPORTED')) throw error;
         return this.admin.describeCluster(options);
@@ -66,28 +66,32 @@ export class View {
   }
 
   /** Requires an ACL on the cluster resource. It also guards Kafka Connect and the rebalancer, which have no Kafka ACLs of their own. Errors: ConsoleError 403. */
-  async requireRight(operation: 'DESCRIBE' | 'ALTER'): Promise<void> {
-    if (!(await this.hasRight(operation)))
-      throw new Refusal(403, `This needs the right ${operation} on the cluster.`, 'Ask its administrators for an ACL.');
+  async requirePermission(operation: 'DESCRIBE' | 'ALTER'): Promise<void> {
+    if (!(await this.hasPermission(operation)))
+      throw new ConsoleError(
+        403,
+        `This needs the right ${operation} on the cluster.`,
+        'Ask its administrators for an ACL.',
+      );
   }
 
-  async hasRight(operation: 'DESCRIBE' | 'ALTER'): Promise<boolean> {
+  async hasPermission(operation: 'DESCRIBE' | 'ALTER'): Promise<boolean> {
     return (await this.description()).authorizedOperations?.includes(operation) === true;
   }
 
   logDirs() {
-    return this.recent('log dirs', async () => {
-      await this.requireRight('DESCRIBE');
+    return this.cached('log dirs', async () => {
+      await this.requirePermission('DESCRIBE');
       const alive = (await this.description()).nodes.filter(({ isFenced }) => !isFenced);
-      return partial(this.admin.describeLogDirs(alive.map(({ nodeId }) => nodeId)));
+      return partialResults(this.admin.describeLogDirs(alive.map(({ nodeId }) => nodeId)));
     });
   }
 
   /** Resolves with the size of each partition's largest replica, keyed by `TOPIC-PARTITION`. */
   sizes(): Promise<ReadonlyMap<string, number>> {
-    return this.recent('sizes', async () => {
+    return this.cached('sizes', async () => {
       const sizes = new Map<string, number>();
-      for (const { logDirs } of (await optional(this.logDirs())) ?? [])
+      for (const { logDirs } of (await unlessKafkaError(this.logDirs())) ?? [])
         for (const replica of logDirs.flatMap(({ replicas }) => replicas))
           sizes.set(nameOf(replica), Math.max(replica.size, sizes.get(nameOf(replica)) ?? 0));
       return sizes;
@@ -98,7 +102,7 @@ export class View {
   topic(name: string): Promise<TopicDescription> {
     return this.admin.describeTopics(name, { includeAuthorizedOperations: true }).catch((error: { code?: string }) => {
       if (!error.code?.startsWith('UNKNOWN_TOPIC')) throw error;
-      throw new Refusal(
+      throw new ConsoleError(
         404,
         `There is no topic ${name}.`,
         'It may have been deleted. Look for it in the list of topics.',
@@ -107,7 +111,7 @@ export class View {
   }
 
   describe(topics: Iterable<string>): Promise<readonly TopicDescription[]> {
-    return partial(this.admin.describeTopics([...new Set(topics)]));
+    return partialResults(this.admin.describeTopics([...new Set(topics)]));
   }
 
   /** Lists the offsets of the partitions, keyed by `TOPIC-PARTITION`. Partitions for which the request fails are left out. */
@@ -118,7 +122,7 @@ export class View {
   ): Promise<ReadonlyMap<string, number>> {
     const queries = partitions.map(({ topic, partition }) => ({ topic, partition, at }));
     const isolationLevel = isCommitted ? 'read_committed' : 'read_uncommitted';
-    const found = await optional(partial(this.admin.listOffsets(queries, { isolationLevel })));
+    const found = await unlessKafkaError(partialResults(this.admin.listOffsets(queries, { isolationLevel })));
     return new Map(found?.map((one) => [nameOf(one), one.offset]));
   }
 }

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import type { Config } from '../../src/api/common.ts';
-import { address } from './address.ts';
 import { duration, size, words } from './format.ts';
 import { LocalList, Switch } from './list.tsx';
+import { currentRoute } from './route.ts';
 
 const SOURCES: Readonly<Record<string, string>> = {
   DYNAMIC_TOPIC_CONFIG: 'This topic',
@@ -36,7 +36,7 @@ function Value({ config }: { readonly config: Config }) {
 
 /** A table of the configurations of a topic or a broker. Default values are hidden unless the user turns them on or searches. */
 export function Configs({ configs, actionsOf }: ConfigsProps) {
-  const { defaults, search } = address().query;
+  const { defaults, search } = currentRoute().query;
   return (
     <LocalList
       noun="configurations"

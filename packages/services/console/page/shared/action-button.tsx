@@ -1,14 +1,14 @@
 /** A button that opens a confirmation dialog, which describes the action's effect. Every change that the page makes goes through it. */
 import type { ComponentChildren } from 'preact';
 import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { address } from './address.ts';
-import { events, type Failed, failureOf } from './api.ts';
+import { events, type RequestError, toRequestError } from './api.ts';
 import { type Values, valuesOf } from './fields.tsx';
+import { currentRoute } from './route.ts';
 import { SessionContext } from './session.ts';
 import { Alert } from './states.tsx';
-import { announce } from './toast.tsx';
+import { notify } from './toast.tsx';
 
-interface ChangeProps {
+interface ActionButtonProps {
   /** The text of the button that opens the dialog. */
   readonly label: string;
   readonly title: string;
@@ -20,17 +20,17 @@ interface ChangeProps {
   /** Whether the user's ACLs allow the action. If not, the button is hidden. Default: true. */
   readonly isAllowed?: boolean;
   /** Why the action is impossible right now. The dialog then shows this instead of `effect`, and cannot be confirmed. */
-  readonly obstacle?: string | undefined;
+  readonly blockedReason?: string | undefined;
   /** The form fields of the dialog. */
   readonly children?: ComponentChildren;
   /** Performs the action, and resolves with the sentence to show as a notification. `signal` is aborted when the dialog closes. */
   run(values: Values, signal: AbortSignal): Promise<string>;
 }
 
-export function Change(props: ChangeProps) {
+export function ActionButton(props: ActionButtonProps) {
   const [isOpen, setOpen] = useState(false);
   const { isReadOnly, clusters } = useContext(SessionContext);
-  const cluster = clusters.find(({ name }) => name === address().cluster);
+  const cluster = clusters.find(({ name }) => name === currentRoute().cluster);
   const isOffered = !(cluster?.isReadOnly ?? isReadOnly) && props.isAllowed !== false;
   return (
     <>
@@ -44,11 +44,11 @@ export function Change(props: ChangeProps) {
   );
 }
 
-function Dialog({ onClose, ...props }: ChangeProps & { onClose(): void }) {
-  const { title, effect, obstacle, look, children } = props;
+function Dialog({ onClose, ...props }: ActionButtonProps & { onClose(): void }) {
+  const { title, effect, blockedReason, look, children } = props;
   const [id, dialog] = [useId(), useRef<HTMLDialogElement>(null)];
   const [closed] = useState(() => new AbortController());
-  const [state, setState] = useState<{ isBusy?: boolean; failure?: Failed }>({});
+  const [state, setState] = useState<{ isBusy?: boolean; failure?: RequestError }>({});
   useLayoutEffect(() => {
     dialog.current!.showModal();
     return () => closed.abort();
@@ -56,12 +56,12 @@ function Dialog({ onClose, ...props }: ChangeProps & { onClose(): void }) {
   const submit = async (form: HTMLFormElement): Promise<void> => {
     setState({ isBusy: true });
     try {
-      announce(await props.run(valuesOf(form), closed.signal));
+      notify(await props.run(valuesOf(form), closed.signal));
       dialog.current?.close();
       events.dispatchEvent(new Event('change'));
     } catch (error) {
-      const failure = failureOf(error);
-      if (closed.signal.aborted) announce(failure.message);
+      const failure = toRequestError(error);
+      if (closed.signal.aborted) notify(failure.message);
       else setState({ failure });
     }
   };
@@ -79,8 +79,8 @@ function Dialog({ onClose, ...props }: ChangeProps & { onClose(): void }) {
     >
       <form onSubmit={onSubmit}>
         <h2 id={id}>{title}</h2>
-        <p id={`${id}-effect`}>{obstacle ?? effect}</p>
-        {children && obstacle === undefined && <div class="stack fields">{children}</div>}
+        <p id={`${id}-effect`}>{blockedReason ?? effect}</p>
+        {children && blockedReason === undefined && <div class="stack fields">{children}</div>}
         {state.failure && <Alert failure={state.failure} />}
         <div class="actions">
           <button type="button" onClick={() => dialog.current!.close()}>
@@ -89,7 +89,7 @@ function Dialog({ onClose, ...props }: ChangeProps & { onClose(): void }) {
           <button
             type="submit"
             class={`primary ${look ?? ''}`}
-            disabled={obstacle !== undefined}
+            disabled={blockedReason !== undefined}
             aria-busy={state.isBusy ?? false}
           >
             {props.confirm ?? props.label}

@@ -11,11 +11,11 @@ const DURATIONS = [
   ['s', 1000],
 ] as const;
 
-type Figure = number | null | undefined;
+type MaybeNumber = number | null | undefined;
 
 const known =
   (format: (value: number) => string) =>
-  (value: Figure): string =>
+  (value: MaybeNumber): string =>
     value === undefined || value === null ? UNKNOWN : format(value);
 
 const rounded = (value: number): number => Number(value.toFixed(value < 10 ? 1 : 0));

@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact';
 export interface Column<Row> {
   readonly title: string;
   /** `number` columns are right-aligned, and `code` columns are monospaced. The title of an `actions` column is only visible to screen readers. */
-  readonly kind?: 'figure' | 'code' | 'actions';
+  readonly kind?: 'number' | 'code' | 'actions';
   cell(row: Row): ComponentChildren;
 }
 
@@ -24,7 +24,7 @@ export function Table<Row>({ noun, columns, keyOf, rows }: TableProps<Row> & { r
           <tr>
             {shown.map(({ title, kind }) => (
               <th key={title} class={kind}>
-                {kind === 'actions' ? <span class="unseen">{title}</span> : title}
+                {kind === 'actions' ? <span class="visually-hidden">{title}</span> : title}
               </th>
             ))}
           </tr>

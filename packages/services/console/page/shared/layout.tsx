@@ -1,8 +1,8 @@
 /** The layout components that all views use. */
 import type { ComponentChildren } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { address, linkTo } from './address.ts';
 import { words } from './format.ts';
+import { currentRoute, linkTo } from './route.ts';
 
 interface HeadingProps {
   readonly title: string;
@@ -14,11 +14,11 @@ interface HeadingProps {
 
 export function Heading({ title, parent, children }: HeadingProps) {
   useEffect(() => {
-    document.title = `${title} · ${address().cluster} · Skarab`;
+    document.title = `${title} · ${currentRoute().cluster} · Skarab`;
   }, [title]);
   return (
     <div class="heading">
-      {parent && <a href={linkTo(address().path.slice(0, 1))}>{parent}</a>}
+      {parent && <a href={linkTo(currentRoute().path.slice(0, 1))}>{parent}</a>}
       <h1>{title}</h1>
       <div class="actions">{children}</div>
     </div>
@@ -35,7 +35,7 @@ export function Tabs({
 }) {
   const names = Object.keys(tabs);
   const partOf = (name: string): string => name.toLowerCase().replaceAll(' ', '-');
-  const chosen = names.find((name) => partOf(name) === address().path[base.length]) ?? names[0]!;
+  const chosen = names.find((name) => partOf(name) === currentRoute().path[base.length]) ?? names[0]!;
   return (
     <>
       <nav class="tabs" aria-label="Tabs">

@@ -5,7 +5,7 @@ import { HttpError, type HttpResponse, json } from '@skarab/http';
 import { RegistryError } from '@skarab/serde';
 import type { Failure } from '../api/common.ts';
 
-export class Refusal extends HttpError {
+export class ConsoleError extends HttpError {
   readonly advice: string | undefined;
 
   constructor(status: number, message: string, advice?: string) {
@@ -29,28 +29,28 @@ const KAFKA_CODES: readonly (readonly [RegExp, number, string?])[] = [
 ];
 
 /** Converts a Kafka or registry error into a `ConsoleError` that the user may see. Any other error is returned unchanged. */
-export function explained(error: unknown): unknown {
+export function toConsoleError(error: unknown): unknown {
   if (error instanceof HttpError || !(error instanceof KafkaError)) return error;
   if (error instanceof RegistryError)
     return error.status === 404
-      ? new Refusal(404, error.message)
-      : new Refusal(502, error.message, 'Check that the registry runs, and schema.registry.url of the console.');
+      ? new ConsoleError(404, error.message)
+      : new ConsoleError(502, error.message, 'Check that the registry runs, and schema.registry.url of the console.');
   const [, status, advice] = KAFKA_CODES.find(([pattern]) => pattern.test(error.code)) ?? [];
-  if (status !== undefined) return new Refusal(status, error.message, advice);
+  if (status !== undefined) return new ConsoleError(status, error.message, advice);
   if (error.retriable)
-    return new Refusal(503, error.message, 'Check that the brokers run and that the console reaches them.');
-  return new Refusal(400, error.message);
+    return new ConsoleError(503, error.message, 'Check that the brokers run and that the console reaches them.');
+  return new ConsoleError(400, error.message);
 }
 
 export const failureOf = (error: HttpError): Failure => ({
   message: error.message,
-  advice: error instanceof Refusal ? error.advice : undefined,
+  advice: error instanceof ConsoleError ? error.advice : undefined,
 });
 
 export const renderError = (error: HttpError): HttpResponse => json(error.status, failureOf(error));
 
 /** Resolves with the successful results of a batched Admin call. A list must not fail because one of its rows is forbidden or has just been deleted. */
-export function partial<Result>(call: Promise<Result[]>): Promise<readonly Result[]> {
+export function partialResults<Result>(call: Promise<Result[]>): Promise<readonly Result[]> {
   return call.catch((error: unknown) => {
     if (error instanceof AdminError && error.code !== 'AUTHENTICATION') return error.results as readonly Result[];
     throw error;
@@ -58,7 +58,7 @@ export function partial<Result>(call: Promise<Result[]>): Promise<readonly Resul
 }
 
 /** Resolves with undefined if Kafka rejects the call or does not respond. Use it for data without which a page is still useful. */
-export function optional<Result>(call: Promise<Result>): Promise<Result | undefined> {
+export function unlessKafkaError<Result>(call: Promise<Result>): Promise<Result | undefined> {
   return call.catch((error: unknown) => {
     if (!(error instanceof KafkaError)) throw error;
     return undefined;

@@ -74,7 +74,7 @@ export function Field(props: FieldProps) {
 }
 
 /** Parses `name=value` lines into pairs, in their order. A line without `=` has the value null. */
-export const pairsOf = (text = ''): [string, string | null][] =>
+export const parsePairs = (text = ''): [string, string | null][] =>
   text
     .split(/\r?\n/)
     .filter((line) => line.trim() !== '')
@@ -84,8 +84,8 @@ export const pairsOf = (text = ''): [string, string | null][] =>
     });
 
 /** Parses `name=value` lines into an object. Errors: Error if a line has no `=`. */
-export function settingsOf(text: string | undefined): Values {
-  const pairs = pairsOf(text).map(([name, value]) => {
+export function parseSettings(text: string | undefined): Values {
+  const pairs = parsePairs(text).map(([name, value]) => {
     if (value === null) throw new Error(`The line "${name}" has no value. Write it as name=value.`);
     return [name, value.trim()];
   });

@@ -16,14 +16,14 @@ export interface FilterRecord {
 
 export type Variable = keyof FilterRecord;
 
-export interface RecordGroup {
+export interface RecordBatch {
   readonly length: number;
   /** The variables of all records, flattened in order. A field is encoded as null, as the size of its raw bytes, or as its format followed by the size of its text. */
   readonly cells: readonly (number | string | null)[];
 }
 
 /** The maximum bytes in one batch. Parsed records can be many times larger, and must fit into a worker's heap. */
-export const MAX_GROUP_SIZE = 4 << 20;
+export const MAX_BATCH_SIZE = 4 << 20;
 
 const sizeOfField = (field: FilterField): number =>
   field === null ? 0 : field instanceof Uint8Array ? field.length : Buffer.byteLength(field.text);
@@ -37,8 +37,12 @@ export function sizeOf(record: FilterRecord, variables: readonly Variable[]): nu
 }
 
 /** Packs the given variables of the records. `buffer` must have room for the sum of `sizeOf` over all of them. */
-export function packed(records: readonly FilterRecord[], variables: readonly Variable[], buffer: Buffer): RecordGroup {
-  const cells: RecordGroup['cells'][number][] = [];
+export function packBatch(
+  records: readonly FilterRecord[],
+  variables: readonly Variable[],
+  buffer: Buffer,
+): RecordBatch {
+  const cells: RecordBatch['cells'][number][] = [];
   let position = 0;
   const add = (field: FilterField): void => {
     if (field === null) return void cells.push(null);
@@ -62,8 +66,8 @@ export function packed(records: readonly FilterRecord[], variables: readonly Var
 }
 
 /** Unpacks a batch. The returned records have only the given variables. */
-export function unpacked(
-  { length, cells }: RecordGroup,
+export function unpackBatch(
+  { length, cells }: RecordBatch,
   variables: readonly Variable[],
   buffer: Buffer,
 ): FilterRecord[] {
