@@ -48,7 +48,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.follow('drafts');
     await user.sees('This topic has no records to show.');
     await user.follow('Partitions');
-    await user.change('Add partitions', { 'Partitions in all': '3' });
+    await user.change('Add partitions', { 'Total partitions': '3' });
     await user.row('Partition 2').waitFor();
     await user.inspect('partitions');
     await user.follow('Configuration');
@@ -104,16 +104,16 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.sees('50 records shown');
     await user.follow('Next page');
     await user.sees('10 records shown');
-    await search(user, { Contains: 'cake', 'Filter in CEL': 'value.amount > 500' });
+    await search(user, { Contains: 'cake', 'CEL filter': 'value.amount > 500' });
     await user.sees(/^3 records shown/);
     await user.page.reload();
     await user.row('order-58').click();
     await user.sees('"amount"');
     await user.inspect('records');
-    await search(user, { 'Filter in CEL': 'value.' });
+    await search(user, { 'CEL filter': 'value.' });
     await user.sees('The filter is not valid CEL');
     await choose('Offset');
-    await search(user, { Contains: '', 'Filter in CEL': '', Partition: '1', 'From offset': '18' });
+    await search(user, { Contains: '', 'CEL filter': '', Partition: '1', 'From offset': '18' });
     await user.sees(/^2 records shown/);
     await choose('Time');
     await search(user, { 'From local time': '2020-01-01T00:00' });
@@ -138,7 +138,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.follow('Offset 1 of partition 0');
     await user.press('Base64', part('Value'));
     await user.sees('/wD+');
-    await search(user, { 'Filter in CEL': `value.id == ${LONGEST}` });
+    await search(user, { 'CEL filter': `value.id == ${LONGEST}` });
     await user.sees(/^1 record shown/);
     await user.follow('Offset 0 of partition 0');
     await user.change('Send again');

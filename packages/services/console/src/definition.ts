@@ -7,7 +7,7 @@ export const consoleService: ServiceDefinition = {
   traceName: 'kafka-console',
   defaultPort: 9021,
   help: {
-    summary: 'show in a browser what flows through a cluster, and what is wrong',
+    summary: 'serve a web UI for the topics, records, groups and health of a cluster',
     description: [
       'Shows the problems, topics, records, groups and brokers of any Kafka cluster, and its schemas, connectors and balance if their URLs are given.',
       'It changes nothing unless read.only=false. Beyond loopback, it needs login.method in the file, so that the ACLs of each user apply.',
@@ -22,7 +22,7 @@ export const consoleService: ServiceDefinition = {
   options: {
     'read-only': { value: 'true|false', help: 'With false, users can change the cluster.', property: 'read.only' },
     'schema-registry-url': { value: 'URL', help: 'A schema registry.', property: 'schema.registry.url' },
-    'connect-url': { value: 'URL', help: 'A worker of Kafka Connect.', property: 'connect.url' },
+    'connect-url': { value: 'URL', help: 'A Kafka Connect worker.', property: 'connect.url' },
     'rebalancer-url': { value: 'URL', help: 'A rebalancer.', property: 'rebalancer.url' },
   },
   bootstrapProperty: 'bootstrap.servers',

@@ -232,7 +232,7 @@ test('each change is in the audit log without its secrets, and none is made whil
   assert.ok((await topicsOf(root)).includes('orders'));
 });
 
-test('settings that would expose the cluster, or give users the rights of the console, prevent the start', async () => {
+test('settings that would expose the cluster, or give users the permissions of the console, prevent the start', async () => {
   const kafka = new Kafka({ bootstrapServers: address });
   await assert.rejects(async () => ConsoleServer.start({ kafka, host: '0.0.0.0', port: 0 }), /Set login\.method/);
   for (const [properties, message] of [
@@ -334,7 +334,7 @@ async function startIssuer(t: TestContext) {
   return state;
 }
 
-test('a user of OIDC gets the rights of the own ACLs, returns to the shared view, and is logged out when the issuer renews no token', async (t) => {
+test('a user of OIDC gets the permissions of their own ACLs, returns to the shared view, and is logged out when the issuer renews no token', async (t) => {
   const issuer = await startIssuer(t);
   const oidc = {
     'login.method': 'OIDC',

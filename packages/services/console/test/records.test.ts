@@ -139,7 +139,7 @@ test('a search begins at the newest record, the oldest, an offset or a time, and
   assert.ok(!(await admin.listTopics()).some(({ name }) => name === 'missing'));
 });
 
-test('a text is found within bytes, whether or not their record has headers', async () => {
+test('a string is found within bytes, whether or not their record has headers', async () => {
   const value = Buffer.from('\u0001tea and more');
   await fill('binary', [value]);
   await producer.send({ topic: 'binary', value, headers: { a: 'b' } });

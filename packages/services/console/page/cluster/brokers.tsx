@@ -49,7 +49,7 @@ const BrokerTable = ({ brokers }: { readonly brokers: readonly BrokerRow[] }) =>
 function Disks({ brokers }: { readonly brokers: readonly BrokerRow[] }) {
   const rows = brokers.flatMap(({ id, disks = [] }) => disks.map((disk) => ({ id, ...disk })));
   if (rows.length === 0)
-    return <Empty title="The disks are not known.">They need the right DESCRIBE on the cluster.</Empty>;
+    return <Empty title="The disks are not known.">They need the DESCRIBE permission on the cluster.</Empty>;
   return (
     <Table
       noun="disks"
@@ -69,7 +69,9 @@ function Disks({ brokers }: { readonly brokers: readonly BrokerRow[] }) {
 
 function QuorumTable({ quorum }: { readonly quorum: Quorum | undefined }) {
   if (quorum === undefined)
-    return <Empty title="The quorum is not known.">It needs a leader, and the right DESCRIBE on the cluster.</Empty>;
+    return (
+      <Empty title="The quorum is not known.">It needs a leader, and the DESCRIBE permission on the cluster.</Empty>
+    );
   return (
     <Table
       noun="quorum members"
@@ -99,7 +101,7 @@ const TieredTopics = () => (
     noun="tiered topics"
     advice={
       <>
-        A topic with <code>remote.storage.enable=true</code> keeps its old records in an object store.
+        A topic with <code>remote.storage.enable=true</code> keeps its old records in remote storage.
       </>
     }
     keyOf={({ name }) => name}

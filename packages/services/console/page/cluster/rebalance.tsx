@@ -65,14 +65,14 @@ function Proposal({ proposal, isAllowed }: { readonly proposal: RebalanceProposa
             look="primary"
             isAllowed={isAllowed && hasMoves}
             run={send('POST', 'The rebalance has started.')}
-            effect={`This moves about ${moves}. The plan is computed again from the current load. Copying uses the network and the disks, and you can stop it at any time.`}
+            effect={`This moves about ${moves}. The plan is computed again from the current load. Copying uses network and disk bandwidth, and you can stop it at any time.`}
           />
         </div>
       </div>
       <Facts
         facts={{
-          'Balance now': `${count(balance.before)} of 100`,
-          'Balance afterwards': `${count(balance.after)} of 100`,
+          'Balancedness now': `${count(balance.before)} of 100`,
+          'Balancedness afterwards': `${count(balance.after)} of 100`,
           'Data to move': size(bytesToMove),
         }}
       />
@@ -84,7 +84,7 @@ function Proposal({ proposal, isAllowed }: { readonly proposal: RebalanceProposa
             <Icon name="good" />
             {count(goals.length - open.length)} of {counted(goals.length, 'goal')}
           </span>
-          <small>Already reached</small>
+          <small>Already met</small>
         </li>
         {open.map(({ name, status }) => (
           <li key={name}>
@@ -92,7 +92,7 @@ function Proposal({ proposal, isAllowed }: { readonly proposal: RebalanceProposa
               <Icon name={status === 'VIOLATED' ? 'warning' : 'good'} />
               {words(name.replace(/Goal$/, ''))}
             </span>
-            <small>{status === 'VIOLATED' ? 'Not reached by the moves' : 'Reached by the moves'}</small>
+            <small>{status === 'VIOLATED' ? 'Not met after the moves' : 'Met after the moves'}</small>
           </li>
         ))}
       </ul>

@@ -81,7 +81,7 @@ function SettingFields({
               label="Further settings"
               name={FURTHER}
               type="lines"
-              hint="Those of converters and transformations: one name=value on each line."
+              hint="Settings of converters and SMTs: one name=value on each line."
             />
           </>
         );

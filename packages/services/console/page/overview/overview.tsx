@@ -26,7 +26,7 @@ export function Overview() {
       <WhenLoaded loaded={metrics}>
         {({ topics, samples }) =>
           topics === 0 ? (
-            <Empty title="Nothing flows yet.">
+            <Empty title="There are no topics yet.">
               Create a <a href={linkTo(['topics'])}>topic</a>, or run <code>skarab dev --all --demo</code> to see a
               small shop at work.
             </Empty>

@@ -31,9 +31,9 @@ function Contents({ topic }: { readonly topic: string }) {
       <Field label="Key" name="key" placeholder="Null, if you leave it empty" />
       {valueFormat.initial !== 'null' && <Field label="Value" name="value" type="lines" />}
       <div class="columns">
-        <Field label="Format of the key" name="keyFormat" options={formats} {...keyFormat} />
+        <Field label="Key format" name="keyFormat" options={formats} {...keyFormat} />
         <Field
-          label="Format of the value"
+          label="Value format"
           name="valueFormat"
           options={{ ...formats, null: 'Null, a tombstone' }}
           {...valueFormat}

@@ -23,7 +23,7 @@ export function Records({ topic }: { readonly topic: TopicDetails }) {
   if (topic.operations.includes('READ')) return <ReadableRecords topic={topic} />;
   return (
     <Empty title="You may not read these records.">
-      Ask the administrators of the cluster for the right READ on this topic.
+      Ask the cluster administrators for the READ permission on this topic.
     </Empty>
   );
 }
@@ -120,7 +120,7 @@ function NoRecords({ phase, isLive }: { readonly phase: Search['phase']; readonl
       <Empty title="Searching…" />
     );
   if (Object.values(searchQuery()).some(Boolean))
-    return <Empty title="No record was found.">Change the start or the filters. Upper and lower case differ.</Empty>;
+    return <Empty title="No record was found.">Change the start or the filters. The search is case-sensitive.</Empty>;
   return <Empty title="This topic has no records to show.">Produce one, or choose “Live” to wait for the first.</Empty>;
 }
 

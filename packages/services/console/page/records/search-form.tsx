@@ -75,7 +75,7 @@ export function SearchForm({ onRepeat }: { onRepeat(): void }) {
       )}
       <Field label="Partition" name="partition" type="number" min={0} initial={partition} placeholder="All" />
       <Field label="Contains" name="text" initial={text} placeholder="Key, value or header" />
-      <Field label="Filter in CEL" name="cel" initial={cel} placeholder="value.cents > 1000" />
+      <Field label="CEL filter" name="cel" initial={cel} placeholder="value.cents > 1000" />
       <label class="check" title="Also show the records of open and aborted transactions">
         <input
           key={uncommitted}

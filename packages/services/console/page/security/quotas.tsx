@@ -35,7 +35,7 @@ const QUOTAS = [
     format: (value: number) => `${value}/s`,
   },
 ];
-const EFFECT = 'Brokers slow down the clients that pass a limit. An empty field means no limit of its own.';
+const EFFECT = 'Brokers throttle clients that exceed a limit. An empty field means no limit of its own.';
 
 const entityText = ({ entity }: QuotaRow): string =>
   Object.entries(ENTITIES)

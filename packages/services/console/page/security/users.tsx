@@ -41,7 +41,7 @@ export function Users() {
         look="danger"
         isAllowed={isAllowed}
         run={() => remove(name)}
-        effect="This user can no longer log in with a password. Its ACLs and quotas stay."
+        effect="This user can no longer authenticate with a password. Its ACLs and quotas stay."
       />
     </>
   );
@@ -49,13 +49,13 @@ export function Users() {
     <RemoteList<UserRow>
       path="users"
       noun="users"
-      advice="Kafka only knows the users of SCRAM. Those of certificates and tokens are not listed."
+      advice="Kafka only stores SCRAM users. Users who authenticate with mTLS or OAuth are not listed."
       keyOf={({ name }) => name}
       columns={[
         { title: 'Name', cell: ({ name }) => name },
         { title: 'Mechanisms', cell: ({ mechanisms }) => mechanisms.join(', ') },
         {
-          title: 'Rights',
+          title: 'Permissions',
           cell: ({ name }) => <a href={linkTo(['security'], { search: `User:${name} ` })}>Show ACLs</a>,
         },
         { title: 'Actions', kind: 'actions', cell: actionsOf },
@@ -66,7 +66,7 @@ export function Users() {
         title="Create a user"
         isAllowed={isAllowed}
         run={setPassword}
-        effect="The user can log in on listeners with this mechanism. If the name exists, its password is replaced."
+        effect="The user can authenticate on listeners with this mechanism. If the name exists, its password is replaced."
       >
         <Field label="Name" name="name" isRequired />
         <Password />

@@ -67,7 +67,7 @@ export function Partitions({ topic: { name, partitions, operations } }: { readon
         effect="New records of a key may then go to another partition than its old ones, so their order is lost. Partitions cannot be removed."
       >
         <Field
-          label="Partitions in all"
+          label="Total partitions"
           name="total"
           type="number"
           min={partitions.length + 1}

@@ -12,7 +12,7 @@ const warningFor = (name: string): string =>
 export function TopicConfigs({ topic }: { readonly topic: TopicDetails }) {
   if (topic.configs === undefined)
     return (
-      <Empty title="The configuration is not available.">It needs the right DESCRIBE_CONFIGS on this topic.</Empty>
+      <Empty title="The configuration is not available.">It needs the DESCRIBE_CONFIGS permission on this topic.</Empty>
     );
   const isAllowed = topic.operations.includes('ALTER_CONFIGS');
   const set = async (name: string, value: string | null): Promise<string> => {

@@ -17,7 +17,7 @@ import { TopicHealth } from './topic-list.tsx';
 function retentionOf({ configs, cleanupPolicy }: TopicDetails): string | undefined {
   const value = configs?.find(({ name }) => name === 'retention.ms')?.value;
   if (!value || !cleanupPolicy?.includes('delete')) return undefined;
-  return value === '-1' ? 'For ever' : duration(Number(value));
+  return value === '-1' ? 'Forever' : duration(Number(value));
 }
 
 function DeleteTopic({ topic: { name, isInternal, operations, partitionCount } }: { readonly topic: TopicDetails }) {

@@ -11,7 +11,7 @@ test('each spelling of a mask that is accepted hides the field', () => {
     assert.throws(() => testOf(rule), /TOPIC:NAME/, rule);
 });
 
-test('a mask finds flattened fields, and fields within texts', () => {
+test('a mask finds flattened fields, and fields within strings', () => {
   const isMasked = testOf('customers:email');
   const value = { 'a.email': 1, a_email: 2, 'email.work': 3, after: '{"email":"4"}', emailed: true, note: 'no email' };
   assert.deepEqual(Object.values(JSON.parse(maskJson(JSON.stringify(value), isMasked))), [

@@ -31,7 +31,7 @@ export function buildCheckResult(scope: string, found: readonly Problem[]): Chec
     problems.push({
       severity: rest[0]!.severity,
       text,
-      nextStep: 'Mend those above first; the rest often has the same cause.',
+      nextStep: 'Fix the problems above first; the others often have the same cause.',
     });
   }
   return { scope, problems };
@@ -103,7 +103,7 @@ export function diskProblems({ id, disks = [] }: Pick<BrokerRow, 'id' | 'disks'>
   const link = { to: 'brokers' } as const;
   return disks.flatMap(({ path, error, totalBytes, usableBytes }): Problem[] => {
     if (error !== undefined) {
-      const nextStep = "Read the broker's log, mend or replace the disk, and restart the broker.";
+      const nextStep = "Read the broker's log, repair or replace the disk, and restart the broker.";
       return [{ severity: 'critical', text: `The directory ${path} of broker ${id} has failed.`, nextStep, link }];
     }
     const used = totalBytes && usableBytes !== undefined ? 1 - usableBytes / totalBytes : 0;
@@ -161,7 +161,7 @@ export function connectorProblems({ name, state, trace, tasks }: ConnectorRow): 
     {
       severity: 'critical',
       text: `The connector ${name} ${what}${reason ? `: ${reason}` : '.'}`,
-      nextStep: 'Read its trace, mend the cause, and restart it.',
+      nextStep: 'Read its stack trace, fix the cause, and restart it.',
       link: { to: 'connector', name },
     },
   ];

@@ -59,7 +59,7 @@ test('records that fill several groups keep their order, and one that is too lar
   const values = [3000, 2000, 1, 3000, 5000, 1].map((kilobytes, index) => `${index}`.padEnd(1000 * kilobytes));
   assert.deepEqual(await verdictsOf('value.startsWith("1") || value.startsWith("3")', ...values), [
     ...[false, true, false, true],
-    'the record is too large for a filter in CEL',
+    'the record is too large for a CEL filter',
     false,
   ]);
 });
@@ -93,7 +93,7 @@ test('one search takes at most two threads, and all of them four', async () => {
   assert.deepEqual([...runs.map(({ count }) => count), threads.count], [2, 4, 4, 0]);
 });
 
-test('a filter that fills its heap ends only its thread, and one that builds huge texts or bytes fails', async () => {
+test('a filter that fills its heap ends only its thread, and one that builds huge strings or bytes fails', async () => {
   for (const start of ['value', 'bytes(value)'])
     assert.deepEqual(await verdictsOf(`[${start}]${'.map(x, x+x+x+x+x+x+x+x)'.repeat(9)}[0].size() > 0`, 'abc'), [
       'the filter builds too much text',

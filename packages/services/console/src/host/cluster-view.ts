@@ -70,7 +70,7 @@ export class ClusterView {
     if (!(await this.hasPermission(operation)))
       throw new ConsoleError(
         403,
-        `This needs the right ${operation} on the cluster.`,
+        `This needs the ${operation} permission on the cluster.`,
         'Ask its administrators for an ACL.',
       );
   }

@@ -16,11 +16,11 @@ export class ConsoleError extends HttpError {
 
 /** The HTTP status and advice for Kafka error codes. The first pattern that matches applies. */
 const KAFKA_CODES: readonly (readonly [RegExp, number, string?])[] = [
-  [/AUTHORIZATION_FAILED/, 403, 'Ask the administrators of the cluster for an ACL that allows this.'],
+  [/AUTHORIZATION_FAILED/, 403, 'Ask the cluster administrators for an ACL that allows this.'],
   [
     /AUTHENTICATION|SASL/,
     403,
-    'This cluster has refused the login. Log in again, or check user.mechanism of the console.',
+    'This cluster has rejected the credentials. Log in again, or check user.mechanism of the console.',
   ],
   [/^SECURITY_DISABLED/, 409, 'This cluster checks no ACLs. Set authorizer.class.name on its nodes to use them.'],
   [/^UNKNOWN_TOPIC|NOT_FOUND$/, 404, 'It may have been deleted. Go back to the list.'],

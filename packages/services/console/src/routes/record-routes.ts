@@ -43,8 +43,8 @@ export async function describeAuthorized(
   if (!authorizedOperations?.includes(operation))
     throw new ConsoleError(
       403,
-      `This needs the right ${operation} on the topic ${name}.`,
-      'Ask the administrators of the cluster for an ACL.',
+      `This needs the ${operation} permission on the topic ${name}.`,
+      'Ask the cluster administrators for an ACL.',
     );
   const chosen = partitions.filter((one) => one.partition === (partition ?? one.partition));
   if (chosen.length === 0)

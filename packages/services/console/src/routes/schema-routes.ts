@@ -28,7 +28,7 @@ async function requireSubject(context: RequestContext): Promise<string> {
   if (!(await visibility(context))(subject))
     throw new ConsoleError(
       403,
-      `The subject ${subject} needs the right DESCRIBE on its topic or on the cluster.`,
+      `The subject ${subject} needs the DESCRIBE permission on its topic or on the cluster.`,
       'Ask the administrators for an ACL.',
     );
   return segment(subject);

@@ -79,7 +79,7 @@ export function consoleLogic(options: ConsoleOptions, context: ServiceContext): 
     !hasAllowlist &&
     [cluster, ...furtherClusters].some((one) => one?.userMechanism === 'NONE')
   )
-    context.logger.warn({}, 'Every account of the issuer has the rights of the console: set oidc.allowed.groups');
+    context.logger.warn({}, 'Every account of the issuer has the permissions of the console: set oidc.allowed.groups');
 
   const all = [{ ...cluster, kafka }, ...furtherClusters].map((one) => new Cluster(one, settings, context));
   const clusters = new Map(all.map((one) => [one.name, one]));

@@ -145,7 +145,7 @@ export class CallerClients {
       };
     }
     if (caller === ANONYMOUS_CALLER || (mechanism === undefined && !passesTokens)) return undefined;
-    throw new HttpError(403, `this service cannot log in to Kafka with a ${credentials?.kind ?? 'certificate'}`);
+    throw new HttpError(403, `this service cannot authenticate to Kafka with a ${credentials?.kind ?? 'certificate'}`);
   }
 
   #open(user: string, sasl: SaslOptions | DelegationTokenSaslClient): Entry {

@@ -67,10 +67,10 @@ export class CallerTokens {
       });
       return { client, hmac, lifetimeMs: expiryTimestamp - issueTimestamp };
     } catch (error) {
-      logger.warn({ owner, error: String(error) }, 'cannot log in to Kafka in the name of a caller');
+      logger.warn({ owner, error: String(error) }, 'cannot authenticate to Kafka in the name of a caller');
       if (codeOf(error) === 'DELEGATION_TOKEN_AUTHORIZATION_FAILED')
         throw new HttpError(403, `this service may not act for ${owner}: it needs the permission CreateTokens`);
-      throw new HttpError(503, `this service cannot log in to Kafka in the name of ${owner}`);
+      throw new HttpError(503, `this service cannot authenticate to Kafka in the name of ${owner}`);
     }
   }
 
