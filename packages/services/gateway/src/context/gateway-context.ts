@@ -6,13 +6,13 @@ import type { MetricsRegistry } from '@skarab/telemetry';
 import type { GatewayNodes } from '../nodes/gateway-nodes.ts';
 import type { TopicSchemas } from '../records/topic-schemas.ts';
 
-/** The services and settings that all parts of the gateway share. */
+/** The dependencies that all features of the gateway share. */
 export interface GatewayContext {
   readonly clients: CallerClients;
   readonly nodes: GatewayNodes;
-  /** The client of the schema registry, or undefined if none is configured. */
+  /** The schema registry client, or undefined if no registry is configured. */
   readonly schemas: SchemaRegistry | undefined;
-  /** The schemas of topics, or undefined if no schema registry is configured. */
+  /** Converts between JSON and the topics' schemas; undefined if no schema registry is configured. */
   readonly topicSchemas: TopicSchemas | undefined;
   readonly clock: Clock;
   readonly random: Random;
@@ -22,7 +22,7 @@ export interface GatewayContext {
   baseUrl(request: HttpRequest): string;
 }
 
-/** A part of the gateway with its own paths. */
+/** A part of the gateway that has its own routes, such as the REST Proxy API or gRPC. */
 export interface Feature {
   readonly routes?: readonly Route[];
   readonly sockets?: readonly SocketRoute[];

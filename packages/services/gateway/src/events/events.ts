@@ -6,7 +6,7 @@ import type { TopicStreams } from '../streams/topic-streams.ts';
 import { produceRoutes } from './produce-routes.ts';
 import { streamRoutes } from './stream-routes.ts';
 
-/** The feature that produces records with single requests, and streams them. */
+/** The `/v1` feature that produces records over HTTP, and streams them with server-sent events or WebSockets. */
 export function events(context: GatewayContext, keyedWrites: KeyedWrites, streams: TopicStreams): Feature {
   const { routes = [], sockets = [] } = streamRoutes(context, streams);
   const route = kafkaRoutes(context.clock);

@@ -51,7 +51,7 @@ const WRITE_LIST = { headers, body: longList(NEW_RECORD), returns: OUTCOMES, sta
 
 /** Walk: gateway-request 5 — reads the body as one record, as CloudEvents or as a list of records. */
 export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites): Route[] {
-  /** Produces all records. The response has the partition and offset of each record with `isList`, or else of the only record. */
+  /** Produces the records. With `isList`, the response lists the partition and offset of each record; otherwise it has those of the single record. */
   const respond = async (request: HttpRequest, given: readonly RecordToWrite[], isList: boolean) => {
     const topic = request.params['topic']!;
     const checkRight = () => new WritePermission(() => context.clients.of(request.caller).admin(), topic).checkTopic();
@@ -63,7 +63,7 @@ export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites)
       idempotencyKey: String(idempotencyKey),
       topic,
       records,
-      // Hash the records as given, so that a retry is recognized even if the topic has a new schema by then.
+      // Hash the records before serialization, so that a retry is recognized even if the topic has a new schema by then.
       request: records === given ? undefined : await finishInTurns(requestHash(given), context.clock),
     });
     const response = json(200, isList ? { records: written } : written[0]);
@@ -104,7 +104,7 @@ async function writeEach(
   const client = clients.of(caller);
   await new PartitionCheck(client.admin(), topic).check(records);
   const producer = client.producer();
-  // Drop records that are still queued when their client leaves, or they could fill the memory.
+  // Drop records that are still queued in the producer when the client disconnects, or they could fill the memory.
   const dropping = new AbortController();
   const { signal } = dropping;
   if (leaving.aborted) dropping.abort(leaving.reason);
@@ -125,7 +125,7 @@ async function writeEach(
   return json(failed === undefined ? 200 : 207, isList ? { records: written } : written[0]);
 }
 
-/** Never rejects. */
+/** Like `Promise.allSettled` for a single promise. It never rejects. */
 function settled<Value>(promise: Promise<Value>): Promise<PromiseSettledResult<Value>> {
   return promise.then(
     (value) => ({ status: 'fulfilled', value }),
@@ -137,7 +137,7 @@ function placeOf({ partition, offset, timestamp }: WrittenRecord): WrittenRecord
   return { partition, offset, timestamp };
 }
 
-/** Errors: HttpError 400. */
+/** Builds the record of a single-record request from its query and body. Errors: HttpError 400. */
 function recordOf(request: HttpRequest, query: QueryOf<typeof WRITE_ONE.query>, value: Uint8Array): RecordToWrite {
   if (JSON_TYPE.test(request.headers['content-type'] ?? '')) recordJsonIn(value);
   const fields = [...request.query].filter(([name]) => name.startsWith(HEADER_PREFIX));

@@ -1,10 +1,10 @@
 /**
- * Sends the records of a topic as they are written:
+ * Streams the records of a topic as they are produced:
  *
  * ```
  * GET /v1/topics/TOPIC/records?from=earliest     server-sent events, or a WebSocket
  * ```
- * Each event has an ID with which another request continues exactly there.
+ * Each event has an ID from which a later request can resume without missing or repeating a record.
  */
 
 import type { HttpRequest, SocketRoute, WebSocketChannel } from '@skarab/http';
@@ -43,7 +43,7 @@ const HEADERS = {
 const RETRY_MS = 1000;
 
 interface CallerStream extends OpenStream {
-  /** The batches of records. They end when the client leaves, and fail when the caller's credentials expire. */
+  /** The batches of records. The iteration ends when the client disconnects, and throws when the caller's credentials expire. */
   readonly batches: AsyncIterable<readonly StreamRecord[]>;
 }
 
@@ -85,12 +85,12 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
 
 type Render = (record: StreamRecord) => string | undefined;
 
-/** Yields server-sent events, with one piece of text for each batch of records. */
+/** Yields server-sent events, as one string for each batch of records. */
 async function* eventsOf(stream: CallerStream, render: Render, { limit }: Query): AsyncGenerator<string> {
   const { cursor } = stream;
   let count = 0;
   try {
-    // An event without data is not dispatched, but its ID is remembered. Source: HTML Standard, 9.2.6.
+    // Send the starting position first. The client dispatches no event without data, but remembers its ID. Source: HTML Standard, 9.2.6.
     yield `retry: ${RETRY_MS}\nid: ${cursor.id}\n\n`;
     for await (const records of stream.batches) {
       let text = '';

@@ -1,4 +1,4 @@
-/** Stores the outcomes of requests with an idempotency key in a topic, which every node of the gateway reads. The topic's retention expires the keys. */
+/** Stores the results of requests with an idempotency key in a topic that every gateway node reads. The topic's retention determines when a key expires. */
 import type { Clock, Logger } from '@skarab/base';
 import type { ConsumerRecord, Kafka, ProducerRecord } from '@skarab/client';
 import { type PreparedTopic, prepareTopic, TopicLog } from '@skarab/service';
@@ -6,15 +6,15 @@ import { hasFreeSlot } from '@skarab/service/callers';
 import type { WrittenRecord } from '../records/record-to-write.ts';
 
 export interface KeyOutcome {
-  /** A hash of the request. */
+  /** A hash of the request's content, which a retry must match. */
   readonly request: string;
   readonly records: readonly WrittenRecord[];
-  /** Identifies the caller to whom the memory of the outcome is charged. It is undefined in records from earlier releases of the gateway. */
+  /** Identifies the caller against whose quota of keys this entry counts. It is undefined in records from earlier releases of the gateway. */
   readonly owner: string | undefined;
 }
 
 interface StoredOutcome extends Omit<KeyOutcome, 'records'> {
-  /** `Place[]` in JSON, which takes a third of the memory of objects. */
+  /** The written records' `[partition, offset, timestamp]` tuples as a JSON string, which takes a third of the memory of objects. */
   readonly places: string;
   readonly expiresMs: number;
 }
@@ -23,7 +23,7 @@ export const KEY_TOPIC = '_skarab_idempotency_keys';
 const PARTITIONS = 8;
 /** The retention of a newly created topic. A node reads the topic's actual retention only when it opens the log. */
 const DEFAULT_WINDOW_MS = 3_600_000;
-/** The approximate memory of a key with few records. A key with many records counts as one key for every `KEY_BYTES` of its `places`. */
+/** The approximate memory of a key with few records. For the limit, a key with many records counts as one key for every `KEY_BYTES` of its `positions`. */
 const KEY_BYTES = 300;
 const MAX_KEYS = 1_000_000;
 
@@ -32,11 +32,11 @@ export class KeyLog {
   readonly #clock: Clock;
   readonly #log: TopicLog;
   readonly #windowMs: number;
-  /** For each partition, the outcomes by key, in the order of the log. */
+  /** For each partition of the key topic, the stored results by key, in log order. */
   readonly #outcomes: readonly Map<string, StoredOutcome>[];
-  /** For each partition, the ID of the node that appended the last outcome. */
+  /** For each partition of the key topic, the ID of the node that appended the last result. */
   readonly #writers: string[] = [];
-  /** The number of keys, with large outcomes counted as several (see `KEY_BYTES`). `#countByOwner` has the same count for each caller. */
+  /** The number of keys, with large results counted as several (see `KEY_BYTES`). `#countByOwner` has the same count for each caller. */
   #count = 0;
   readonly #countByOwner = new Map<string | undefined, number>();
 
@@ -63,7 +63,7 @@ export class KeyLog {
     this.#log = new TopicLog(topic, { kafka, clock, logger, apply, isolationLevel: 'read_committed' });
   }
 
-  /** The number of keys in memory, with large outcomes counted as several. */
+  /** The number of keys in memory, with large results counted as several. */
   get count(): number {
     return this.#count;
   }
@@ -73,18 +73,18 @@ export class KeyLog {
     return this.#log.isUsable;
   }
 
-  /** Returns the outcome for a key unless it has expired. The outcomes of other nodes arrive some milliseconds late; `catchUp` waits for them. */
+  /** Returns the result for a key unless it has expired. Results from other nodes arrive a few milliseconds late; `catchUp` waits for them. */
   find(partition: number, key: string): KeyOutcome | undefined {
     const outcome = this.#outcomes[partition]!.get(key);
     if (outcome === undefined || outcome.expiresMs <= this.#clock.nowMs()) return undefined;
     return { request: outcome.request, records: recordsAt(JSON.parse(outcome.places)), owner: outcome.owner };
   }
 
-  /** Returns whether a caller may use another key. The last places are reserved for callers that have few keys. */
+  /** Returns whether a caller may use another key. The last part of the capacity is reserved for callers that have few keys. */
   hasRoomFor(owner: string | undefined): boolean {
     const hasRoom = (): boolean => hasFreeSlot(MAX_KEYS, this.#count, () => this.#countByOwner.get(owner) ?? 0);
     if (hasRoom()) return true;
-    // `add` normally removes expired keys, but it is not called while new keys are refused.
+    // Remove expired keys here too. `add` normally does that, but it is not called while new keys are rejected.
     for (const outcomes of this.#outcomes) this.#forgetExpired(outcomes);
     return hasRoom();
   }
@@ -94,13 +94,13 @@ export class KeyLog {
     return this.#writers[partition];
   }
 
-  /** Returns the record that stores an outcome. Produce it in the same transaction as the records of the request. */
+  /** Returns the record that stores a request's result. Produce it in the same transaction as the request's records. */
   recordOf(partition: number, key: string, outcome: KeyOutcome, nodeId: string): ProducerRecord<string, string> {
     const stored: Stored = [outcome.request, placesOf(outcome.records), nodeId, outcome.owner];
     return { topic: KEY_TOPIC, partition, key, value: JSON.stringify(stored) };
   }
 
-  /** Remembers an outcome. Call this only after its record is committed. */
+  /** Adds a result to the in-memory index. Call this only after its record has been committed. */
   add(partition: number, key: string, outcome: KeyOutcome, timestamp = this.#clock.nowMs()): void {
     const outcomes = this.#outcomes[partition]!;
     this.#forgetExpired(outcomes);
@@ -114,7 +114,7 @@ export class KeyLog {
     this.#changeCount(stored, 1);
   }
 
-  /** Resolves when this node has read every outcome in the partition that was committed before the call. Errors: ClientError, StateError. */
+  /** Resolves when this node has read every result that was committed to the partition before the call. Errors: ClientError, StateError. */
   catchUp(partition: number): Promise<void> {
     return this.#log.readToEnd(partition);
   }

@@ -1,8 +1,9 @@
 /**
- * Produces the records of a request with an idempotency key in one transaction with the request's outcome.
+ * Produces the records of a request with an idempotency key, in one transaction with the record that stores the request's result.
  *
- * A slot is one partition of the key log together with its transactional ID, which all nodes of the gateway share. A node that takes a slot over fences the
- * previous node, whose open transaction is aborted. It then reads all outcomes before it produces, so no request is produced by two nodes.
+ * A client that gets no response retries, perhaps at another gateway node, while the first attempt may still be running. Checking for the key is not enough, because both nodes could find nothing and both produce.
+ *
+ * So each key hashes to a slot: one partition of the key log, with a transactional ID that all nodes share. For example, a key belongs to slot 3, and node A stalls with its transaction open. The client retries at node B, which takes the slot over by initializing the transactional ID `_skarab_idempotency_keys-3`. That fences A. B then reads partition 3 to its end. If A's transaction was committed, B finds the result and returns the original offsets. Otherwise it was aborted, and B produces the records. Consumers with `read_committed` see them once in either case.
  */
 import { backoffMs, type Clock, type Random, sleep } from '@skarab/base';
 import type { Kafka, OpenTransaction, Producer } from '@skarab/client';
@@ -11,11 +12,11 @@ import type { RecordToWrite, WrittenRecord } from '../records/record-to-write.ts
 import { KEY_TOPIC, type KeyLog, type KeyOutcome } from './key-log.ts';
 
 export interface KeyedRequest {
-  /** Identifies the caller, the topic and the client's idempotency key. */
+  /** A hash of the caller's principal, the topic and the client's idempotency key. */
   readonly key: string;
   /** A hash of everything that the request writes. */
   readonly request: string;
-  /** Identifies the caller. */
+  /** A hash of the caller's principal, by which keys are counted per caller. */
   readonly owner: string;
   readonly topic: string;
   readonly records: readonly RecordToWrite[];
@@ -27,7 +28,7 @@ export interface KeyedResponse {
   readonly isRepeated: boolean;
 }
 
-/** Another node has taken the slot over, or a broker has not responded. If the records were committed, the key log has their outcome, so a retry is safe. */
+/** Another node has taken the slot over, or a broker has not responded. A retry is safe: if the records were committed, the key log has their result. */
 export class SlotInterruption extends Error {
   override readonly name = 'SlotInterruption';
 }
@@ -35,7 +36,7 @@ export class SlotInterruption extends Error {
 interface PendingRequest extends KeyedRequest {
   readonly resolve: (response: KeyedResponse) => void;
   readonly reject: (error: unknown) => void;
-  /** True if the request needs a transaction of its own, because a shared transaction has failed. */
+  /** True if the request must be retried in a transaction of its own, because a transaction that it shared has failed. */
   isAlone: boolean;
 }
 
@@ -43,7 +44,7 @@ type Bytes = string | Uint8Array;
 
 const TRANSACTION_TIMEOUT_MS = 10_000;
 const CLOSE_TIMEOUT_MS = 1000;
-/** The most requests that share one transaction. */
+/** The maximum number of requests that share one transaction. */
 const MAX_GROUP = 500;
 const BACKOFF = { initialMs: 20, maxMs: 1000 };
 /** Errors that are not the fault of the records: they mean that another node has ended the transaction or taken the slot over. */
@@ -57,7 +58,7 @@ const INTERRUPTIONS = new Set([
   'STATE',
 ]);
 
-/** These options override the operator's options for producers, which may not allow transactions. */
+/** These options override the configured producer options, which might not allow transactions. */
 const NEEDED_FOR_TRANSACTIONS = {
   acks: 'all',
   idempotence: true,
@@ -66,9 +67,9 @@ const NEEDED_FOR_TRANSACTIONS = {
 } as const;
 
 export interface KeySlotOptions {
-  /** The cluster with the options of producers. */
+  /** The cluster, with the configured producer options. */
   readonly producers: Kafka;
-  /** The ID of this node, which is stored with each outcome. */
+  /** The ID of this node, which is stored with each result. */
   readonly nodeId: string;
   readonly log: KeyLog;
   readonly partition: number;
@@ -97,7 +98,7 @@ export class KeySlot {
     this.#random = random;
   }
 
-  /** Errors: SlotInterruption; HttpError 422 if the key was used for a different request; ClientError if no record was produced. */
+  /** Queues a request for the slot's next transaction. Errors: SlotInterruption; HttpError 422 if the key was used for a different request; ClientError if no record was produced. */
   write(request: KeyedRequest): Promise<KeyedResponse> {
     if (this.#isClosed) return Promise.reject(stopping());
     const { promise, resolve, reject } = Promise.withResolvers<KeyedResponse>();
@@ -157,7 +158,7 @@ export class KeySlot {
     }
   }
 
-  /** Begins a transaction. Unless this node already has the slot, it takes the slot over and reads the outcomes of other nodes. */
+  /** Begins a transaction. Unless this node already owns the slot, it first takes the slot over, and reads the results that other nodes have stored. */
   async #begin(): Promise<OpenTransaction<Bytes, Bytes>> {
     if (this.#producer !== undefined) return this.#producer.beginTransaction();
     this.#producer = this.#producers.producer<Bytes, Bytes>({

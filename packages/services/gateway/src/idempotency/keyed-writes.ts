@@ -23,7 +23,7 @@ export interface KeyedWrite {
   readonly request?: string | undefined;
 }
 
-/** The message that forwards a request to the node that has the slot. */
+/** The message that forwards a request to the node that owns the slot. */
 interface WriteMessage {
   readonly slot: number;
   readonly keyed: Omit<KeyedRequest, 'records'>;
@@ -42,13 +42,13 @@ const MAX_KEY_LENGTH = 255;
 const OWNER_LENGTH = 12;
 const MESSAGE = 'write';
 const TIMEOUT_MS = 20_000;
-/** If the node that has the slot does not respond within this time, this node takes the slot over. */
+/** If the node that owns the slot does not respond within this time, this node takes the slot over. */
 const FORWARD_TIMEOUT_MS = 2000;
 /** A larger request does not fit into a message to another node, so this node takes the slot over instead. */
 const MAX_FORWARDED_BYTES = 512 << 10;
 /** How long this node forwards no requests to a node that did not respond. */
 const AVOIDED_MS = 30_000;
-/** The status that means that the other node did not respond, or does not know the outcome. */
+/** The HTTP status with which forwarding fails if the other node did not respond, or does not know whether the records were written. */
 const NO_RESPONSE = 504;
 
 export class KeyedWrites {
@@ -56,7 +56,7 @@ export class KeyedWrites {
   /** The key log and its slots, which are opened by the first request with a key. */
   readonly #slots = new OnDemand(() => this.#open());
   #log: KeyLog | undefined;
-  /** The last node that did not respond. */
+  /** The last node that did not respond, and until when requests are not forwarded to it. */
   #avoided: { readonly nodeId: string; readonly untilMs: number } | undefined;
 
   constructor(context: GatewayContext) {
@@ -65,7 +65,7 @@ export class KeyedWrites {
     context.metrics.gauge('gateway_idempotency_keys', 'Idempotency keys in memory', () => this.#log?.count ?? 0);
   }
 
-  /** Errors: HttpError, ClientError, AdminError. */
+  /** Produces the records, or returns the earlier result for the same key. Errors: HttpError, ClientError, AdminError. */
   async write({ caller, idempotencyKey, topic, records, request }: KeyedWrite): Promise<KeyedResponse> {
     if (idempotencyKey === '' || idempotencyKey.length > MAX_KEY_LENGTH)
       throw new HttpError(400, `Idempotency-Key must have 1 to ${MAX_KEY_LENGTH} characters`);
@@ -126,10 +126,7 @@ export class KeyedWrites {
     return this.#slots.close();
   }
 
-  /**
-   * Checks the caller's permission, because the gateway produces the records with its own login. It also checks the partitions, because a request that cannot
-   * succeed would delay the other requests in its transaction.
-   */
+  /** Checks the caller's permission, because the gateway produces these records with its own credentials. It also checks the partitions, because a request that cannot succeed would delay the other requests in its transaction. */
   async #check(admin: Admin, topic: string, records: readonly RecordToWrite[]): Promise<void> {
     const { authorizedOperations, partitions } = await admin.describeTopics(topic, {
       includeAuthorizedOperations: true,
@@ -142,7 +139,7 @@ export class KeyedWrites {
   async #open(): Promise<OpenSlots> {
     const { clients, nodes, clock, random, logger } = this.#context;
     const { kafka, producers } = clients.of(ANONYMOUS_CALLER);
-    // Open the link first, because other nodes forward requests to this node as soon as it has stored an outcome.
+    // Open the node link first, because other nodes start forwarding requests to this node as soon as it has stored a result.
     await nodes.open();
     const log = await KeyLog.open(kafka, clock, logger);
     this.#log = log;

@@ -7,7 +7,7 @@ import type { RecordToWrite } from '../records/record-to-write.ts';
 /** How many bytes are hashed before yielding to the event loop. A longer string is still hashed in one piece. */
 export const TURN_BYTES = 256 << 10;
 
-/** Returns a SHA-256 in Base64url. The hash of short records must not change between releases, because clients retry requests during an upgrade. */
+/** Returns a SHA-256 hash in Base64url. The hash of small records must not change between releases, because clients retry requests during an upgrade. */
 export function* requestHash(records: readonly RecordToWrite[]): Steps<string> {
   const hash = createHash('sha256').update('[');
   let size = 0;

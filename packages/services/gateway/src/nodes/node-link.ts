@@ -1,6 +1,4 @@
-/**
- * Passes requests between the nodes of a gateway through a Kafka topic. So nodes need neither each other's addresses nor a secret besides their Kafka login.
- */
+/** Passes requests between the nodes of a gateway through a Kafka topic, so nodes need neither each other's addresses nor any secret besides their Kafka credentials. */
 import { type Clock, type Logger, type Random, withDeadline } from '@skarab/base';
 import type { ConsumerRecord, Kafka } from '@skarab/client';
 import { HttpError } from '@skarab/http';
@@ -9,7 +7,7 @@ import { restErrorOf } from '../requests/kafka-failure.ts';
 
 interface Request {
   readonly id: string;
-  /** The node that waits for the response. */
+  /** The ID of the node that waits for the response. */
   readonly from: string;
   /** The name of the handler that serves the request. */
   readonly kind: string;
@@ -46,7 +44,7 @@ export class NodeLink {
   readonly #options: NodeLinkOptions;
   readonly #log: TopicLog;
   readonly #pending = new Map<string, (response: Response) => void>();
-  /** Keeps the IDs of this link's requests apart from those of the node's earlier links. */
+  /** A random prefix that keeps this link's request IDs distinct from those of the node's earlier links. */
   readonly #idPrefix: string;
   #requestCount = 0;
 
@@ -68,7 +66,7 @@ export class NodeLink {
     return this.#log.isUsable;
   }
 
-  /** Errors: the other node's HttpError, or 504 if that node does not respond, such as after a crash; ClientError. */
+  /** Sends a request to a node, and resolves with its response. Errors: the other node's HttpError, or 504 if it does not respond, as after a crash; ClientError. */
   async send(nodeId: string, kind: string, request: unknown, timeoutMs: number): Promise<unknown> {
     const id = `${this.#idPrefix}-${this.#requestCount++}`;
     const { promise, resolve } = Promise.withResolvers<Response>();

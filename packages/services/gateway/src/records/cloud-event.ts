@@ -1,5 +1,5 @@
 /**
- * CloudEvents 1.0 in HTTP messages and in records of Kafka, in binary and structured mode. Pure.
+ * Converts CloudEvents 1.0 between HTTP messages and Kafka records, in binary and structured mode.
  *
  * | | binary mode | structured mode |
  * | --- | --- | --- |
@@ -27,7 +27,7 @@ const BATCH_TYPE = 'application/cloudevents-batch+json';
 const REQUIRED = ['specversion', 'id', 'source', 'type'];
 const JSON_TYPE = /^[^;]*[/+]json\s*(;|$)/i;
 const LIST = v.pipe(v.array(v.unknown()), v.nonEmpty('must be a list of CloudEvents'));
-/** In the JSON format, an attribute that is null counts as absent. */
+/** The schema of the `partitionkey` attribute. In the JSON format, an attribute that is null counts as absent. */
 const KEY = maybe(v.string());
 const HTTP_PREFIX = 'ce-';
 const KAFKA_PREFIX = 'ce_';
@@ -68,7 +68,7 @@ function binary(headers: IncomingHttpHeaders, body: Uint8Array): RecordToWrite {
   };
 }
 
-/** Errors: HttpError 400. */
+/** Errors: HttpError 400 if a required attribute is missing, or the version is not 1.0. */
 function checkAttributes(attributes: Readonly<Record<string, unknown>>): void {
   const missing = REQUIRED.find((name) => typeof attributes[name] !== 'string' || attributes[name] === '');
   if (missing !== undefined) throw new HttpError(400, `the CloudEvent has no ${missing}`);

@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import type { HeaderValue } from '@skarab/client';
 import type { RecordToWrite } from './record-to-write.ts';
 
-/** A string is text, and a list of one string holds bytes in Base64. */
+/** A key, value or header value: a string stays a string, and bytes become a one-element list with their Base64. */
 type Packed = string | readonly [base64: string] | null;
 
 export interface PackedRecord {

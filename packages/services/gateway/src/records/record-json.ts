@@ -1,20 +1,20 @@
 /**
- * Records as JSON for people and browsers.
+ * Renders records as JSON for people and browsers.
  *
  * ```
  * {"partition":0,"offset":7,"timestamp":1766570000000,"key":"customer-7","value":{"product":"tea"},"headers":{"trace":"abc"}}
  * ```
- * Bytes that are JSON are the `value`, with all digits of their numbers. Other text is `text`, and anything else `base64`.
+ * A record value that is valid JSON appears as `value`, with its numbers unrounded. Other UTF-8 appears as `text`, and anything else as `base64`.
  */
 
 import { type Buffer, isUtf8 } from 'node:buffer';
 import { boundedJson } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 
-/** Matches the characters with which JSON can begin. This check avoids an expensive exception for most other texts. */
+/** Matches the characters with which JSON can begin. This check avoids an expensive exception for most other strings. */
 const JSON_START = /^\s*[[{"\d\-tfn]/;
 
-/** The key and the value of a record as JSON texts. Each is set only if it was decoded with a schema. */
+/** The key and the value of a record as JSON strings. Each is set only if it was decoded with a schema. */
 export interface DecodedFields {
   readonly key?: string | undefined;
   readonly value?: string | undefined;

@@ -1,4 +1,4 @@
-/** The schemas of records below `/v1`. A new record has the form that `recordToJson` writes, except for `offset`. */
+/** The request and response schemas for records in the `/v1` API. A record to produce has the form that `recordToJson` writes, without `offset`. */
 import { Buffer } from 'node:buffer';
 import type { HeaderValue } from '@skarab/client';
 import { COUNT, integer, mapOf, noted, object, type Schema, titled, tolerantObject } from '@skarab/http/api';
@@ -24,7 +24,7 @@ const BYTES = v.pipe(
 const TEXT_OR_BYTES = titled('TextOrBytes', v.union([v.string(), v.null(), BYTES], NOT_BYTES));
 const HEADERS = titled('Headers', mapOf(v.union([TEXT_OR_BYTES, v.array(TEXT_OR_BYTES)], NOT_BYTES)));
 
-/** The fields of a record that was read. */
+/** The fields of a consumed record. */
 export const RECORD_FIELDS = {
   partition: COUNT,
   offset: COUNT,

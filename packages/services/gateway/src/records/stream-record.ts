@@ -1,6 +1,4 @@
-/**
- * A record as it is sent to the readers of a topic.
- */
+/** A consumed record with its rendered JSON, as it is sent to streams, queues and webhooks. */
 import type { ConsumerRecord } from '@skarab/client';
 import { type DecodedFields, recordToJson } from './record-json.ts';
 import type { TopicSchemas } from './topic-schemas.ts';

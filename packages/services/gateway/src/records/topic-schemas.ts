@@ -1,6 +1,6 @@
 /**
- * Converts between JSON and the schemas of topics, which are the latest versions of the subjects TOPIC-key and TOPIC-value.
- * The calls below /v1 convert in both directions. The calls of gRPC convert only the records that they produce.
+ * Converts between JSON and a topic's schemas, which are the latest versions of the subjects TOPIC-key and TOPIC-value.
+ * The `/v1` API converts in both directions. The gRPC API only converts the records that it produces.
  */
 import { Buffer, isUtf8 } from 'node:buffer';
 import { type Clock, mapSliced, withDeadline } from '@skarab/base';
@@ -57,9 +57,8 @@ export class TopicSchemas {
   }
 
   /**
-   * Serializes the JSON in the records with the topic's schemas. Returns the same array if the topic has no schemas. It awaits `checkRight` before it contacts
-   * the registry or uses a schema.
-   * Errors: HttpError 422 for a key or value that does not fit its schema, 503 if it is unknown whether the topic has a schema.
+   * Serializes the JSON in the records with the topic's schemas. Returns the same array if the topic has no schemas. It awaits `checkPermission` before it contacts the registry or uses a schema.
+   * Errors: HttpError 422 for a key or value that does not match its schema, 503 if it is unknown whether the topic has a schema.
    *
    * Walk: gateway-request 6 — serializes JSON with the topic's schemas, if the gateway has a registry and the topic has schemas.
    */
@@ -127,7 +126,7 @@ export class TopicSchemas {
     return lookup.schema;
   }
 
-  /** While the registry fails or is slow, the previous result stays valid. */
+  /** Looks up a subject's latest schema. While the registry fails or is slow, it returns the previous result. */
   async #lookUp(subject: string, last: Lookup | undefined): Promise<RegisteredSchema | undefined> {
     const known = await last?.schema.then(
       (schema) => ({ schema }),
@@ -181,7 +180,7 @@ function encodeField(record: RecordToWrite, part: Part, write: JsonWriter): Fiel
   if (bytes.length > MAX_JSON_BYTES) throw new TypeError(`JSON may have at most ${MAX_JSON_BYTES} bytes`);
   if (!isUtf8(bytes)) throw new TypeError('it is neither JSON nor bytes that name a schema');
   const text = withinJsonLimits(bytes.toString());
-  // A key is given as text: `customer-7` for a schema of strings, and `7` or `{"id":7}` for others.
+  // Keys arrive as plain text: `customer-7` for a string schema, but `7` or `{"id":7}` for others. So try the key as a string first, and then as JSON.
   if (part === 'key' && !/^\s*[[{]/.test(text))
     try {
       return write(text);

@@ -7,13 +7,13 @@ import { isObject } from '@skarab/http/api';
 import { parseExactJson } from '@skarab/serde';
 import { withinJsonLimits } from './json-limits.ts';
 
-/** Shorter bodies are parsed at once. */
+/** A body up to this size is parsed in one go. */
 const SHORT_BYTES = 32 << 10;
 /** How many bytes are processed before yielding to the event loop. */
 const STEP_BYTES = 128 << 10;
-/** The largest JSON for one record, and for everything outside the records together. Each is parsed without yielding. */
+/** The maximum size of one record's JSON, and also of everything outside the records together, because each is parsed without yielding. */
 export const MAX_JSON_BYTES = 2 << 20;
-/** The most records in a request. A parsed record takes much more memory than its text. */
+/** The maximum number of records in a request. A parsed record takes much more memory than its JSON. */
 const MAX_RECORDS = 10_000;
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
@@ -77,7 +77,7 @@ function* parseInSteps(body: Uint8Array): Steps<unknown> {
   return withRecords(parse(outline), records);
 }
 
-/** Yields the byte range of each object in a top-level list, which is the body itself or one of its fields. An empty range is only a chance to yield. */
+/** Yields the byte range of each object in a top-level list, which is the body itself or one of its fields. It also yields empty ranges regularly, so that the caller can yield to the event loop. */
 function* recordsIn(body: Uint8Array): Generator<readonly [start: number, end: number]> {
   /** The opening brackets of the two outermost open values. */
   const openers: (number | undefined)[] = [];

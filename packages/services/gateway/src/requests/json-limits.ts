@@ -4,15 +4,15 @@
  */
 import { HttpError } from '@skarab/http';
 
-/** As in Jackson, which Confluent's REST Proxy uses. */
+/** The same nesting limit as in Jackson, which Confluent's REST Proxy uses. */
 const MAX_DEPTH = 1000;
 const MAX_VALUES = 250_000;
 const COMMA = 0x2c;
 const [OPEN_OBJECT, OPEN_LIST, CLOSE_OBJECT, CLOSE_LIST, QUOTE, BACKSLASH] = [0x7b, 0x5b, 0x7d, 0x5d, 0x22, 0x5c];
 
-/** Returns the text. Errors: HttpError 400 if it is nested too deeply, 413 for too many values. */
+/** Checks a JSON string against the limits, and returns it unchanged. Errors: HttpError 400 if it is nested too deeply, 413 for too many values. */
 export function withinJsonLimits(text: string): string {
-  // Most texts have too few brackets to reach a limit, and counting them is ten times faster than the scan.
+  // Most documents have too few brackets to reach a limit, and counting them is ten times faster than the full scan.
   if (text.length <= MAX_VALUES && countOf('{', text) + countOf('[', text) <= MAX_DEPTH) return text;
   let depth = 0;
   let values = 0;

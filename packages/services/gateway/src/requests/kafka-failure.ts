@@ -3,7 +3,7 @@ import { KafkaError } from '@skarab/base';
 import { HttpError } from '@skarab/http';
 import { RestError } from './rest-error.ts';
 
-/** The codes with which the cluster refuses a request's names, numbers or timing. They count as the client's fault. */
+/** The Kafka error codes that mean that the request itself is invalid or badly timed. They are reported as the client's fault. */
 const REFUSALS =
   /^(INVALID_.*|TOPIC_ALREADY_EXISTS|POLICY_VIOLATION|NON_EMPTY_GROUP|STATE|CONFIG|UNSUPPORTED_VERSION|NO_REASSIGNMENT_IN_PROGRESS|MESSAGE_TOO_LARGE|INCONSISTENT_.*|UNKNOWN_MEMBER_ID)$/;
 
@@ -23,7 +23,7 @@ export function restErrorOf(error: unknown): HttpError | undefined {
   return new RestError(retriable ? 50003 : 50002, message);
 }
 
-/** Finds an HttpError in the error or its causes. A failed login on behalf of a caller arrives as the cause of a KafkaError. */
+/** Finds an HttpError in the error or its causes. A failure to authenticate on behalf of a caller arrives as the cause of a KafkaError. */
 export function httpErrorIn(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
   return error instanceof KafkaError ? httpErrorIn(error.cause) : undefined;
@@ -38,7 +38,7 @@ export function reasonOf(error: KafkaError): string {
   return reason.message.replace(/: $/, `: ${reason.code}`);
 }
 
-/** Returns the body that reports an error where no status can, such as in a stream or for one record of a list. */
+/** Returns the JSON that reports an error where no HTTP status is available, such as in a stream or for one record of a list. */
 export function failureOf(error: unknown): object {
   const { status, message } = restErrorOf(error) ?? new HttpError(500, 'internal error');
   return { error_code: status, message };

@@ -1,4 +1,4 @@
-/** Declares the routes below /v1. They refuse unknown parameters, and convert Kafka's errors into HTTP errors. */
+/** Declares the `/v1` routes. They reject unknown parameters, and convert Kafka errors into HTTP errors. */
 
 import { type Clock, KafkaError } from '@skarab/base';
 import { HttpError, type HttpRequest } from '@skarab/http';
@@ -7,10 +7,10 @@ import { jsonIn } from './json-body.ts';
 import { restErrorOf } from './kafka-failure.ts';
 import { RestError } from './rest-error.ts';
 
-/** A value of another JSON type gets 422, and any other problem 400. */
+/** Converts a validation problem into an error: 422 for a value of the wrong JSON type, and 400 for anything else. */
 export const refuseV1: Refuse = ({ kind, message }) => new HttpError(kind === 'type' ? 422 : 400, message);
 
-/** Walk: gateway-request 4 — refuses unknown parameters; converts Kafka's errors into HTTP errors. */
+/** Walk: gateway-request 4 — rejects unknown parameters, and converts Kafka errors into HTTP errors. */
 export function kafkaRoutes(clock: Clock): DeclareRoute<HttpRequest> {
   return routesIn({
     prefix: '/v1',

@@ -12,7 +12,7 @@ const MAX_PENDING_BYTES = 4 << 20;
 const MAX_PENDING = 10_000;
 
 export interface StartedWork<Result> {
-  /** The outcome of the work. This promise must never reject. */
+  /** The result of the work. This promise must never reject. */
   readonly result: Promise<Result>;
   /** The memory that the item takes, in bytes. */
   readonly size: number;
@@ -29,7 +29,7 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
   #pendingBytes = 0;
   #isEnded = false;
   #failure: { readonly error: unknown } | undefined;
-  /** Called when there is a new result, or room for one. */
+  /** Resolved, and then replaced, whenever there is a new result or room for another. */
   #change = Promise.withResolvers<void>();
 
   constructor(items: AsyncIterable<Item>, start: StartWork<Item, Result>, clock: Clock) {

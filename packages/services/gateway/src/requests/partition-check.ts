@@ -7,7 +7,7 @@ interface PlacedRecord {
 
 const LEFT_TO_WRITE = ['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'];
 
-/** Refuses records for partitions that the topic does not have. A producer would wait a minute for such a partition. */
+/** Rejects records for partitions that the topic does not have. The producer alone would wait a minute for such a partition to appear. */
 export class PartitionCheck {
   readonly #admin: Admin;
   readonly #topic: string;
@@ -31,7 +31,7 @@ export class PartitionCheck {
   }
 }
 
-/** Errors: RestError 40402. */
+/** Errors: RestError 40402 if a record names a partition beyond `count`. */
 export function checkPartitions(topic: string, count: number, records: readonly PlacedRecord[]): void {
   if (hasMissing(count, records))
     throw new RestError(40402, `${topic} has no such partition; its highest is ${count - 1}`);

@@ -1,6 +1,4 @@
-/**
- * Errors as Confluent's REST Proxy returns them: a status, and a code that starts with it.
- */
+/** Errors in the format of Confluent's REST Proxy: an HTTP status, and an error code that starts with it. */
 
 import { HttpError, type HttpResponse, json } from '@skarab/http';
 import { INTEGER, noted, titled } from '@skarab/http/api';

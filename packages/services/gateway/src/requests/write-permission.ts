@@ -1,7 +1,4 @@
-/**
- * Checks that a caller may write to a topic before the gateway uses the schema registry on the caller's behalf. The gateway uses its own login at the registry,
- * so only this check keeps callers from registering and reading the schemas of other topics.
- */
+/** Checks that a caller may write to a topic before the gateway uses the schema registry on the caller's behalf. The gateway uses its own credentials at the registry, so only this check keeps callers from registering and reading the schemas of other topics. */
 import { type Admin, AdminError } from '@skarab/client';
 import { RestError } from './rest-error.ts';
 
@@ -22,7 +19,7 @@ export class WritePermission {
     this.#topic = topic;
   }
 
-  /** Errors: RestError 40301; AdminError. */
+  /** Errors: RestError 40301 if the caller may not write to the topic; AdminError. */
   checkTopic(): Promise<void> {
     return this.#check(this.#topic);
   }
@@ -47,7 +44,7 @@ export class WritePermission {
   }
 }
 
-/** Kafka reports no permissions for a missing topic. Producing would create the topic, so the permission to create it decides instead. */
+/** Whether the caller may write to the topic. Kafka reports no permissions for a missing topic; producing would create it, so the permission to create it decides instead. */
 async function mayWrite(admin: Admin, topic: string): Promise<boolean> {
   try {
     const { authorizedOperations } = await admin.describeTopics(topic, { includeAuthorizedOperations: true });

@@ -1,4 +1,4 @@
-/** The values in requests to the REST Proxy. As in Confluent's proxy, a string is accepted for a number or a boolean, and the other way round. */
+/** The schemas for scalar values in REST Proxy requests. As in Confluent's proxy, a string is accepted for a number or a boolean, and the other way round. */
 import { describedAs, integer, orDigits, type Schema } from '@skarab/http/api';
 import * as v from 'valibot';
 import { RestError } from '../requests/rest-error.ts';
@@ -8,7 +8,7 @@ const MAX_INT32 = 2 ** 31 - 1;
 
 export const TEXT: Schema<string> = v.pipe(v.unknown(), v.transform(scalarText), v.string());
 
-/** Like `TEXT`, for fields in which numbers and booleans are common, so that the description names them. */
+/** Like `TEXT`, but the OpenAPI document also lists numbers and booleans, for fields in which those are common. */
 export const SCALAR = describedAs(v.union([v.string(), v.number(), v.boolean()]), TEXT);
 
 export const FLAG: Schema<boolean> = v.pipe(
@@ -22,7 +22,7 @@ export const INT32 = orDigits(integer(-MAX_INT32 - 1, MAX_INT32));
 /** An `INT32` that is not negative. */
 export const NATURAL = orDigits(integer(0, MAX_INT32));
 
-/** One of the given words in capitals, which a request may spell in any case. */
+/** A schema for one of the given uppercase words, which a request may spell in any case. */
 export function word<Word extends string>(words: readonly Word[]): Schema<Word> {
   return v.pipe(v.string(), v.toUpperCase(), v.picklist(words, `must be one of ${words.join(', ')}`));
 }

@@ -1,4 +1,4 @@
-/** How both versions of the REST Proxy read and refuse bodies. */
+/** How both versions of the REST Proxy API read request bodies and report invalid ones. */
 import type { Clock } from '@skarab/base';
 import type { HttpRequest } from '@skarab/http';
 import type { ApiStyle, Refuse } from '@skarab/http/api';
@@ -13,11 +13,11 @@ export function checkType({ headers }: HttpRequest): void {
   if (type !== undefined && !JSON_TYPE.test(type)) throw new RestError(415, 'HTTP 415 Unsupported Media Type');
 }
 
-/** An unknown field gets 422, and any other problem 400. */
+/** Converts a validation problem into an error: 422 for an unknown field, and 400 for anything else. */
 export const refuseField: Refuse = ({ kind, path, message }) =>
   kind === 'unknown' ? new RestError(422, `Unrecognized field: ${path.at(-1)}`) : new RestError(400, message);
 
-/** An empty body is read as undefined. `noBody` returns the error for it, unless the route's schema allows it. */
+/** Returns the body handling of REST Proxy routes. An empty body is read as undefined; if the route's schema does not allow that, `noBody` supplies the error. */
 export function proxyStyle(clock: Clock, noBody: () => RestError): Omit<ApiStyle<unknown>, 'serve'> {
   return {
     clock,

@@ -1,13 +1,11 @@
-/**
- * The formats in which keys and values of records appear in JSON.
- */
+/** The embedded formats of the REST Proxy, which determine how record keys and values appear in JSON. */
 
 import { Buffer } from 'node:buffer';
 import { JsonCodec, parseExactJson, type RegisteredSchema, type SchemaRegistry } from '@skarab/serde';
 import { BASE64_TEXT } from '../records/record-schemas.ts';
 import { RestError } from '../requests/rest-error.ts';
 
-/** The names of the formats in version 2. Version 3 spells them in capitals. */
+/** The format names of the v2 API. The v3 API spells them in upper case. */
 export const FORMATS = ['binary', 'json', 'avro', 'jsonschema', 'protobuf'] as const;
 export type Format = (typeof FORMATS)[number];
 
@@ -31,7 +29,7 @@ export class RecordFormats {
     this.#codec = schemas && new JsonCodec(schemas);
   }
 
-  /** Errors: RestError 501 without a schema registry. */
+  /** The schema registry client. Errors: RestError 501 if none is configured. */
   get schemas(): SchemaRegistry {
     if (this.#schemas === undefined) throw noRegistry();
     return this.#schemas;

@@ -1,6 +1,6 @@
 import { integer, type SettingsOf } from '@skarab/config/settings';
 
-/** Consumer instances of the REST Proxy. These properties do not go to Kafka clients, although some have their prefix. */
+/** The settings of the REST Proxy's consumer instances. They are not passed to Kafka clients, although some have the prefix `consumer.`. */
 export const restProxySettings = {
   /** How long a request for records waits, unless the instance has its own limit. */
   requestTimeoutMs: integer('consumer.request.timeout.ms', 1000),
@@ -10,7 +10,7 @@ export const restProxySettings = {
   minBytes: integer('fetch.min.bytes', 1, -1),
   /** A consumer instance is closed after this time without requests. */
   idleMs: integer('consumer.instance.timeout.ms', 300_000),
-  /** The most consumer instances on one node of the gateway. */
+  /** The maximum number of consumer instances on one gateway node. */
   maxInstances: integer('max.consumer.instances', 1000),
 };
 

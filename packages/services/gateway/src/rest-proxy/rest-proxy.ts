@@ -6,7 +6,7 @@ import { consumerRoutes } from './v2/consumer-routes.ts';
 import { topicRoutes } from './v2/topic-routes.ts';
 import { v3Routes } from './v3/v3-routes.ts';
 
-/** The API of Confluent's REST Proxy. */
+/** The feature that serves the v2 and v3 APIs of Confluent's REST Proxy. */
 export function restProxy(context: GatewayContext, settings: RestProxySettings): Feature {
   const { clock, logger } = context;
   const formats = new RecordFormats(context.schemas);

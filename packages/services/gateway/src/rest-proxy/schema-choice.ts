@@ -7,7 +7,7 @@ import { type RegisteredSchema, RegistryError, type SchemaDefinition, type Schem
 import { RestError } from '../requests/rest-error.ts';
 import type { WritePermission } from '../requests/write-permission.ts';
 
-/** Without an ID, a definition or a version, the latest version of the subject applies. */
+/** How a request names its schema. Without an ID, a definition or a version, the subject's latest version is used. */
 export interface SchemaChoice {
   readonly id?: number | undefined;
   readonly definition?: SchemaDefinition | undefined;
@@ -21,7 +21,7 @@ export interface ChosenSchema {
   readonly subject: string;
 }
 
-/** A schema given by ID must be registered under the subject. Errors: RestError 400, 40301, 42205, 42207; RegistryError if the registry does not respond. */
+/** Fetches or registers the chosen schema. A schema given by ID must be registered under the subject. Errors: RestError 400, 40301, 42205, 42207; RegistryError if the registry does not respond. */
 export async function findSchema(
   schemas: SchemaRegistry,
   choice: SchemaChoice,
@@ -29,7 +29,7 @@ export async function findSchema(
 ): Promise<ChosenSchema> {
   const { id, definition, version, subjectOf } = choice;
   await permission.checkTopic();
-  // The subject selects the context in which the ID is looked up. A subject that is named after the schema is not known yet, so it cannot.
+  // The subject selects the schema context in which the ID is looked up. With a record name strategy, the real subject depends on the schema, so this first guess uses an empty record name.
   const likelySubject = id === undefined ? '' : await subjectOf(async () => '');
   const byId =
     id === undefined

@@ -1,6 +1,4 @@
-/**
- * Passes requests for node:http and node:http2 to the handlers of a Connect router, which speak gRPC, gRPC-Web and Connect.
- */
+/** Passes node:http and node:http2 requests to the handlers of a ConnectRPC router, which speak gRPC, gRPC-Web and the Connect protocol. */
 import { Code, ConnectError, type ContextValues, cors } from '@connectrpc/connect';
 import { type UniversalHandler, type UniversalServerRequest, uResponseNotFound } from '@connectrpc/connect/protocol';
 import { universalRequestFromNodeRequest, universalResponseToNodeResponse } from '@connectrpc/connect-node';
@@ -40,7 +38,7 @@ export class CallDispatcher {
     values: ContextValues,
     reserve: NodeRequestDetails['reserve'],
   ): Promise<void> {
-    // The library would not notice a client that has already left.
+    // The ConnectRPC library would not notice a client that has already disconnected.
     if (isClosed(outgoing)) return;
     if (outgoing.hasHeader('access-control-allow-origin'))
       outgoing.setHeader('access-control-expose-headers', cors.exposedHeaders.join(', '));
@@ -58,14 +56,14 @@ export class CallDispatcher {
         outgoing,
       );
     } catch (error) {
-      // The client has left.
+      // Aborted means that the client has disconnected, which is not worth logging.
       if (ConnectError.from(error).code === Code.Aborted) return;
       logger.error({ path, error: stackOf(error) }, 'RPC failed');
       outgoing.destroy();
     }
   }
 
-  /** Yields the request's body. A client's stream is read message by message; any other body is kept whole, so its memory is reserved. */
+  /** Yields the request body. A client stream is read message by message. Any other body is buffered whole, so its size is reserved against the server's memory limit. */
   async *#bodyOf(
     { method }: UniversalHandler,
     { body }: UniversalServerRequest,

@@ -7,7 +7,7 @@ export function setCaller(values: ContextValues, caller: Caller): ContextValues 
   return values.set(CALLER, caller);
 }
 
-/** Returns the sender of a call. */
+/** Returns the authenticated caller of an RPC. */
 export function callerIn(values: ContextValues): Caller {
   return values.get(CALLER);
 }

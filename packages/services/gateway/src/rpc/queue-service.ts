@@ -1,6 +1,4 @@
-/**
- * Queues over share groups.
- */
+/** The RPC service that offers queues on top of share groups. */
 
 import { type Duration, durationMs } from '@bufbuild/protobuf/wkt';
 import { Code, ConnectError, type ServiceImpl } from '@connectrpc/connect';
@@ -57,7 +55,7 @@ export function queueService({ queues }: RpcContext): ServiceImpl<typeof QueueSe
   };
 }
 
-/** Errors: ConnectError INVALID_ARGUMENT. */
+/** Converts a duration to milliseconds, with its default. Errors: ConnectError INVALID_ARGUMENT if it is out of range. */
 function millisecondsOf(name: 'wait' | 'lock', duration: Duration | undefined): number {
   if (duration === undefined) return 1000 * DEFAULT_SECONDS[name];
   const value = durationMs(duration);

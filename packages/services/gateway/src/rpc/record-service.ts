@@ -39,7 +39,7 @@ interface CheckedRecords {
   readonly request: string | undefined;
 }
 
-/** Streams end when `stopping` aborts. */
+/** Implements RecordService. Its streams end when `stopping` is aborted. */
 export function recordService(context: RpcContext, stopping: AbortSignal): ServiceImpl<typeof RecordService> {
   return {
     produce: (request, { values, signal }) => {
@@ -75,7 +75,7 @@ export function recordService(context: RpcContext, stopping: AbortSignal): Servi
             records.push(record);
             size += record.size;
           }
-          // A response without records is sent too, so that a client that has gone is noticed.
+          // Send a response even without records, so that a disconnected client is noticed.
           if (!end.aborted) yield { records: records.map(({ record }) => recordMessage(record)), cursor: cursor.id };
         }
         throw end.reason;
@@ -87,7 +87,7 @@ export function recordService(context: RpcContext, stopping: AbortSignal): Servi
   };
 }
 
-/** Errors: ConnectError, HttpError, RestError, AdminError. */
+/** Validates a produce request, and serializes its records with the topic's schemas. Errors: ConnectError, HttpError, RestError, AdminError. */
 async function recordsIn(context: RpcContext, caller: Caller, request: ProduceRequest): Promise<CheckedRecords> {
   const { topic, idempotencyKey } = request;
   if (topic === '') throw new ConnectError('topic is missing', Code.InvalidArgument);
@@ -98,12 +98,12 @@ async function recordsIn(context: RpcContext, caller: Caller, request: ProduceRe
   const checkRight = () => new WritePermission(admin, topic).checkTopic();
   const records = (await context.topicSchemas?.encode(topic, given, checkRight)) ?? given;
   if (idempotencyKey === '') await new PartitionCheck(admin(), topic).check(records);
-  // Hash the records as given, so that a retry is recognized even if the topic has a new schema by then.
+  // Hash the records before serialization, so that a retry is recognized even if the topic has a new schema by then.
   const needsHash = idempotencyKey !== '' && records !== given;
   return { records, request: needsHash ? await finishInTurns(requestHash(given), context.clock) : undefined };
 }
 
-/** Produces the records. Without an idempotency key, it queues them before its first await. Errors: ConnectError, HttpError, ClientError, AdminError. */
+/** Produces the records. Without an idempotency key, it queues them before its first await, which preserves the order of a stream's requests. Errors: ConnectError, HttpError, ClientError, AdminError. */
 async function write(
   context: RpcContext,
   caller: Caller,
@@ -116,7 +116,7 @@ async function write(
     return { records: written.records.map(positionOf) };
   }
   const producer = context.clients.of(caller).producer();
-  // The signal drops records that are still queued when their client leaves. Otherwise they could fill the memory.
+  // The signal drops records that are still queued when their client disconnects. Otherwise they could fill the memory.
   const results = await Promise.allSettled(records.map((record) => producer.send({ ...record, topic }, { signal })));
   const failed = results.find((result) => result.status === 'rejected');
   if (failed === undefined)

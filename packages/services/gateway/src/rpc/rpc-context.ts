@@ -3,7 +3,7 @@ import type { KeyedWrites } from '../idempotency/keyed-writes.ts';
 import type { Queues } from '../share-groups/queues.ts';
 import type { TopicStreams } from '../streams/topic-streams.ts';
 
-/** What the RPC services use. They share streams, idempotency keys and leases with the calls below /v1. */
+/** The dependencies of the RPC services. They share streams, idempotency keys and queues with the `/v1` API. */
 export interface RpcContext extends GatewayContext {
   readonly streams: TopicStreams;
   readonly keyedWrites: KeyedWrites;

@@ -1,6 +1,4 @@
-/**
- * Errors as status codes of gRPC, with a `Failure` in their details.
- */
+/** Converts errors to gRPC status codes, with a `Failure` message in their details. */
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { Code, ConnectError } from '@connectrpc/connect';
 import { KafkaError, type Logger, stackOf } from '@skarab/base';
@@ -35,7 +33,7 @@ const HTTP_CODES: Readonly<Record<number, Code>> = {
 
 type Failure = MessageInitShape<typeof FailureSchema>;
 
-/** `written` has the indexes of the records that were produced despite the error. An unexpected error is logged, and the client gets no details. */
+/** Converts any error to a ConnectError. `written` has the indexes of the records that were produced despite the error. An unexpected error is logged, and the client gets no details. */
 export function rpcErrorOf(error: unknown, logger: Logger, written: readonly number[] = []): ConnectError {
   if (error instanceof ConnectError) return error;
   if (isAbort(error)) return new ConnectError('the call was canceled', Code.Canceled);

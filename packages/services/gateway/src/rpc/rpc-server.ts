@@ -21,7 +21,7 @@ const MAX_MESSAGE_BYTES = 4 << 20;
 export class RpcServer {
   readonly #dispatcher: CallDispatcher;
 
-  /** Streams end when `stopping` aborts. */
+  /** Open streams end when `stopping` is aborted. */
   constructor(context: RpcContext, stopping: AbortSignal) {
     const { handlers } = createConnectRouter({
       acceptCompression: [compressionGzip],

@@ -1,6 +1,4 @@
-/**
- * Kafka for clients that speak gRPC, gRPC-Web or Connect. Their libraries are loaded with the first call.
- */
+/** The feature that serves gRPC, gRPC-Web and the Connect protocol. Their libraries are loaded on the first call. */
 
 import { HttpError, type Incoming, type NodeRequestDetails, type Outgoing } from '@skarab/http';
 import type { Feature } from '../context/gateway-context.ts';

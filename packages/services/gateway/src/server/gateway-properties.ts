@@ -13,11 +13,11 @@ import { gatewaySettings } from './gateway-settings.ts';
 
 /** The result of `parseGatewayProperties`. `options` are for `GatewayServer.start`. */
 export interface GatewayProperties {
-  /** The properties of consumers, for `Kafka.fromProperties`. `producers` and `admins` are used in the same way. */
+  /** The consumer properties, for `Kafka.fromProperties`. `producers` and `admins` are used in the same way. */
   readonly consumers: ReadonlyMap<string, string>;
-  /** The properties of producers, for the option `producers`. */
+  /** The producer properties, for the option `producers`. */
   readonly producers: ReadonlyMap<string, string>;
-  /** The properties of admin clients, for the option `admins`. */
+  /** The admin client properties, for the option `admins`. */
   readonly admins: ReadonlyMap<string, string>;
   /** The options for `GatewayServer.start`, including TLS and authentication. */
   readonly options: Omit<GatewayOptions, 'kafka' | 'producers' | 'admins' | 'logger'>;
@@ -76,7 +76,7 @@ export function parseGatewayProperties(
   };
 }
 
-/** How programs start this service from properties. @internal */
+/** Tells `skarab` how to start this service from its properties. @internal */
 export const serviceCode: ServiceCode<GatewayOptions> = {
   catalogue,
   optionsOf: (properties, environment) => {
@@ -127,7 +127,7 @@ function registryOf(
   };
 }
 
-/** Returns the options for passing on the credentials of callers. They use the same SASL mechanism as the gateway's own login. */
+/** Returns the options for passing on callers' credentials. They use the same SASL mechanism as the gateway's own Kafka clients. */
 function loginsOf(
   { propagation }: Settings,
   mechanism: string | undefined,

@@ -20,11 +20,11 @@ import { startFeatures } from './features.ts';
 
 /** The options of `GatewayServer.start`. */
 export interface GatewayOptions extends ServiceOptions {
-  /** The Kafka cluster, with the gateway's own login. Callers share this login unless the gateway logs in for them. */
+  /** The Kafka cluster, with the gateway's own credentials. Callers share these credentials unless the gateway authenticates on their behalf. */
   readonly kafka: Kafka;
-  /** The same cluster with the options of producers. Default: `kafka`. */
+  /** The same cluster, with the options for producers. Default: `kafka`. */
   readonly producers?: Kafka | undefined;
-  /** The same cluster with the options of admin clients. Default: `kafka`. */
+  /** The same cluster, with the options for admin clients. Default: `kafka`. */
   readonly admins?: Kafka | undefined;
   /** The schema registry with which records are serialized and deserialized. Default: none. */
   readonly schemaRegistry?: SchemaRegistryOptions | undefined;
@@ -33,9 +33,8 @@ export interface GatewayOptions extends ServiceOptions {
   /** Passes the bearer tokens of callers on to Kafka with OAUTHBEARER. Default: false. */
   readonly passesTokens?: boolean | undefined;
   /**
-   * Logs in to Kafka with delegation tokens and this mechanism for callers whose credentials are not passed on, such as callers with a certificate. The gateway
-   * needs the permission CreateTokens on their users.
-   * Default: such callers share the login of `kafka`, or are refused if the credentials of other callers are passed on.
+   * Authenticates to Kafka with delegation tokens and this mechanism for callers whose credentials are not passed on, such as mTLS callers. The gateway needs the CreateTokens permission on their users.
+   * Default: such callers share the credentials of `kafka`, or are rejected if the credentials of other callers are passed on.
    */
   readonly tokenMechanism?: TokenMechanism | undefined;
   /** The settings of the REST Proxy's consumer instances. */
@@ -66,7 +65,7 @@ const MAX_MESSAGE_BYTES = 16 << 10;
 const MAX_CONNECTIONS = 10_000;
 
 /**
- * Serves a Kafka cluster over HTTP: the calls below `/v1`, gRPC, and the API of Confluent's REST Proxy.
+ * Serves a Kafka cluster over HTTP: the `/v1` API, gRPC, and the API of Confluent's REST Proxy.
  *
  * @example
  * await using gateway = await GatewayServer.start({ kafka: new Kafka({ bootstrapServers: 'localhost:9092' }) });
@@ -134,7 +133,7 @@ function gatewayLogic(options: GatewayOptions, service: ServiceContext): Service
   };
 }
 
-/** A gateway that logs in for its callers must refuse anonymous callers, who would get the gateway's own permissions. Errors: ConfigError. */
+/** A gateway that authenticates on behalf of its callers must reject anonymous ones, who would get the gateway's own permissions. Errors: ConfigError. */
 function checkCallersAreKnown({ passwordMechanism, passesTokens, tokenMechanism, http }: GatewayOptions): void {
   const actsForCallers = passwordMechanism !== undefined || passesTokens === true || tokenMechanism !== undefined;
   if (!actsForCallers || http?.authentication?.allowsAnonymous === false) return;

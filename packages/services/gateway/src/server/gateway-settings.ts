@@ -1,10 +1,6 @@
 import { choice, optionalChoice, restricting, secret, text } from '@skarab/config/settings';
 
-/**
- * The gateway. The properties `client.*` go to all its Kafka clients, without their prefix, and `consumer.*`, `producer.*` and `admin.*` go to the clients of
- * one kind. For a registry with `https`, `schema.registry.ssl.truststore.*` names its issuer, and `schema.registry.ssl.keystore.*` and
- * `schema.registry.ssl.key.password` give the gateway's certificate.
- */
+/** The settings of the gateway. The properties `client.*` are passed to all its Kafka clients without their prefix, and `consumer.*`, `producer.*` and `admin.*` to the clients of one kind. For a registry with `https`, `schema.registry.ssl.truststore.*` provides the CA certificate, and `schema.registry.ssl.keystore.*` and `schema.registry.ssl.key.password` provide the gateway's client certificate. */
 export const gatewaySettings = {
   /** Some brokers of the cluster, as HOST:PORT, separated by commas. */
   bootstrapServers: text('bootstrap.servers', 'localhost:9092'),
@@ -12,11 +8,11 @@ export const gatewaySettings = {
   advertisedUrl: text('advertised.listeners', undefined),
   /** The schema registry with which records are serialized and deserialized. */
   registryUrl: text('schema.registry.url', undefined),
-  /** The gateway's login at the schema registry, as USER:PASSWORD. */
+  /** The gateway's credentials for the schema registry, as USER:PASSWORD. */
   registryUser: secret(text('schema.registry.basic.auth.user.info', undefined)),
-  /** With `SASL`, the gateway logs in to Kafka with the password or token of each caller, by the mechanism in `client.sasl.mechanism`. */
+  /** With `SASL`, the gateway authenticates to Kafka with each caller's password or token, using the mechanism in `client.sasl.mechanism`. */
   propagation: restricting(choice('confluent.rest.auth.propagate.method', 'NONE', ['NONE', 'SASL'])),
-  /** The mechanism with which the gateway logs in to Kafka with delegation tokens, in the names of callers whose credentials it does not pass on. */
+  /** The SASL mechanism with which the gateway authenticates to Kafka with delegation tokens, on behalf of callers whose credentials it does not pass on. */
   tokenMechanism: restricting(optionalChoice('delegation.token.mechanism', ['SCRAM-SHA-256', 'SCRAM-SHA-512'])),
   /** A JSON file with the webhooks to receive and to send. */
   webhooksFile: text('webhooks.file', undefined),

@@ -3,13 +3,13 @@ import { randomBytes } from 'node:crypto';
 import type { Clock, Timer } from '@skarab/base';
 import type { ShareConsumer, ShareOutcome, ShareRecord } from '@skarab/client';
 
-/** `renew` extends the lock. All other actions end the work on the record. */
+/** What a client can do with an acquired record: `renew` extends the lock, and all other actions acknowledge the record and end the lease. */
 export type LeaseAction = ShareOutcome | 'renew';
 
 interface Lease {
   readonly record: ShareRecord;
   readonly consumer: ShareConsumer;
-  /** The caller that has acquired the record. Receipts of other callers are refused. */
+  /** The caller that has acquired the record. No other caller may use its receipt. */
   readonly principal: string;
   readonly lockMs: number;
   readonly onEnd: () => void;
@@ -33,7 +33,7 @@ export class Leases {
     return id;
   }
 
-  /** Returns false if the client has lost the record: the lock has expired, or the share session has ended. */
+  /** Applies an action to a lease. Returns false if the client has lost the record: the lock has expired, or the share session has ended. */
   async apply(id: string, principal: string, action: LeaseAction): Promise<boolean> {
     const lease = this.#leases.get(id);
     if (lease?.principal !== principal) return false;

@@ -1,12 +1,11 @@
 /**
- * Queues for clients without a connection to Kafka: they acquire records of a share group with one request, and end the work on them with another, at
- * any node of the gateway.
+ * Queues for clients without a Kafka connection. A client acquires records of a share group with one request, and acknowledges them with another, at any gateway node.
  *
  * ```
  * acquire ──► node A ── share session ──► broker         receipt = A.lease
- * acknowledge(receipt) ──► node B ── message ──► node A ── outcome ──► broker
+ * acknowledge(receipt) ──► node B ── message ──► node A ── acknowledgement ──► broker
  * ```
- * A share session belongs to the node that has opened it. If that node ends, the brokers give its records to other members.
+ * A share session belongs to the node that has opened it. If that node stops, the brokers give its records to other members.
  */
 
 import type { Timer } from '@skarab/base';
@@ -25,7 +24,7 @@ export interface AcquireRequest extends QueueName {
   readonly waitMs: number;
   /** How long the client has to process each record, unless it renews the receipt. */
   readonly lockMs: number;
-  /** Aborts when the client has gone. */
+  /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
 }
 
@@ -56,9 +55,9 @@ interface OpenQueue {
 /** A queue without requests and leases is closed after this time, so that the group assigns its partitions to other members. */
 const IDLE_MS = 10_000;
 const MAX_QUEUES = 1000;
-/** The most receipts in one request. */
+/** The maximum number of receipts in one request. */
 const MAX_RECEIPTS = 10_000;
-/** The most nodes that the receipts of one request may name. Each node costs a message, and a client can invent node IDs. */
+/** The maximum number of nodes that the receipts of one request may name. Each node costs a message, and a client can invent node IDs. */
 const MAX_NODES = 100;
 const MESSAGE = 'settle';
 
@@ -74,7 +73,7 @@ export class Queues {
     context.nodes.serve(MESSAGE, (request) => this.#settle(request as SettleMessage));
   }
 
-  /** Resolves with no records if none arrive in time. Errors: ClientError, AdminError; HttpError 503 if there are too many queues. */
+  /** Acquires records, and resolves with an empty list if none arrive in time. Errors: ClientError, AdminError; HttpError 503 if there are too many queues. */
   async acquire({ caller, topic, group, max, waitMs, lockMs, signal }: AcquireRequest): Promise<AcquiredRecord[]> {
     const queue = this.#use(caller, { topic, group });
     try {

@@ -18,9 +18,9 @@ export interface LogPart {
   readonly next: Positions;
 }
 
-/** The most consumers that are open at once; other streams wait. With more consumers, each turn of the event loop would take too long. */
+/** The maximum number of consumers that are open at once; other streams wait. With more, each turn of the event loop would take too long. */
 const MAX_OPEN = 8;
-/** The size of one part, and so about the memory that a stalled client occupies. */
+/** The number of bytes read at a time, and so about the memory that a stalled client occupies. */
 const PART_BYTES = 128 << 10;
 const PART_MS = 5000;
 const CHECK_MS = 20;

@@ -9,7 +9,7 @@ import type { Positions } from './positions.ts';
 
 export class RecentRecords {
   readonly #maxBytes: number;
-  /** For each partition, the offset from which on every record is in the buffer or will be added to it. */
+  /** For each partition, the first offset that the buffer covers: every record from there on is in the buffer, or will be added to it. */
   readonly #starts: number[];
   readonly #entries: StreamRecord[] = [];
   #bytes = 0;
@@ -37,7 +37,7 @@ export class RecentRecords {
     return this.#starts.every((start, partition) => (positions[partition] ?? 0) >= start);
   }
 
-  /** Returns undefined for an entry that has not arrived yet. */
+  /** Returns the entry with this sequence number, or undefined if it has not arrived yet. */
   at(number: number): StreamRecord | undefined {
     return this.#entries[number - this.#first];
   }
@@ -56,7 +56,7 @@ export class RecentRecords {
     this.#first += removed;
   }
 
-  /** New partitions are read from their start. */
+  /** Grows the buffer to `count` partitions. The new ones are covered from offset 0. */
   addPartitions(count: number): void {
     while (this.#starts.length < count) this.#starts.push(0);
   }

@@ -13,7 +13,7 @@ import { TopicTail } from './topic-tail.ts';
 
 export interface OpenStream {
   readonly cursor: StreamCursor;
-  /** Releases the stream, and wakes a cursor that waits for records. Further calls have no effect. */
+  /** Releases the stream, and wakes its cursor if that is waiting for records. Further calls have no effect. */
   close(): void;
 }
 
@@ -22,7 +22,7 @@ interface SharedTail {
   streams: number;
 }
 
-/** How long a tail stays open after its last stream has ended, in case a client reconnects. */
+/** How long the shared consumer stays open after its last stream has ended, in case a client reconnects. */
 const LINGER_MS = 5000;
 
 export class TopicStreams {
@@ -38,7 +38,7 @@ export class TopicStreams {
     this.#reader = new LogReader(this.#records, context.clock);
   }
 
-  /** `from` is `earliest`, `latest`, a time, or the ID of an event. Errors: HttpError 400, AdminError. */
+  /** Opens a stream. `from` is `earliest`, `latest`, a time, or an event ID. Errors: HttpError 400, AdminError. */
   async open(caller: Caller, topic: string, from: string): Promise<OpenStream> {
     const client = this.#context.clients.of(caller);
     const start = await startOf(client.admin(), topic, from);
@@ -74,7 +74,7 @@ export class TopicStreams {
     this.#tails.set(client, topics);
     const known = topics.get(topic);
     if (known !== undefined) return known;
-    // New streams open a new tail, while the current streams end with the error.
+    // After a failure, forget this shared consumer. New streams then open a new one, while the current streams end with the error.
     const onFailed = (): void => this.#forget(client, topic, shared);
     const opening = TopicTail.open({
       topic,

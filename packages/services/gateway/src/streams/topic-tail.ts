@@ -1,5 +1,5 @@
 /**
- * The latest records of a topic, which one consumer reads for all streams that have caught up.
+ * Tails a topic: one consumer reads the newest records into a buffer, for all streams that have caught up.
  *
  * ```
  *                       first        next
@@ -21,19 +21,19 @@ export interface TopicTailOptions {
   readonly admin: () => Admin;
   readonly records: StreamRecords;
   readonly clock: Clock;
-  /** Called when reading the topic has failed for good. */
+  /** Called when reading the topic has failed permanently. */
   readonly onFailed: () => void;
 }
 
 const MAX_BYTES = 4 << 20;
-/** How many offsets before the end of each partition a new tail starts, because many streams resume shortly before the end. */
+/** How many offsets before the end of each partition the consumer starts, because many streams resume shortly before the end. */
 const HISTORY = 200;
-/** The interval at which idle streams are woken and the tail looks for new partitions. */
+/** The interval at which idle streams are woken, and the topic is checked for new partitions. */
 const TICK_MS = 15_000;
-/** Errors of a consumer whose position is not in the log. */
+/** The error codes of a consumer whose position is no longer in the log, because the topic was recreated or truncated. */
 const REPLACED = ['STATE', 'LOG_TRUNCATION'];
 
-/** The tail skips aborted transactions, which interrupted requests with an idempotency key leave behind. */
+/** The consumer skips aborted transactions, which interrupted requests with an idempotency key leave behind. */
 const TAIL_OPTIONS = {
   isolationLevel: 'read_committed',
   // Fail instead of resetting the offset: the records of a recreated topic have offsets that streams have already passed.
@@ -53,7 +53,7 @@ export class TopicTail {
   #timer: Timer;
   #isClosed = false;
 
-  /** Errors: AdminError. */
+  /** Starts tailing the topic. Errors: AdminError. */
   static async open(options: TopicTailOptions): Promise<TopicTail> {
     const { topic, admin } = options;
     const { topicId, partitions } = await admin().describeTopics(topic);
@@ -78,7 +78,7 @@ export class TopicTail {
     void this.#read();
   }
 
-  /** The buffered records. Errors: the error that ended this tail, if it has ended. */
+  /** The buffered records. Errors: the error that stopped the consumer, if it has stopped. */
   get recent(): RecentRecords {
     if (this.#failure !== undefined) throw this.#failure;
     return this.#recent;

@@ -30,7 +30,7 @@ export interface OutgoingWebhookOptions {
 /** How many partitions one node delivers concurrently. */
 const PARALLEL = 8;
 const RETRY = { initialMs: 1000, maxMs: 300_000 };
-/** A record goes to the dead-letter topic after the endpoint has refused it this many times. */
+/** A record goes to the dead letter queue (DLQ) after the endpoint has rejected it this many times. */
 const MAX_REFUSALS = 5;
 /** How often a record that waits for a retry checks whether its partition has moved to another node. */
 const CHECK_MS = 1000;
@@ -153,7 +153,7 @@ export class OutgoingWebhookSender {
     if (this.#deadLetters === undefined) {
       await using admin = kafka.admin();
       await admin.ensureTopic({ name: topic, partitions: 1 });
-      // Another partition may have created it meanwhile.
+      // A delivery for another partition may have created the producer in the meantime.
       this.#deadLetters ??= kafka.producer();
     }
     const { keyBytes: key, valueBytes: value, timestamp } = record;

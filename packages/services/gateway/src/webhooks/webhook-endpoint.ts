@@ -3,13 +3,13 @@
  */
 import { HttpClient } from '@skarab/http-client';
 
-/** The outcome of one attempt to deliver a message. */
+/** The result of one attempt to deliver a message. */
 export type Delivery =
   | { readonly isDelivered: true }
   | {
       readonly isDelivered: false;
       readonly reason: string;
-      /** True if the endpoint has refused this particular message, and false if it is unavailable for all messages. */
+      /** True if the endpoint has rejected this particular message, and false if it is unavailable for all messages. */
       readonly isRefused: boolean;
       /** The delay that the endpoint has asked for with Retry-After. */
       readonly retryAfterMs: number | undefined;
@@ -18,7 +18,7 @@ export type Delivery =
 export interface EndpointOptions {
   readonly url: string;
   readonly allowPrivateNetworks: boolean;
-  /** The most connections that may be open at once. */
+  /** The maximum number of connections that may be open at once. */
   readonly maxConnections: number;
 }
 
@@ -36,7 +36,7 @@ export class WebhookEndpoint {
     this.#client = new HttpClient({ timeoutMs: TIMEOUT_MS, maxResponseBytes: 'discard', maxConnections, isPublicOnly });
   }
 
-  /** Never rejects. Redirects are not followed. */
+  /** Posts one message. It never rejects, and does not follow redirects. */
   async send(headers: Readonly<Record<string, string>>, body: string, signal: AbortSignal): Promise<Delivery> {
     try {
       const response = await this.#client.request(this.#url, { method: 'POST', headers, body, signal });

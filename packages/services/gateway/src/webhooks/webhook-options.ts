@@ -11,7 +11,7 @@ import { ConfigError } from '@skarab/base';
 import type { OptionsOf, SettingTable } from '@skarab/config/settings';
 import { incomingSettings, outgoingSettings } from './webhook-settings.ts';
 
-/** The options of a table, of which `Names` must be given. */
+/** Makes the options `Names` required. */
 type WithRequired<Options, Names extends keyof Options> = Options & {
   readonly [Name in keyof Pick<Options, Names>]-?: NonNullable<Options[Name]>;
 };

@@ -4,7 +4,7 @@ import { SIGNATURES } from './webhook-signatures.ts';
 
 const nonEmpty = (name: string) => checkedText(name, 'a string that is not empty', (value) => value !== '');
 
-/** Incoming webhooks. Each entry below `incoming` in the file of webhooks needs all these fields. */
+/** The fields of an incoming webhook. Each entry below `incoming` in the webhooks file needs all of them. */
 export const incomingSettings = {
   /** The topic that receives the messages. */
   topic: nonEmpty('topic'),
@@ -14,7 +14,7 @@ export const incomingSettings = {
   secret: secret(nonEmpty('secret')),
 };
 
-/** Outgoing webhooks. Each entry below `outgoing` in the file of webhooks needs `topic` and `url`. */
+/** The fields of an outgoing webhook. Each entry below `outgoing` in the webhooks file needs `topic` and `url`. */
 export const outgoingSettings = {
   /** The topic whose records are sent. */
   topic: nonEmpty('topic'),
@@ -28,7 +28,7 @@ export const outgoingSettings = {
   from: choice('from', 'latest', ['earliest', 'latest']),
   /** How long the delivery of a record is retried, with growing pauses of up to 5 minutes. The default is a day. */
   retryMs: integer('retryMs', 86_400_000, 0, Number.MAX_SAFE_INTEGER),
-  /** The topic for records that were not delivered in that time, or were refused five times. It is created if it is missing. Default: `NAME-dead-letters`. */
+  /** The dead letter queue (DLQ) for records that were not delivered within `retryMs`, or were rejected five times. It is created if it is missing. Default: `NAME-dead-letters`. */
   deadLetterTopic: nonEmpty('deadLetterTopic'),
   /** Whether `url` may resolve to a private or loopback address. This is checked for each connection. */
   allowPrivateNetworks: flag('allowPrivateNetworks', false),

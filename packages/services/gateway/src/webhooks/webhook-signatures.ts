@@ -11,7 +11,7 @@ import { HttpError } from '@skarab/http';
 export const SIGNATURES = ['standard', 'github', 'stripe'] as const;
 export type SignatureKind = (typeof SIGNATURES)[number];
 
-/** Older messages are refused, since they may be replays. */
+/** Messages with an older timestamp are rejected, since they may be replays. */
 const MAX_AGE_MS = 300_000;
 const SECRET_PREFIX = 'whsec_';
 
@@ -27,7 +27,7 @@ export function checkSignature(kind: SignatureKind, message: SignedMessage): str
   return CHECKS[kind](message);
 }
 
-/** Refuses a message that cannot be valid, before its body is read. Errors: HttpError 401. */
+/** Rejects a message whose signature headers are missing or too old, before its body is read. Errors: HttpError 401. */
 export function checkSignatureHeaders(kind: SignatureKind, headers: IncomingHttpHeaders, nowMs: number): void {
   for (const name of HEADERS[kind]) textOf(headers, name);
   if (kind === 'standard') checkAge(textOf(headers, 'webhook-timestamp'), nowMs);
@@ -69,7 +69,7 @@ const CHECKS: Readonly<Record<SignatureKind, (message: SignedMessage) => string>
   },
 };
 
-/** Returns undefined unless the body is a JSON object with an `id`. */
+/** Returns the `id` field of a JSON body, or undefined if it has none. */
 function idIn(body: Uint8Array): unknown {
   try {
     return JSON.parse(Buffer.from(body).toString()).id;

@@ -16,7 +16,7 @@ export class TakenBatch {
     this.#batches = batches;
   }
 
-  /** Ends the use of the batch. The consumer delivers the records that are not marked as done again. */
+  /** Hands the batch back to the consumer, which redelivers the records that have not been marked as done. */
   async release(): Promise<void> {
     await this.#batches.return();
   }

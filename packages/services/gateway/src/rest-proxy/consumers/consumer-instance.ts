@@ -1,7 +1,7 @@
 /**
- * A consumer that lives between the requests of a client: its subscription, its position and its format.
+ * A REST Proxy consumer instance: a consumer that lives across a client's requests, with its subscription, positions and record format.
  *
- * A record counts as read once it is part of a response, so that commits do not include records that the client has not received.
+ * A record counts as consumed only once it is part of a response, so that commits never include records that the client has not received.
  */
 import type { Clock } from '@skarab/base';
 import type { Consumer, ConsumerRecord, OffsetToCommit, TopicPartition } from '@skarab/client';
@@ -23,14 +23,14 @@ type Selection =
   | { readonly pattern: RegExp }
   | { readonly partitions: readonly TopicPartition[] };
 
-/** Opens a consumer. With `hasPattern`, it must let the brokers evaluate the pattern, because a malicious pattern could block this event loop. */
+/** Opens a consumer. With `hasPattern`, it must use the consumer group protocol, in which brokers evaluate the pattern, because a malicious pattern could block this event loop. */
 export type OpenConsumer = (options: { readonly hasPattern: boolean }) => Consumer;
 
 export interface ReadLimits {
   readonly timeoutMs: number;
   /** The largest total size of keys and values. The first record is returned even if it is larger. */
   readonly maxBytes: number;
-  /** Aborts when the client has gone. */
+  /** Aborted when the client disconnects. */
   readonly signal: AbortSignal | undefined;
 }
 
@@ -55,7 +55,7 @@ export class ConsumerInstance {
   /** Settles when the last request for records has ended. */
   #lastRead: Promise<unknown> = Promise.resolve();
 
-  /** `open` returns a new consumer. */
+  /** `open` must return a new consumer on each call, because a change of subscription type replaces the consumer. */
   constructor(open: OpenConsumer, settings: InstanceSettings, formats: RecordFormats, clock: Clock) {
     this.settings = settings;
     this.#open = open;
@@ -77,7 +77,7 @@ export class ConsumerInstance {
     return this.#consumer.assignment;
   }
 
-  /** An empty list ends the subscription. Errors: RestError 40903 if the instance has another kind of subscription. */
+  /** Subscribes or assigns. An empty list unsubscribes. Errors: RestError 40903 if the instance has another kind of subscription. */
   async select(selection: Selection): Promise<void> {
     const [kind] = Object.keys(selection);
     if (Object.values(selection)[0].length === 0) return this.unsubscribe();
@@ -114,12 +114,12 @@ export class ConsumerInstance {
     return reading;
   }
 
-  /** Commits these offsets, or everything that was read. */
+  /** Commits the given offsets, or by default the position after everything that has been returned to the client. */
   commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
     return this.#consumer.commit(offsets);
   }
 
-  /** Errors: RestError 40903 for a partition that the instance does not read. */
+  /** Errors: RestError 40903 for a partition that is not assigned to the instance. */
   async seek(place: number | 'earliest' | 'latest', partitions: readonly TopicPartition[]): Promise<void> {
     const assigned = new Set(this.assignment.map(nameOf));
     const other = partitions.map(nameOf).find((name) => !assigned.has(name));

@@ -7,7 +7,7 @@ import type { ConsumerInstance } from './consumer-instance.ts';
 
 interface Entry {
   readonly instance: ConsumerInstance;
-  /** The caller that has created the instance, and that alone may use it. */
+  /** The principal that has created the instance. No other caller may use it. */
   readonly owner: string;
   /** The number of pending requests. */
   uses: number;
@@ -26,7 +26,7 @@ export interface InstanceName {
   readonly name: string;
 }
 
-/** The share of `maxInstances` that one caller may have. Anonymous callers cannot be distinguished, so they are exempt. */
+/** The fraction of `maxInstances` that one caller may have. Anonymous callers cannot be distinguished, so they are exempt. */
 const MAX_SHARE = 0.25;
 const ANYBODY = formatPrincipal(ANONYMOUS_CALLER.principal);
 
@@ -75,7 +75,7 @@ export class ConsumerInstances {
     }
   }
 
-  /** Errors: RestError 40403. */
+  /** Closes and removes an instance. Errors: RestError 40403 if it does not exist or belongs to another caller. */
   async delete(name: InstanceName, owner: string): Promise<void> {
     const { instance } = this.#find(name, owner);
     this.#entries.delete(keyOf(name));

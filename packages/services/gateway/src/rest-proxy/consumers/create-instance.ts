@@ -39,7 +39,7 @@ const MAX_NAME_LENGTH = 255;
 /** Limits how many bytes an instance prefetches while its client sends no requests. */
 const FETCH_MAX_BYTES = 1 << 20;
 
-/** Errors: RestError 422, 42204. */
+/** Validates the request, and returns the instance's name and a function that creates it. Errors: RestError 422, 42204. */
 export function createInstance(
   groupId: string,
   fields: Shape<typeof NEW_INSTANCE>,
@@ -63,7 +63,7 @@ export function createInstance(
   const settings = {
     format,
     minBytes: fields['fetch.min.bytes'] ?? defaults.minBytes,
-    // A longer wait would keep an instance alive after its client has vanished.
+    // Cap the wait at the idle timeout. A longer wait would keep an instance alive after its client has vanished.
     timeoutMs: Math.min(
       defaults.idleMs,
       Math.max(0, fields['consumer.request.timeout.ms'] ?? defaults.requestTimeoutMs),

@@ -1,6 +1,4 @@
-/**
- * `/consumers`: instances, what they read, their records and offsets.
- */
+/** The v2 `/consumers` routes: consumer instances, their subscriptions, records and offsets. */
 
 import { JavaPattern } from '@skarab/base/java-regex';
 import type { HttpRequest, Route } from '@skarab/http';
@@ -22,7 +20,7 @@ import { PARTITIONS, PLACE, TOPICS } from './partition-fields.ts';
 import { v2Routes } from './v2-route.ts';
 
 const INSTANCE = '/consumers/:group/instances/:instance';
-/** -1 and a missing parameter stand for no limit. */
+/** A limit in the query, where -1 or a missing parameter means no limit. */
 const LIMIT = v.pipe(
   orDigits(v.pipe(INTEGER, v.minValue(-1))),
   v.transform((limit) => (limit === -1 ? Number.POSITIVE_INFINITY : limit)),
@@ -99,7 +97,7 @@ export function consumerRoutes(
         maxBytes: Math.min(settings.requestMaxBytes, query.max_bytes),
         signal,
       });
-      // The signal aborts if the client leaves before the whole response is sent.
+      // If the client disconnects before the whole response is sent, seek back, so that the records are delivered again.
       signal.addEventListener('abort', () => void instance.unread(views), { once: true });
       return views;
     }),
@@ -115,7 +113,7 @@ function ownerOf({ caller }: HttpRequest): string {
   return formatPrincipal(caller.principal);
 }
 
-/** The pattern has Java's syntax and applies to whole names. The brokers match its translation. Errors: RestError 422. */
+/** Translates a subscription pattern, which has Java's syntax and must match whole names, into the RE2 syntax that brokers evaluate. Errors: RestError 422. */
 function expressionOf(pattern: string): RegExp {
   try {
     return new RegExp(`^(?:${new JavaPattern(pattern).toTopicRe2()})$`);

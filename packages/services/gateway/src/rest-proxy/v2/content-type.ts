@@ -1,4 +1,4 @@
-/** Content negotiation for version 2. In `application/vnd.kafka.FORMAT.v2+json`, FORMAT is the format of keys and values. */
+/** Content negotiation for the v2 API. In `application/vnd.kafka.FORMAT.v2+json`, FORMAT is the format of keys and values. */
 import type { HttpRequest } from '@skarab/http';
 import { RestError } from '../../requests/rest-error.ts';
 import { FORMATS, type Format } from '../record-format.ts';
@@ -26,7 +26,7 @@ export interface ResponseType {
   readonly contentType: string;
 }
 
-/** Returns what the client prefers. Errors: RestError 406. */
+/** Chooses the response's content type from the Accept header. Errors: RestError 406. */
 export function responseType({ headers }: HttpRequest): ResponseType {
   const accepted = (headers.accept ?? '*/*')
     .split(',')

@@ -1,4 +1,4 @@
-/** The offsets that a consumer instance has committed, and its positions. */
+/** The v2 routes that commit and read a consumer instance's offsets, and seek. */
 import type { HttpRequest, Route } from '@skarab/http';
 import { COUNT, type DeclareRoute, maybe, noted } from '@skarab/http/api';
 import * as v from 'valibot';

@@ -1,9 +1,9 @@
-/** Partitions in the bodies of requests and responses. */
+/** The schemas for topics, partitions and offsets in v2 request and response bodies. */
 import { integer, longList, maybe, object, orDigits } from '@skarab/http/api';
 import * as v from 'valibot';
 import { NATURAL, TEXT } from '../lenient-fields.ts';
 
-/** The most topics or partitions in a request. A consumer with many more would block the event loop. */
+/** The maximum number of topics or partitions in a request. A consumer with many more would block the event loop. */
 const MAX_LIST_LENGTH = 10_000;
 
 const TOPIC = v.pipe(TEXT, v.nonEmpty());
@@ -11,7 +11,7 @@ export const TOPICS = longList(TOPIC, MAX_LIST_LENGTH);
 export const PLACE = { topic: TOPIC, partition: NATURAL };
 export const PARTITIONS = object({ partitions: longList(object(PLACE), MAX_LIST_LENGTH) });
 
-/** `min` is the lowest valid offset. */
+/** Returns the schema of a body with a list of offsets, of which `min` is the lowest valid one. */
 export function offsetsFrom(min: number) {
   const offset = object({ ...PLACE, offset: orDigits(integer(min)), metadata: maybe(TEXT) });
   return object({ offsets: maybe(longList(offset, MAX_LIST_LENGTH)) });

@@ -63,7 +63,7 @@ interface FieldEncoder {
   readonly schemaId: number | null;
 }
 
-/** Errors: RestError. Nothing is written if one of the records is invalid. */
+/** Produces the records of a v2 request. Nothing is written if any record is invalid. Errors: RestError. */
 export async function produce(
   { client, request }: ClientCall,
   readBody: () => Promise<Records>,
@@ -89,7 +89,7 @@ export async function produce(
   }));
   await new PartitionCheck(client.admin(), topic).check(encoded);
   const producer = client.producer();
-  // The signal drops records that are still queued when their client leaves. Otherwise they could fill the memory.
+  // The signal drops records that are still queued when their client disconnects. Otherwise they could fill the memory.
   const sent = await mapSliced(clock, encoded, (record) => {
     const result = producer.send(record, { signal: request.signal }).then(written, failed);
     // Avoid an unhandled rejection: the promise may reject while later records are still being sent.

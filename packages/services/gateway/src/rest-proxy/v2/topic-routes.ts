@@ -33,7 +33,7 @@ export function topicRoutes({ clients, clock }: GatewayContext, formats: RecordF
     respond({ client: clients.of(request.caller), request }),
   );
   return [
-    // Health checks use these.
+    // These routes exist because health checks call the root path.
     root('GET', 'Returns an empty object', { returns: EMPTY }, async () => ({})),
     root('POST', 'Returns an empty object', { body: EMPTY, returns: EMPTY }, async () => ({})),
     route('GET /topics', 'Lists topics', { returns: v.array(v.string()) }, async ({ client }) =>
@@ -74,7 +74,7 @@ export function topicRoutes({ clients, clock }: GatewayContext, formats: RecordF
   ];
 }
 
-/** Errors: RestError 40402. */
+/** Errors: RestError 40402 if the topic has no such partition. */
 async function findPartition({ client, request: { params } }: ClientCall): Promise<PartitionDescription> {
   const wanted = pathNumber(params['partition']!);
   const { partitions } = await client.admin().describeTopics(params['topic']!);

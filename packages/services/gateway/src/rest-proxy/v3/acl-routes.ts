@@ -31,7 +31,7 @@ function byField<Value>(make: (name: FieldName) => Value): Record<FieldName, Val
   return Object.fromEntries(NAMES.map((name) => [name, make(name)])) as Record<FieldName, Value>;
 }
 
-/** Refuses UNKNOWN, because a broker closes the connection on a request that contains it. */
+/** Returns the schema of one ACL field. It rejects UNKNOWN, because a broker closes the connection on a request that contains it. */
 function schemaOf(name: FieldName): Schema<string> {
   const known = VALUES[name]?.filter((one) => one !== 'UNKNOWN');
   return known === undefined ? TEXT : word(known);
@@ -76,7 +76,7 @@ export function addAclRoutes(routes: V3Routes): void {
     'Deletes the ACLs that match',
     DELETE,
     async ({ admin, resources, request }, { query }) => {
-      // A forgotten filter would otherwise delete all ACLs.
+      // Require the enumerated fields explicitly, because a forgotten filter would otherwise delete all ACLs.
       const missing = NAMES.find((name) => name in VALUES && !request.query.get(name));
       if (missing !== undefined) throw new RestError(400, `${missing} cannot be unspecified or UNKNOWN`);
       return { data: aclResources(resources, await admin.deleteAcls(filterOf(query))) };

@@ -7,7 +7,7 @@ import { RECORD_FIELDS, recordOf } from './new-record.ts';
 import { RecordWriter, type Report, WRITTEN_FIELDS } from './record-writer.ts';
 import type { V3Routes } from './v3-route.ts';
 
-/** The most records in a batch. The default of Confluent's proxy is 10. */
+/** The maximum number of records in a batch. The default of Confluent's proxy is 10. */
 const MAX_ENTRIES = 100;
 
 const ID = v.pipe(

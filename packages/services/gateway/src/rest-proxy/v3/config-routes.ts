@@ -1,6 +1,4 @@
-/**
- * Configurations of topics and brokers, and the defaults of all brokers.
- */
+/** The v3 routes for topic configurations, broker configurations, and cluster-wide broker defaults. */
 
 import type { ConfigChange, ConfigEntry, ConfigResource, DescribedResource } from '@skarab/client';
 import { INTEGER, longList, maybe, object, type Shape } from '@skarab/http/api';
@@ -149,7 +147,7 @@ function configResource(
   });
 }
 
-/** Refuses unknown names, because Kafka accepts misspelled names except when a topic's value is set. Errors: RestError 404. */
+/** Rejects unknown configuration names, because Kafka accepts misspelled ones except when a topic's value is set. Errors: RestError 404. */
 async function checkKnown(
   { admin, resources }: V3Call,
   resource: ConfigResource,

@@ -120,7 +120,7 @@ export function addConsumerGroupRoutes(routes: V3Routes): void {
   });
 }
 
-/** Errors: RestError 404. */
+/** Errors: RestError 404 if the group in the path does not exist. */
 async function findGroup({ admin, param }: V3Call): Promise<ConsumerGroupDescription> {
   const group = await admin.describeConsumerGroups(param('group'));
   if (group.state === 'Dead') throw new RestError(404, `Consumer group ${group.groupId} cannot be found.`);
@@ -140,7 +140,7 @@ function findPartition<Partition extends TopicPartition>({ param }: V3Call, all:
   return found;
 }
 
-/** Whether the group only stores offsets, so that its consumers choose partitions themselves. */
+/** Whether this is a "simple" group: one that only stores offsets, while its consumers assign partitions manually. */
 async function isSimple(admin: Admin, { groupId, type, members }: ConsumerGroupDescription): Promise<boolean> {
   if (type === 'Consumer' || members.length > 0) return false;
   return (await admin.describeClassicGroups(groupId)).protocolType === '';

@@ -1,6 +1,4 @@
-/**
- * Splits a stream of concatenated JSON objects into their texts. Pure.
- */
+/** Splits a byte stream of concatenated JSON objects into one string for each object. */
 import { Buffer } from 'node:buffer';
 import { ByteCollector } from '@skarab/http';
 import { RestError } from '../../requests/rest-error.ts';
@@ -21,7 +19,7 @@ export class JsonSplitter {
     this.#maxBytes = maxBytes;
   }
 
-  /** Whether the stream may end here. */
+  /** Whether the stream may end here, because no object is incomplete. */
   get isComplete(): boolean {
     return this.#depth === 0;
   }

@@ -1,4 +1,4 @@
-/** A record in a request of version 3. */
+/** A record to produce, as parsed from a v3 request. */
 import { maybe, noted, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import { BASE64 } from '../../records/record-schemas.ts';
@@ -18,7 +18,7 @@ const HEADER = v.pipe(
   v.transform(({ name, value = null }) => [name, value] as const),
 );
 
-/** Converts to ms since the epoch. */
+/** The schema of a record timestamp, which it converts to milliseconds since the epoch. */
 const TIMESTAMP = v.pipe(
   noted('In ISO 8601, or in seconds since the epoch', TEXT),
   v.transform((text) => new Date(/^[\d.]+$/.test(text) ? Math.round(1000 * Number(text)) : text).getTime()),

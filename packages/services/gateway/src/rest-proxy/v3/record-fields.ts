@@ -1,6 +1,4 @@
-/**
- * Keys and values in requests of version 3: data with a type, or with a schema that is named in one of several ways.
- */
+/** The keys and values of v3 produce requests: data with either a type or a schema, which can be named in several ways. */
 
 import { Buffer } from 'node:buffer';
 import { COUNT, INTEGER, maybe, noted, object, type Shape, titled } from '@skarab/http/api';
@@ -65,7 +63,7 @@ export function fieldOf(topic: string, name: 'key' | 'value', fields: Fields): N
   return { data, choice: { id, version, definition, subjectOf: subjectNamer(topic, name, fields) } };
 }
 
-/** Errors: RestError; RegistryError. */
+/** Serializes a key or value, and fetches or registers its schema if it has one. Errors: RestError; RegistryError. */
 export async function encodeField(
   formats: RecordFormats,
   field: NewField,

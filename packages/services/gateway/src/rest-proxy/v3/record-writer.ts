@@ -1,4 +1,4 @@
-/** Produces the records of a request of version 3, and reports the outcome of each. */
+/** Produces the records of a v3 request, and reports the result of each. */
 
 import { KafkaError } from '@skarab/base';
 import { INTEGER, type Shape, titled } from '@skarab/http/api';
@@ -49,7 +49,7 @@ export class RecordWriter {
     this.#partitions = new PartitionCheck(call.admin, call.param('topic'));
   }
 
-  /** Resolves once the record is queued in the producer. Await it before the next call, to keep the order while schemas load. Neither promise rejects. */
+  /** Starts producing a record, and resolves once it is queued in the producer. Await that before the next call, to keep the order while schemas load. Neither promise rejects. */
   async start(given: NewRecord): Promise<{ readonly result: Promise<Report> }> {
     const { partition, headers, timestamp } = given;
     const { resources, param } = this.#call;
@@ -88,7 +88,7 @@ export class RecordWriter {
     }
   }
 
-  /** Remembers the last text, because the records of a stream mostly share their millisecond, and formatting it is slow. */
+  /** Formats a timestamp. The last result is cached, because consecutive records mostly share their millisecond, and formatting is slow. */
   #timeText(timestamp: number): string {
     if (timestamp !== this.#lastTime.timestamp)
       this.#lastTime = { timestamp, text: new Date(timestamp).toISOString().replace('.000Z', 'Z') };

@@ -1,6 +1,4 @@
-/**
- * The form of everything that version 3 returns: a kind, metadata with the resource's own URL and name, its fields, and links to related resources.
- */
+/** The envelope of every v3 response: a kind, metadata with the resource's URL and name, its fields, and links to related resources. */
 import { type Schema, type Shape, titled } from '@skarab/http/api';
 import * as v from 'valibot';
 
@@ -26,7 +24,7 @@ export interface ResourceKind<Fields> {
   readonly list: { readonly returns: Schema<ResourceList<Fields>> };
 }
 
-/** `fields` are those besides `kind`, `metadata` and `cluster_id`. */
+/** Defines a kind of resource. `fields` are its fields besides `kind`, `metadata` and `cluster_id`. */
 export function resourceKind<Entries extends v.ObjectEntries>(name: string, fields: Entries) {
   const one: Schema = titled(
     name,
@@ -76,7 +74,7 @@ export class Resources {
     return { kind: kind.name, metadata, cluster_id: this.clusterId, ...fields };
   }
 
-  /** `query` is the query of the URL, including the question mark. */
+  /** Builds a list response. `query` is appended to its `self` URL, and includes the question mark. */
   list<Fields>(kind: ResourceKind<Fields>, path: ResourcePath, data: readonly Resource<Fields>[], query = '') {
     return { kind: `${kind.name}List`, metadata: { self: `${this.#urlOf(path)}${query}`, next: null }, data };
   }

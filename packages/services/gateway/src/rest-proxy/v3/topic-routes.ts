@@ -56,7 +56,7 @@ export function addTopicRoutes(routes: V3Routes): void {
     const topic = newTopic(fields);
     const validateOnly = fields.validate_only;
     const created = await call.admin.createTopics(topic, { validateOnly });
-    // Kafka reports these numbers only to callers who may describe the topic.
+    // Kafka reports the partition count and the replication factor only to callers who may describe the topic.
     const { partitions = topic.partitions ?? 0, replicationFactor = topic.replicationFactor ?? 0 } = created;
     const resource = topicResourceOf(call.resources, topic.name, partitions, replicationFactor, false);
     return validateOnly ? asIs(json(200, resource)) : resource;
@@ -77,7 +77,7 @@ async function findTopic({ admin, resources, param }: V3Call, includeAuthorizedO
   return topicResource(resources, await admin.describeTopics(param('topic'), { includeAuthorizedOperations }));
 }
 
-/** Errors: RestError 40002, 42206. */
+/** Validates a request to create a topic. Errors: RestError 40002, 42206. */
 function newTopic(fields: Shape<typeof NEW_TOPIC>): NewTopic {
   const { topic_name: name, configs = [], replicas_assignments: brokers = {} } = fields;
   if (!TOPIC_NAME.test(name)) throw new RestError(42206, 'Payload error. Invalid topic name.');

@@ -1,6 +1,4 @@
-/**
- * Routes of version 3, which exist at `/v3` and at `/kafka/v3`.
- */
+/** Declares the v3 routes, each of which is served at both `/v3` and `/kafka/v3`. */
 
 import type { Admin } from '@skarab/client';
 import type { HttpRequest, Route } from '@skarab/http';
@@ -12,13 +10,13 @@ import { RestError } from '../../requests/rest-error.ts';
 import { proxyStyle } from '../proxy-style.ts';
 import { Resources } from './resources.ts';
 
-/** A request about a cluster. */
+/** The context of a v3 request, with the caller's Kafka clients. */
 export interface V3Call {
   readonly request: HttpRequest;
   readonly client: CallerClient;
   readonly admin: Admin;
   readonly resources: Resources;
-  /** Returns a parameter of the path. */
+  /** Returns a path parameter. */
   param(name: string): string;
 }
 

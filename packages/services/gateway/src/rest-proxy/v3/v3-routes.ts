@@ -11,7 +11,7 @@ import { addRecordRoutes } from './record-routes.ts';
 import { addTopicRoutes } from './topic-routes.ts';
 import { V3Routes } from './v3-route.ts';
 
-/** Returns all routes of version 3. The first one that matches a path responds. */
+/** Returns all v3 routes. The order matters: the first one that matches a path responds. */
 export function v3Routes(context: GatewayContext, formats: RecordFormats): Route[] {
   const routes = new V3Routes(context);
   addClusterRoutes(routes);
