@@ -9,7 +9,7 @@ import { accessSettings, registrySettings } from './registry-settings.ts';
 
 /** The result of `parseRegistryProperties`. `options` are for `SchemaRegistryServer.start`. */
 export interface RegistryProperties {
-  /** Properties of a Kafka client, for `Kafka.fromProperties`. */
+  /** The Kafka client properties, for `Kafka.fromProperties`. */
   readonly client: ReadonlyMap<string, string>;
   /** The options for `SchemaRegistryServer.start`, including TLS, authentication and access rules. */
   readonly options: Omit<SchemaRegistryOptions, 'kafka' | 'logger'>;
@@ -56,12 +56,12 @@ export function parseRegistryProperties(
   return { client, options, ignored: catalogue.ignoredIn(properties) };
 }
 
-/** How programs start this service from properties. @internal */
+/** Tells `skarab` how to start this service from its properties. @internal */
 export const serviceCode: ServiceCode<SchemaRegistryOptions> = {
   catalogue,
   optionsOf: (properties, environment) => {
     const { client, options } = parseRegistryProperties(properties, environment);
-    // Spans of the registry's own topic would belong to no request.
+    // Turn tracing off for the Kafka clients, because spans for the registry's internal topic would belong to no request.
     return { ...options, kafka: Kafka.fromProperties(client, { ...environment.clients, tracing: undefined }) };
   },
   start: (options) => SchemaRegistryServer.start(options),

@@ -18,7 +18,7 @@ export interface AssociationWish {
   readonly hasSchema: boolean;
 }
 
-/** Returns a new association. If the request includes a schema, the association is strong, and with `isCreate` also frozen. Errors: RestError 42212. */
+/** Returns a new association. If the request includes a schema, the association is STRONG by default, and with `isCreate` also frozen. Errors: RestError 42212. */
 export function newAssociation(resource: Resource, wish: AssociationWish, isCreate: boolean): Association {
   const { associationType, hasSchema } = wish;
   const lifecycle = wish.lifecycle ?? (hasSchema ? 'STRONG' : 'WEAK');

@@ -28,9 +28,9 @@ function groupOf({ metadata }: SchemaContent, property: string | undefined): str
   return property === undefined ? undefined : metadata?.properties?.[property];
 }
 
-/** The result of a compatibility check, as texts in the format of Confluent's registry. */
+/** The result of a compatibility check, as messages in the format of Confluent's registry. */
 export interface Findings {
-  /** Why the schema is refused; empty if it is accepted. */
+  /** Why the schema is rejected; empty if it is accepted. */
   readonly messages: readonly string[];
   /** Why records may become unreadable, although Confluent's registry accepts the schema. With `failOnWarnings`, these go into `messages` instead. */
   readonly warnings: readonly string[];
@@ -73,7 +73,7 @@ export function* findIncompatibilities(
   return { messages, warnings };
 }
 
-/** An old schema that this registry cannot parse gives only a warning. An error would keep the subject from ever getting a corrected version. */
+/** Compares the new schema with one old version. An old schema that this registry cannot parse gives only a warning, because an error would keep the subject from ever getting a corrected version. */
 function* compare(config: SubjectConfig, schema: Schema, parsing: Steps<Schema>): Steps<Findings> {
   const { compatibilityLevel: level = 'NONE', compatibilityPolicy } = config;
   const options = { isLenient: compatibilityPolicy === 'LENIENT' };

@@ -1,7 +1,7 @@
 /**
- * Data contracts: the metadata and rules of a schema, to which the settings of its subject add defaults and overrides.
+ * Data contracts: the metadata and rules of a schema, to which its subject's settings add defaults and overrides.
  *
- * Source: the entities Metadata, Rule and RuleSet of Confluent's client for Java, which has the Apache licence.
+ * Source: the entities Metadata, Rule and RuleSet of Confluent's Java client, which has the Apache licence.
  */
 import {
   type Metadata,

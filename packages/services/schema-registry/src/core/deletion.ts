@@ -20,7 +20,7 @@ import {
 } from './rest-error.ts';
 import { existingVersions, findVersion } from './schema-lookup.ts';
 
-/** The result lists the numbers of the deleted versions. A permanent deletion also removes the subject's config and mode. */
+/** Deletes a subject. The result lists the deleted version numbers. A permanent deletion also removes the subject's config and mode. */
 export function deleteSubject(state: RegistryState, subject: string, isPermanent: boolean): RegistryDecision {
   const all = existingVersions(state, subject, true);
   checkWritable(state, subject);
@@ -36,7 +36,7 @@ export function deleteSubject(state: RegistryState, subject: string, isPermanent
   return { records, result: deleted.map(({ version }) => version) };
 }
 
-/** The result is the number of the deleted version. Permanently deleting a subject's only remaining version also removes its config and mode. */
+/** Deletes one version. The result is its number. Permanently deleting a subject's only remaining version also removes the subject's config and mode. */
 export function deleteVersion(
   state: RegistryState,
   subject: string,

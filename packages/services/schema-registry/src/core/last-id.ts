@@ -1,14 +1,14 @@
 /**
- * Preserves the highest ID of a context after its schema is deleted permanently. Otherwise a restarted registry would assign the ID again once Kafka has
- * compacted the topic, and consumers would read old records with the wrong schema.
+ * Preserves the highest ID of a context after its schema is deleted permanently.
  *
- * The ID is stored as the ID of a soft-deleted placeholder schema, because every registry that reads the topic understands such records and counts their IDs. A
- * new kind of record could stop Confluent's registry.
+ * The next ID is derived from the records in the topic. For example, schema 42 is the newest and is deleted permanently. Once Kafka has compacted the topic, a restarted registry would see 41 as the highest ID, and assign 42 again. Consumers would then read old records with the wrong schema.
+ *
+ * So the ID is stored as that of a soft-deleted placeholder schema. Every registry that reads the topic understands such records and counts their IDs, whereas a new kind of record could stop Confluent's registry.
  */
 import { inContext, nameOf } from './qualified-subject.ts';
 import type { SchemaRecord } from './registry-record.ts';
 
-/** No schema can be registered under this name. */
+/** The subject of the placeholder schemas. Clients cannot register a schema under this name. */
 const SUBJECT = '__last_id';
 
 export const isLastId = (subject: string): boolean => nameOf(subject) === SUBJECT;

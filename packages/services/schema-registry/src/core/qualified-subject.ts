@@ -4,7 +4,7 @@
  */
 
 export const DEFAULT_CONTEXT = '.';
-/** Stands for all contexts in the keys of settings. It has no schemas. */
+/** The pseudo-context under which the global settings are stored. It has no schemas. */
 export const GLOBAL_CONTEXT = '.__GLOBAL';
 
 const QUALIFIED = /^:(\.[^:]*):([\s\S]*)$/;

@@ -13,7 +13,7 @@ const MAX_SEQUENCE = 0x7fffffff;
 export class RecordSequence {
   readonly writer: WriterEpoch;
   #next = 0;
-  /** How many numbers from `#next` on have an unknown outcome. It starts at 1, so that a first NOOP record makes the new epoch known to the broker. */
+  /** The number of sequence numbers, from `#next` on, whose append has an unknown outcome. It starts at 1, so that a first NOOP record makes the new epoch known to the broker. */
   #openCount = 1;
 
   constructor(writer: WriterEpoch) {

@@ -27,9 +27,9 @@ const MAX_INT = 0x7fffffff;
 const RESERVED_NAMES = ['', '__GLOBAL', '__EMPTY'];
 
 export interface NewSchema extends SchemaContent {
-  /** The ID that the client demands, which is allowed only for imports. */
+  /** The ID that the client asks for, which is allowed only for imports. */
   readonly id: number | undefined;
-  /** The version that the client demands. Undefined matches any version with this schema, and -1 only the latest; without a match, both mean the next. */
+  /** The version that the client asks for. Undefined matches any existing version with this schema, and -1 only the latest. Without a match, both mean the next version. */
   readonly version: number | undefined;
 }
 
@@ -42,7 +42,7 @@ export interface RegisteredSchema {
   readonly found?: SubjectVersion | undefined;
 }
 
-/** Returns undefined if the subject does not have the schema yet. Errors: RestError 42201 for an invalid schema. */
+/** Finds an existing registration of the schema. Returns undefined if the subject does not have it yet. Errors: RestError 42201 for an invalid schema. */
 export function* findRegistered(
   parts: RegistryParts,
   subject: string,
@@ -52,7 +52,7 @@ export function* findRegistered(
   const { state } = parts;
   const same = yield* versionsWithSchema(parts, subject, given, { normalize, withDeleted: false });
   const latest = state.versionsOf(subject).findLast(({ isDeleted }) => !isDeleted);
-  // A schema may be imported again with another ID, and registered again as another version.
+  // A match must also have the requested ID and version, because a schema may be imported again with another ID, or registered again as another version.
   const versions = same.filter(
     (other) =>
       (id === undefined || id === other.stored.id) &&
@@ -111,7 +111,7 @@ export function* register(
     stored = { ...withContract(config, inheriting(state.latestSchema(subject), given)), schema: text };
     if (version !== undefined || hasVersionProperty(stored)) stored = withVersionProperty(stored, number);
     checkReferences(state, context, given);
-    // Check the text of the request, because the canonical text may hide a mistake, such as `required` in proto3.
+    // Check the schema as the request spells it, because the canonical text may hide a mistake, such as `required` in proto3.
     yield* checkCompatibility(parts, subject, { ...stored, schema: given.schema });
   } else {
     stored = { ...withContract(config, given), schema: text };

@@ -47,7 +47,7 @@ export interface Rule {
 export const RULE_LISTS = ['migrationRules', 'domainRules', 'encodingRules'] as const;
 
 export type RuleSet = { readonly [List in (typeof RULE_LISTS)[number]]?: readonly Rule[] | undefined } & {
-  /** Where the rules are enforced. The registry only stores this value. */
+  /** Where the rules are enforced, such as on clients. The registry only stores this value. */
   readonly enableAt?: string | undefined;
 };
 
@@ -56,13 +56,13 @@ export interface SubjectConfig {
   readonly compatibilityLevel?: CompatibilityLevel | undefined;
   /** LENIENT lets JSON Schemas gain and lose optional properties, whether they are open or closed. */
   readonly compatibilityPolicy?: CompatibilityPolicy | undefined;
-  /** Refuses changes after which records may be unreadable, even if Confluent's registry accepts them. Only Skarab has this setting. */
+  /** Rejects changes after which records may be unreadable, even if Confluent's registry accepts them. Only Skarab has this setting. */
   readonly failOnWarnings?: boolean | undefined;
   /** Whether schemas are normalized even if the request does not say so. */
   readonly normalize?: boolean | undefined;
-  /** Whether to refuse schemas that use a field name that their metadata reserve. */
+  /** Whether to reject schemas that use a field name that their metadata reserves. */
   readonly validateFields?: boolean | undefined;
-  /** False accepts Avro schemas with invalid names or defaults, as older registries do. */
+  /** If false, Avro schemas with invalid names or defaults are accepted, as older registries do. */
   readonly validateNewSchemas?: boolean | undefined;
   /** The name of a metadata property. A new schema is compared only with versions that have the same value for this property. */
   readonly compatibilityGroup?: string | undefined;
@@ -152,7 +152,7 @@ function subjectRecord(record: { keytype: string; subject: string }, fields: obj
   return { key, value: fields === undefined ? null : JSON.stringify({ subject, ...fields }) };
 }
 
-/** Escapes the characters beyond U+FFFF as Jackson does, so that keys equal Confluent's byte for byte. */
+/** Serializes a record key. It escapes characters beyond U+FFFF as Jackson does, so that keys equal Confluent's byte for byte. */
 function keyText(fields: object): string {
   return JSON.stringify(fields).replace(
     /[\ud800-\udfff]/g,
@@ -229,7 +229,7 @@ function associationRecord(keyFields: Fields, value: Fields | undefined): Regist
   return { keytype: 'ASSOC', key, association };
 }
 
-/** Some registries write null for settings that are not set. */
+/** Returns the settings in a CONFIG record. Null values are dropped, because some registries write null for settings that are not set. */
 function settingsIn(value: Fields): Fields {
   return Object.fromEntries(Object.entries(value).filter(([name, field]) => field !== null && name !== 'subject'));
 }

@@ -1,6 +1,4 @@
-/**
- * Everything that the registry knows, built from the records of `_schemas` in their order. Only `apply` changes it.
- */
+/** The registry's in-memory state, built by applying the records of `_schemas` in order. Only `apply` changes it. */
 import { AssociationTable } from './association-table.ts';
 import { isLastId } from './last-id.ts';
 import { contextOf, GLOBAL_CONTEXT, inContext, isContext } from './qualified-subject.ts';
@@ -15,7 +13,7 @@ import type {
 import { guidOf, isSameContent } from './schema-guid.ts';
 
 export interface StoredSchema extends SchemaContent {
-  /** The ID is unique only within its context. */
+  /** The schema ID, which is unique only within its context. */
   readonly id: number;
   /** The GUID is derived from the content, so it is the same in all contexts. */
   readonly guid: string;
@@ -35,7 +33,7 @@ export interface SubjectVersion {
 
 interface SchemaContext {
   readonly byId: Map<number, StoredSchema>;
-  /** Schemas can share a GUID if one was imported with another ID, or if they differ only in something that the GUID ignores. */
+  /** The schemas by GUID. Several can share one if a schema was imported with another ID, or if they differ only in something that the GUID ignores. */
   readonly byGuid: Map<string, readonly StoredSchema[]>;
   /** The highest ID assigned so far, including the IDs of deleted schemas. */
   lastId: number;
@@ -103,7 +101,7 @@ export class RegistryState {
     return this.#associations;
   }
 
-  /** The number of permanent deletions so far. */
+  /** The number of permanent deletions so far. The parser's cache is cleared when it changes. */
   get removals(): number {
     return this.#removals;
   }

@@ -1,12 +1,10 @@
-/**
- * Errors of the REST API, with the statuses, codes and texts that clients of Confluent's registry know.
- */
+/** The errors of the REST API, with the statuses, codes and messages that clients of Confluent's registry expect. */
 import { KafkaError } from '@skarab/base';
 import { contextOf, inContext } from './qualified-subject.ts';
 
 export class RestError extends KafkaError {
   override readonly name = 'RestError';
-  /** The status of the HTTP response. */
+  /** The HTTP status. */
   readonly status: number;
   /** `error_code` in the body: the status, or the status with two more digits. */
   readonly errorCode: number;
@@ -73,7 +71,7 @@ export const invalidMode = (
 
 export const notPermitted = (text: string): RestError => new RestError(42205, text);
 
-/** `state` completes the message, such as `in read-only mode`. As in Confluent's message, the name of the default context is empty. */
+/** The error for a change that the subject's mode forbids. `state` completes the message, such as `in read-only mode`. As in Confluent's message, the name of the default context is empty. */
 export const wrongMode = (subject: string, state: string): RestError =>
   notPermitted(`Subject ${subject || 'null'} in context ${inContext(contextOf(subject), '')} is ${state}`);
 

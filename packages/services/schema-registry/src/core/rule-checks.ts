@@ -1,6 +1,4 @@
-/**
- * Refuses rule sets that no client can run. Source: the entities Rule and RuleSet of Confluent's client for Java, which has the Apache licence.
- */
+/** Rejects rule sets that no client can run. Source: the entities Rule and RuleSet of Confluent's Java client, which has the Apache licence. */
 import { RULE_LISTS, type Rule, type RuleSet } from './registry-record.ts';
 import { RestError } from './rest-error.ts';
 
@@ -9,7 +7,7 @@ const MIGRATION_MODES = ['UPGRADE', 'DOWNGRADE', 'UPDOWN'];
 const RECORD_MODES = ['WRITE', 'READ', 'WRITEREAD'];
 const TITLES = { migrationRules: 'Migration', domainRules: 'Domain', encodingRules: 'Encoding' } as const;
 
-/** Errors: RestError 42210. */
+/** Errors: RestError 42210 for the first invalid rule. */
 export function checkRules(ruleSet: RuleSet = {}): void {
   const names = new Set<string>();
   for (const list of RULE_LISTS)

@@ -1,7 +1,7 @@
 /**
- * Computes the GUID of a schema, which a record may carry in a header instead of the ID. It is the MD5 of the content's parts, joined without separators.
+ * Computes the GUID of a schema, which a record may carry in a header instead of the ID. It is the MD5 hash of the content's parts, joined without separators.
  *
- * Source: the entities Schema, Metadata, Rule and RuleSet of Confluent's client for Java, which has the Apache licence.
+ * Source: the entities Schema, Metadata, Rule and RuleSet of Confluent's Java client, which has the Apache licence.
  */
 import { Buffer } from 'node:buffer';
 import { crypto } from '@skarab/base';

@@ -27,7 +27,7 @@ export function findVersion(state: RegistryState, subject: string, text: string,
   return found;
 }
 
-/** Errors: RestError 42202. */
+/** Parses a version in a path. Errors: RestError 42202 unless it is a positive 32-bit integer, `latest` or `-1`. */
 export function parseVersion(text: string): number | 'latest' {
   if (text.toLowerCase() === 'latest' || text === '-1') return 'latest';
   const number = /^\d{1,10}$/.test(text) ? Number(text) : 0;
@@ -41,11 +41,11 @@ export interface RegistryParts {
   readonly clusters: ClusterIds;
 }
 
-/** Identifies the registry among others. */
+/** The IDs that `/v1/metadata/id` reports, which distinguish this registry from others. */
 export interface ClusterIds {
   /** The ID of the Kafka cluster that stores the schemas. */
   readonly kafka: string;
-  /** The group in which the nodes elect their leader. */
+  /** The ID of the Kafka group in which the nodes elect their leader. */
   readonly registry: string;
 }
 
@@ -85,7 +85,7 @@ export function* versionsWithSchema(
     if (same.length === 0 || !(error instanceof RestError)) throw error;
     return same;
   }
-  // Generated Avro classes send their schema with the referenced types written out, and without references.
+  // Generated Avro classes send their schema with the referenced types inlined, and without references.
   const mayBeWrittenOut = content.schemaType === 'AVRO' && content.references.length === 0;
   const equal: SubjectVersion[] = [];
   for (const version of new Set(versions).difference(new Set(same)))

@@ -15,14 +15,11 @@ import { invalidSchema, RestError, unparsableSchema } from './rest-error.ts';
 
 export type Schema = ReturnType<typeof parseSchema>;
 
-/**
- * The total length of the texts in the cache, in characters. It fits the largest request, its stored text and the previous version. A parsed schema takes up to
- * 50 times as much memory as its text.
- */
+/** The limit for the total length of the schemas in the cache, in characters. It fits the largest request, its stored form and the previous version. A parsed schema takes up to 50 times as much memory as its source. */
 const MAX_KEPT_LENGTH = 4_000_000;
 /** If a schema and its references have more characters than this, the work on the schema yields to the event loop between phases. */
 const SHORT_LENGTH = 20_000;
-/** The most characters that a schema and its references may have together. Parsing more would block the event loop. */
+/** The maximum number of characters of a schema and its references together. Parsing more would block the event loop. */
 const MAX_LENGTH = 10_000_000;
 
 interface KeptSchema {
@@ -45,7 +42,7 @@ export class SchemaParser {
     this.#state = state;
   }
 
-  /** References that name no context are resolved in `context`. Errors: RestError 42201. */
+  /** Parses a schema, or returns it from the cache. References that name no context are resolved in `context`. Errors: RestError 42201. */
   parse(context: string, content: SchemaContent): Schema {
     if (this.#removals !== this.#state.removals) this.#forget();
     const key = `${context} ${digestOf(content)}`;
@@ -96,10 +93,7 @@ export class SchemaParser {
     return text;
   }
 
-  /**
-   * Returns a digest that is the same for equal schemas, whatever the names and versions of their references. Two Avro schemas are also equal if one writes out
-   * a type that the other references, or if their attributes are in a different order. Errors: RestError 42201.
-   */
+  /** Returns a digest that is the same for equal schemas, whatever the names and versions of their references. Two Avro schemas are also equal if one inlines a type that the other references, or if their attributes are in a different order. Errors: RestError 42201. */
   *identify(context: string, content: SchemaContent, normalize: boolean): Steps<string> {
     const schema = this.parse(context, content);
     const identities = identitiesBySchema.get(schema) ?? new Map<boolean, string>();
@@ -180,7 +174,7 @@ export function* pauseAfter(schema: Schema): Steps<void> {
   if (longSchemas.has(schema)) yield;
 }
 
-/** Links a long Protobuf schema in steps. A short schema links itself on demand. */
+/** Resolves the type references of a long Protobuf schema in steps. A short schema does that on demand. */
 function* link(schema: Schema): Steps<void> {
   if (!(schema instanceof ProtobufSchema && longSchemas.has(schema))) return;
   yield* schema.prepare();
@@ -193,7 +187,7 @@ function digestOf({ schemaType, schema, references }: SchemaContent): string {
   return crypto().hash('sha256', JSON.stringify([schemaType, schema, uses]), 'base64');
 }
 
-/** Runs `work`. Errors: RestError 42201, with the schema type of `content`, in place of a SchemaError. */
+/** Runs `work`, and converts a SchemaError into RestError 42201 with the schema type of `content`. */
 export function asRestError<Result>(content: SchemaContent, work: () => Result): Result {
   try {
     return work();
@@ -206,7 +200,7 @@ function restErrorOf({ schemaType }: SchemaContent, error: unknown): unknown {
   return error instanceof SchemaError ? unparsableSchema(schemaType, error.message) : error;
 }
 
-/** Caches the texts of each schema, because clients register the same schemas whenever they start. The inner key is `normalize`. */
+/** Caches the canonical and the normalized form of each schema, because clients register the same schemas whenever they start. The inner key is `normalize`. */
 const textsBySchema = new WeakMap<Schema, Map<boolean, string>>();
 const identitiesBySchema = new WeakMap<Schema, Map<boolean, string>>();
 

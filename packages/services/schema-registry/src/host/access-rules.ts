@@ -1,12 +1,12 @@
 /**
- * Who may do what with which subjects, from a property file:
+ * Subject-level authorization rules, read from a property file:
  *
  * ```
  *  admin = *:*
  *  orders-service = Read:*, Write:orders-*
  *  * = Read:public-*
  * ```
- * A line has the name of a user, or `*` for all callers, and what they may do. Everything else is denied.
+ * Each line has a user name, or `*` for all callers, and the operations that they may perform. Everything else is denied.
  */
 
 import { type Clock, ConfigError, type Logger } from '@skarab/base';
@@ -29,7 +29,7 @@ const ANY = '*';
 export class AccessRules {
   readonly #rules: ReloadedFile<ReadonlyMap<string, readonly Permission[]>>;
 
-  /** Errors: ConfigError. */
+  /** Reads the file, and reloads it when it changes. Errors: ConfigError. */
   constructor(path: string, clock: Clock, logger: Logger) {
     this.#rules = new ReloadedFile({ option: OPTION, path, parse: parseRules, clock, logger });
   }

@@ -1,4 +1,4 @@
-/** Forwards requests for changes from this node to the leader. */
+/** Forwards write requests from this node to the leader. */
 import type { HttpRequest, HttpResponse, HttpSecurity } from '@skarab/http';
 import { type ForwardingError, forwardRequest } from '@skarab/service';
 import { RestError } from '../core/rest-error.ts';

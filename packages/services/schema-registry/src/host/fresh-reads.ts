@@ -1,4 +1,4 @@
-/** Makes a read see every change that any node has already acknowledged. To that end, a follower first reads to the end of the topic. */
+/** Gives read-your-writes consistency across nodes: a read sees every change that any node has already acknowledged. To that end, a follower first reads to the end of the topic. */
 import type { Logger } from '@skarab/base';
 import type { LeaderElection } from './leader-election.ts';
 import type { SchemaLog } from './schema-log.ts';

@@ -55,7 +55,7 @@ const GROUP = {
 const commitByName = withVersions(offsetCommitApi, { max: 9 });
 const fetchByName = withVersions(offsetFetchApi, { min: 8, max: 9 });
 const MAX_INT = 0x7fffffff;
-/** How long after its last proof of leadership the node may still begin an append. */
+/** The leader's lease: how long after its last proof of leadership it may still begin an append. */
 const LEASE_MS = SESSION_TIMEOUT_MS - WRITE_TIMEOUT_MS;
 
 export class LeaderElection {
@@ -121,7 +121,7 @@ export class LeaderElection {
     await this.#worker.close();
   }
 
-  /** Errors: KafkaError. */
+  /** Applies the result of an election. If this node has won, it first takes the next epoch and commits it. Errors: KafkaError. */
   async #onElected(assignment: Uint8Array, sentMs: number): Promise<void> {
     const elected = decodeAssignment(assignment);
     const writer = elected?.memberId === this.#worker.identity.memberId ? await this.#nextEpoch() : undefined;
@@ -134,7 +134,7 @@ export class LeaderElection {
     this.#notify();
   }
 
-  /** Errors: KafkaError. */
+  /** Extends the lease after a successful heartbeat. A leader must prove its leadership first. Errors: KafkaError. */
   async #renewLease(sentMs: number): Promise<void> {
     if (this.#leader?.writer !== undefined) await this.#proveLeadership(this.#leader.writer);
     this.#contactMs = sentMs;

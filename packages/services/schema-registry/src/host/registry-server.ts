@@ -33,7 +33,7 @@ import type { SchemaLog } from './schema-log.ts';
 
 /** The options of `SchemaRegistryServer.start`. */
 export interface SchemaRegistryOptions extends ServiceOptions, OptionsOf<typeof registrySettings> {
-  /** What callers may do with which subjects. Default: everything. */
+  /** Which operations each caller may perform on which subjects. Default: every caller may do everything. */
   readonly accessRules?: AccessRules | undefined;
 }
 
@@ -75,7 +75,7 @@ class RegistryLogic implements ServiceLogic {
   readonly #options: SchemaRegistryOptions;
   readonly #context: ServiceContext;
   readonly #metrics: RegistryMetrics;
-  /** The current node, from the time when the service listens. `#run` replaces it if the topic has lost records. */
+  /** The current node; it is set once the service listens. `#run` replaces it if the topic has lost records. */
   #node!: Promise<RegistryNode>;
   #reasonNotReady: string | undefined = 'the schemas have not been read yet';
   #isClosed = false;
@@ -154,7 +154,7 @@ class RegistryLogic implements ServiceLogic {
       checkAccess(endpoint, call);
       return finishInTurns(stepsOf(act(parts, call)), this.#context.clock);
     };
-    // A pure change needs no refresh here, because the leader catches up before it decides.
+    // Refresh before reads that could be stale. A plain write needs no refresh here, because the leader catches up before it decides.
     if (known !== undefined || (read !== undefined && !endpoint.isLasting?.(parts, call))) await node.reads.ready();
     checkAccess(endpoint, call);
     const found = known && (await permitted(known).catch(unlessRestError));
@@ -215,7 +215,7 @@ class RegistryLogic implements ServiceLogic {
   }
 }
 
-/** Retries a read that finds nothing after a refresh, because another node may have registered the missing item a moment ago. */
+/** Runs a read, and if it finds nothing, refreshes and runs it again, because another node may have registered the missing item a moment ago. */
 async function readOrRefresh(log: SchemaLog, read: () => unknown): Promise<unknown> {
   try {
     return await read();
@@ -229,7 +229,7 @@ async function readOrRefresh(log: SchemaLog, read: () => unknown): Promise<unkno
 /** Returns whether the error reports a missing subject, version, schema or setting, as opposed to a plain HTTP 404. */
 const isMissing = ({ status, errorCode }: RestError): boolean => status === 404 && errorCode !== 404;
 
-/** Swallows a RestError: this node may lag, so only the leader may refuse a change. */
+/** Swallows a RestError: this node may lag, so only the leader may reject a change. */
 function unlessRestError(error: unknown): undefined {
   if (error instanceof RestError) return undefined;
   throw error;

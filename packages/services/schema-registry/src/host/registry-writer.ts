@@ -51,7 +51,7 @@ export class RegistryWriter {
     }
     const sequence = this.#sequence;
     try {
-      // After this, the state contains every record that earlier appends, by this leader or its predecessors, can ever add to the topic.
+      // Append NOOP records for any sequence numbers with an unknown outcome. After that, the state contains every record that earlier appends, by this leader or its predecessors, can ever add to the topic.
       await this.#append(sequence.substitutes, sequence);
       const { records, result } = await decide();
       // Check the lease again, because reading and deciding may have taken a long time.
@@ -83,7 +83,7 @@ export class RegistryWriter {
   }
 }
 
-/** Returns whether the broker refuses further records from this leader, because there is a newer leader or an unclean election has lost records. */
+/** Whether the broker rejects further records from this leader, because there is a newer leader or an unclean leader election has lost records. */
 function isFenced(error: unknown): boolean {
   const { errorCode } = error as Partial<ApiError>;
   return errorCode === ErrorCode.INVALID_PRODUCER_EPOCH || errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;

@@ -24,7 +24,7 @@ export interface SchemaLogOptions {
 export const WRITE_TIMEOUT_MS = 5000;
 /** How long `refresh` waits for the topic's last record before it appends a NOOP record instead. */
 const ARRIVAL_TIMEOUT_MS = 200;
-/** Keeps the batch of a large deletion below `max.message.bytes`. */
+/** The maximum number of records in one batch, which keeps a large deletion below `max.message.bytes`. */
 const BATCH_RECORDS = 1000;
 const TOPIC = { partitions: 1, configs: { 'cleanup.policy': 'compact' }, isOrdered: true, from: 'earliest' } as const;
 

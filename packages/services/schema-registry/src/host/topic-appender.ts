@@ -54,7 +54,7 @@ export class TopicAppender {
     return this.#context.close();
   }
 
-  /** Returns the offset of the first record. */
+  /** Sends one batch to the partition's leader, and resolves with the offset of its first record. */
   async #send(batch: Uint8Array, endMs: number): Promise<number> {
     const { clock, cluster } = this.#context;
     const topic = newTopicProduceData({ name: this.#topic, partitionData: [{ index: 0, records: batch }] });

@@ -1,6 +1,4 @@
-/**
- * What endpoints read from a request. The context comes from the path, `/contexts/.staging/subjects/…`, or from the subject itself.
- */
+/** The parsed view of a request that endpoints work with. The schema context comes from the path, as in `/contexts/.staging/subjects/…`, or from a qualified subject name. */
 
 import { check, type Refuse, type RouteDetails, type Schema } from '@skarab/http/api';
 import { contextFromPath, contextOf, DEFAULT_CONTEXT, inContext } from '../qualified-subject.ts';
@@ -11,7 +9,7 @@ import type { SubjectAccess } from './subject-access.ts';
 
 export const ALL_CONTEXTS = ':*:';
 
-/** What an endpoint takes from a request. */
+/** The query parameters and the body schema that an endpoint declares. */
 export interface Declaration<Body> extends Pick<RouteDetails, 'query'> {
   readonly body?: Schema<Body>;
 }
@@ -19,7 +17,7 @@ export interface Declaration<Body> extends Pick<RouteDetails, 'query'> {
 interface RawRequest {
   readonly params: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;
-  /** The parsed JSON, or undefined if there is none. */
+  /** The parsed JSON body, or undefined if there is none. */
   readonly body?: unknown;
 }
 
@@ -30,14 +28,14 @@ const refuse: Refuse = ({ kind, path: [field], reason }) => {
     : new RestError(400, 'The request body must be a JSON object');
 };
 
-/** Parameters and body are checked when they are first read, which is after the caller's access has been checked. */
+/** One call to the REST API. Its parameters and body are validated lazily, on first use, which is after the caller has been authorized. */
 export class ApiCall<Body = unknown> {
   readonly #declaration: Declaration<Body>;
   readonly #request: RawRequest;
   readonly #state: RegistryState;
   #query: Query | undefined;
   #body: Body | undefined;
-  /** What the caller may do. */
+  /** Tells which operations the caller may perform on which subjects. */
   readonly access: SubjectAccess;
 
   constructor(declaration: Declaration<Body>, request: RawRequest, state: RegistryState, access: SubjectAccess) {
@@ -47,13 +45,13 @@ export class ApiCall<Body = unknown> {
     this.#state = state;
   }
 
-  /** Errors: RestError 404 for an invalid value. */
+  /** The validated query parameters. Errors: RestError 404 for an invalid value. */
   get query(): Query {
     this.#query ??= queryOf(this.#declaration.query ?? {}, this.#request.query);
     return this.#query;
   }
 
-  /** Errors: RestError 422 if there is no body, 400 if it does not fit its schema; those that the schema names. */
+  /** The validated body. Errors: RestError 422 if there is no body, 400 if it does not match its schema; any error that the schema itself throws. */
   get body(): Body {
     this.#body ??= check(this.#declaration.body!, this.#request.body, refuse);
     return this.#body;
@@ -64,7 +62,7 @@ export class ApiCall<Body = unknown> {
     return this.#contextOfPath ?? DEFAULT_CONTEXT;
   }
 
-  /** The subject of the path. If that subject is an alias, this is the alias's target. */
+  /** The subject in the path. If that subject is an alias, this is the alias's target. */
   get subject(): string {
     return this.#resolved(this.givenSubject);
   }
@@ -74,7 +72,7 @@ export class ApiCall<Body = unknown> {
     return this.#resolved(inContext(this.context, this.query.subject ?? ''));
   }
 
-  /** The subject of the path, without resolving an alias. Its name is empty if the path names no subject. */
+  /** The subject in the path, without resolving an alias. Its name is empty if the path names no subject. */
   get givenSubject(): string {
     return inContext(this.context, this.pathPart('subject'));
   }
@@ -93,7 +91,7 @@ export class ApiCall<Body = unknown> {
     return this.pathPart('guid').toLowerCase();
   }
 
-  /** Returns the prefix of the subjects to list, which includes a context, or `:*:` for all contexts. `whole` is the default if the path has no context. */
+  /** Returns the prefix of the subjects to list, which includes a context, or `:*:` for all contexts. `whole` is the default if neither the query has a prefix nor the path a context. */
   subjectPrefix(whole: string): string {
     const prefix = this.query.subjectPrefix ?? (this.#contextOfPath === undefined ? whole : '');
     return prefix.startsWith(ALL_CONTEXTS) ? prefix : inContext(this.context, prefix);
@@ -109,7 +107,7 @@ export class ApiCall<Body = unknown> {
     );
   }
 
-  /** A parameter of the path. */
+  /** Returns a path parameter, or '' if the path has none of this name. */
   pathPart(name: string): string {
     return this.#request.params[name] ?? '';
   }

@@ -29,7 +29,7 @@ interface Change {
   readonly normalize: boolean;
 }
 
-/** With `isCreate`, changing an existing association is an error. The response lists the new and changed associations. Errors: RestError. */
+/** Creates or updates the associations of a resource. With `isCreate`, changing an existing association is an error. The response lists the new and changed associations. Errors: RestError. */
 export function* associate(parts: RegistryParts, call: AssociationCall, isCreate: boolean): Steps<RegistryDecision> {
   const resource = resourceIn(call);
   if (!isCreate && resource.resourceId !== call.pathPart('resourceId')) {

@@ -13,7 +13,7 @@ const MAX_NAME_LENGTH = 256;
 const ASSOCIATION = tolerantObject({
   subject: STRING,
   associationType: STRING,
-  // The schema is checked later, once the caller's access to its subject is known.
+  // The schema is validated later, after the caller has been authorized for its subject.
   schema: maybe(describedAs(REGISTRATION, ANY_OBJECT)),
   lifecycle: maybe(v.picklist(LIFECYCLES)),
   frozen: BOOLEAN,

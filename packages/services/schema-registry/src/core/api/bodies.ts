@@ -1,4 +1,4 @@
-/** The schemas of the bodies that have a schema or a data contract. Like Confluent's registry, they ignore unknown fields. */
+/** The validators for request bodies that contain a schema or a data contract. Like Confluent's registry, they ignore unknown fields. */
 import { describedAs, INTEGER, integer, mapOf, maybe, type Schema, titled, tolerantObject } from '@skarab/http/api';
 import type { SchemaType } from '@skarab/schemas';
 import * as v from 'valibot';
@@ -9,7 +9,7 @@ import { checkRules } from '../rule-checks.ts';
 
 const SCHEMA_TYPES: readonly SchemaType[] = ['AVRO', 'JSON', 'PROTOBUF'];
 
-/** An optional field whose problems all have one message, wherever in it they are. */
+/** Declares an optional field that reports the same message for any problem anywhere inside it. */
 function whole<Value>(expected: string, schema: Schema<Value>) {
   return maybe(v.message(schema, `must be ${expected}`));
 }
@@ -18,7 +18,7 @@ export const STRING = maybe(v.string());
 export const BOOLEAN = maybe(v.boolean());
 const INT32 = maybe(integer(-(2 ** 31), 2 ** 31 - 1));
 
-/** Accepts numbers and booleans too, as Confluent's registry does. */
+/** A string field that also accepts numbers and booleans, as Confluent's registry does. */
 const TEXT: Schema<string> = v.pipe(
   v.unknown(),
   v.transform((value) => (typeof value === 'object' ? value : String(value))),
@@ -26,7 +26,7 @@ const TEXT: Schema<string> = v.pipe(
 );
 const TEXTS = v.array(TEXT);
 
-/** The types are checked strictly, because clients in typed languages could not read a response that has other values. */
+/** The `metadata` field. Its types are checked strictly, because clients in typed languages could not parse a response with other values. */
 export const METADATA = whole(
   'an object with tags, properties and sensitive',
   v.pipe(
@@ -59,7 +59,7 @@ const RULE_SET = whole(
   ),
 );
 
-/** Rules that are to be stored. Errors: RestError 42210. */
+/** A rule set that is about to be stored, so its rules are validated too. Errors: RestError 42210. */
 export const NEW_RULE_SET = v.pipe(
   RULE_SET,
   v.transform((ruleSet) => {
@@ -93,7 +93,7 @@ const SCHEMA_FIELDS = {
   version: INT32,
 };
 
-/** A schema to look up or to compare. Errors: RestError 42201 for an unknown type. */
+/** The body of a lookup or a compatibility check. Errors: RestError 42201 for an unknown schema type. */
 export const SCHEMA = titled('Schema', tolerantObject(SCHEMA_FIELDS));
 export type SchemaBody = v.InferOutput<typeof SCHEMA>;
 
@@ -114,7 +114,7 @@ export const RETAGGING = tolerantObject({
 });
 export type Retagging = v.InferOutput<typeof RETAGGING>;
 
-/** Fills in the defaults. Clients send -1 or 0 as an ID, and 0 as a version, to let the registry choose. */
+/** Converts a request body to a `NewSchema` with its defaults. Clients send -1 or 0 as the ID, and 0 as the version, to let the registry choose. */
 export function newSchemaOf(body: SchemaBody): NewSchema {
   const { schema = '', schemaType = 'AVRO', references = [], metadata, ruleSet, id = 0, version = 0 } = body;
   const chosen = { id: id > 0 ? id : undefined, version: version > 0 || version === -1 ? version : undefined };

@@ -13,7 +13,7 @@ import { parameters } from './parameters.ts';
 import { schemaIn } from './selection.ts';
 
 export const compatibilityEndpoints: readonly Endpoint[] = [
-  // Confluent's client for Java ends the path with a slash.
+  // Serve the path with and without a trailing slash, because Confluent's Java client adds one.
   ...['', '/'].map((end) =>
     withBody({
       method: 'POST',
@@ -36,19 +36,19 @@ export const compatibilityEndpoints: readonly Endpoint[] = [
       const number = parseVersion(version);
       if (state.versionsOf(subject).some(({ isDeleted }) => !isDeleted))
         return check(parts, call, [findVersion(state, subject, version)]);
-      // The first schema of a subject is compatible.
+      // If the subject has no version yet, there is nothing to be incompatible with.
       if (number === 'latest') return check(parts, call, []);
       throw versionNotFound(version);
     },
   }),
 ];
 
-/** `versions` defaults to all versions of the subject. With the parameter `verbose`, an invalid schema is reported as incompatible instead of as an error. */
+/** Checks the request's schema against `versions`, by default those of the subject. With the parameter `verbose`, an invalid schema is reported as incompatible instead of as an error. */
 function* check(parts: RegistryParts, call: ApiCall<SchemaBody>, versions?: readonly SubjectVersion[]): Steps<object> {
   const isVerbose = call.query.verbose;
   try {
     const { messages, warnings } = yield* reasons(parts, call, versions);
-    // Confluent's client for Java treats any message as a refusal, so warnings have a separate field.
+    // Confluent's Java client treats any message as a rejection, so warnings have a separate field.
     const details = warnings.length === 0 ? { messages } : { messages, warnings };
     return { is_compatible: messages.length === 0, ...(isVerbose && details) };
   } catch (error) {

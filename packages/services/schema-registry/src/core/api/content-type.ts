@@ -1,6 +1,4 @@
-/**
- * Chooses the content type of a response, as the client prefers with `Accept`.
- */
+/** Chooses the content type of a response from the request's `Accept` header. */
 const CONTENT_TYPES = [
   'application/vnd.schemaregistry.v1+json',
   'application/vnd.schemaregistry+json',

@@ -1,6 +1,4 @@
-/**
- * One call of the REST API, as a function of the registry's state.
- */
+/** The definition of a REST API endpoint, as functions of the registry's state. */
 
 import type { Steps } from '@skarab/base';
 import type { RouteDetails } from '@skarab/http/api';
@@ -8,14 +6,14 @@ import type { RegistryDecision } from '../registry-decision.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
 import type { ApiCall, Declaration } from './api-call.ts';
 
-/** The functions throw a `RestError` to send the client an error. A function that may run long returns `Steps`, so that it can yield to the event loop. */
+/** An endpoint. Its functions throw a `RestError` to send the client an error. A function that may run long returns `Steps`, so that it can yield to the event loop. */
 export interface Endpoint<Body = unknown> extends Declaration<Body>, Pick<RouteDetails, 'statuses'> {
   readonly method: string;
   /** The path, with parameters such as `:subject`. */
   readonly path: string;
-  /** One line for the description of the API. */
+  /** A one-line summary for the OpenAPI document. */
   readonly summary: string;
-  /** Returns the body of the response: a value for JSON, or a `RawText`. */
+  /** Serves a read, and returns the response body: a value to serialize as JSON, or a `RawText`. */
   readonly read?: (parts: RegistryParts, call: ApiCall<Body>) => unknown;
   /** Returns true if later changes cannot alter a successful result of `read`. The node then responds without first reading to the end of the topic. */
   readonly isLasting?: (parts: RegistryParts, call: ApiCall<Body>) => boolean;
@@ -23,16 +21,16 @@ export interface Endpoint<Body = unknown> extends Declaration<Body>, Pick<RouteD
   readonly known?: (parts: RegistryParts, call: ApiCall<Body>) => unknown;
   /** Returns true if the request is not idempotent, so that a node must not retry it when its outcome is unknown. */
   readonly isUnrepeatable?: (call: ApiCall<Body>) => boolean;
-  /** Decides on a change. It runs only on the leader. An undefined result gives a response without a body. */
+  /** Decides on a change, and runs only on the leader. An undefined `result` gives a response without a body. */
   readonly write?: (parts: RegistryParts, call: ApiCall<Body>) => RegistryDecision | Steps<RegistryDecision>;
 }
 
-/** Declares an endpoint whose functions read a body, with the type that its schema gives it. */
+/** Declares an endpoint with a request body, so that TypeScript infers the body's type from its schema. */
 export function withBody<Body>(endpoint: Endpoint<Body> & { readonly body: unknown }): Endpoint {
   return endpoint as Endpoint;
 }
 
-/** A response that is sent as it is. */
+/** A response body that is sent verbatim, and not serialized as JSON. */
 export class RawText {
   readonly text: string;
 
@@ -41,7 +39,7 @@ export class RawText {
   }
 }
 
-/** Wraps the return value of an endpoint's function as a task, whether it is a plain value or already a task. */
+/** Wraps the return value of an endpoint's function as `Steps`, whether it is a plain value or already a generator. */
 export function* stepsOf<Result>(returned: Result | Steps<Result>): Steps<Result> {
   return returned instanceof Iterator ? yield* returned as Steps<Result> : (returned as Result);
 }

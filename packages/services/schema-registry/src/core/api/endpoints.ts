@@ -1,4 +1,4 @@
-/** All calls of the REST API. */
+/** All endpoints of the REST API. */
 import { deleteContext } from '../deletion.ts';
 import { associationEndpoints } from './association-endpoints.ts';
 import { compatibilityEndpoints } from './compatibility-endpoints.ts';
@@ -19,7 +19,7 @@ const all: readonly Endpoint[] = [
   ...associationEndpoints,
 ];
 
-/** Each of these paths also exists below `/contexts/:context`. */
+/** The endpoints, each of which is also served below `/contexts/:context`. */
 export const endpoints: readonly Endpoint[] = [
   ...all,
   {

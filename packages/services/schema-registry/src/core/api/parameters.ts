@@ -4,7 +4,7 @@ import * as v from 'valibot';
 import { LIFECYCLES } from '../association-table.ts';
 import { RestError } from '../rest-error.ts';
 
-/** Is false unless it is `true`, in any case. */
+/** A boolean parameter, which is false unless its value is `true` in any letter case. */
 const FLAG = v.pipe(
   v.unknown(),
   v.transform((text) => String(text).toLowerCase() === 'true'),
@@ -13,7 +13,7 @@ const FLAG = v.pipe(
 const TEXT = v.optional(v.string());
 const TEXTS = v.array(v.string());
 
-/** An empty text counts as a missing parameter. */
+/** Makes an empty string count as a missing parameter. */
 function unlessEmpty<Value>(schema: Schema<Value>) {
   return v.pipe(
     TEXT,
@@ -58,7 +58,7 @@ const PARAMETERS = {
 
 export type Query = QueryOf<typeof PARAMETERS>;
 
-/** The parameters that select a part of a list. */
+/** The pagination parameters. */
 export const PAGE = ['offset', 'limit'] as const;
 /** The parameters that choose how a schema is shown. */
 export const VIEW = ['format', 'referenceFormat'] as const;
@@ -67,12 +67,12 @@ export const FILTER = ['resourceType', 'associationType', 'lifecycle'] as const;
 
 const ABSENT = checkQuery(PARAMETERS, new URLSearchParams());
 
-/** Declares the parameters of an endpoint. */
+/** Returns the validators for the named query parameters, for an endpoint's `query`. */
 export function parameters(...names: readonly (keyof Query)[]): v.ObjectEntries {
   return Object.fromEntries(names.map((name) => [name, PARAMETERS[name]]));
 }
 
-/** Parameters that are not declared count as missing. Errors: RestError 404 for an invalid value, as in Confluent's registry. */
+/** Parses the query. Parameters that the endpoint does not declare count as missing. Errors: RestError 404 for an invalid value, as in Confluent's registry. */
 export function queryOf(declared: v.ObjectEntries, query: URLSearchParams): Query {
   if (query.size === 0) return ABSENT;
   return { ...ABSENT, ...checkQuery(declared, query, () => new RestError(404, 'HTTP 404 Not Found')) };

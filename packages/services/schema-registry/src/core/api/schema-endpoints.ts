@@ -1,4 +1,4 @@
-/** `/schemas` and `/contexts`: schemas by their IDs. */
+/** The endpoints below `/schemas` and `/contexts`, which find schemas by ID or GUID. */
 
 import { contextOf, DEFAULT_CONTEXT, inContext, isContext } from '../qualified-subject.ts';
 import { RULE_LISTS } from '../registry-record.ts';
@@ -53,7 +53,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
           aliases: names,
           associations: associationsOf(version.subject),
         });
-        // A format may require parsing each schema, so yield between schemas.
+        // The `format` parameter may require parsing each schema, so yield to the event loop between schemas.
         if (call.query.format) yield;
       }
       return views;
@@ -186,7 +186,7 @@ function foundUse(state: RegistryState, call: ApiCall, shownId?: number): Subjec
   return found;
 }
 
-/** Returns the first version that the caller may read, preferring a version that is not deleted. */
+/** Returns the first version that the caller may read, preferring one that is not soft-deleted. */
 function anyUse(versions: Iterable<SubjectVersion>, call: ApiCall): SubjectVersion | undefined {
   let deleted: SubjectVersion | undefined;
   for (const version of versions) {

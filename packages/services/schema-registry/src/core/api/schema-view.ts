@@ -1,4 +1,4 @@
-/** Builds the JSON by which responses represent schemas. */
+/** Builds the JSON that represents schemas in responses. */
 import type { Steps } from '@skarab/base';
 import { AvroSchema, ProtobufSchema, tagsOf } from '@skarab/schemas';
 import { contextOf, inContext } from '../qualified-subject.ts';
@@ -24,7 +24,7 @@ export function schemaText({ parser }: RegistryParts, context: string, stored: S
   });
 }
 
-/** Parses the version's schema in steps if the query parameter `format` will need it, and returns `found` unchanged. */
+/** Parses the version's schema in advance, in steps, if the query parameter `format` will need it. Returns `found` unchanged. */
 export function* parsedForView({ parser }: RegistryParts, found: SubjectVersion, call: ApiCall): Steps<SubjectVersion> {
   const { subject, stored } = found;
   if (FORMATS.get(call.query.format?.trim() ?? '') === stored.schemaType)
@@ -32,7 +32,7 @@ export function* parsedForView({ parser }: RegistryParts, found: SubjectVersion,
   return found;
 }
 
-/** The schema type to which each format applies. */
+/** Maps each value of the `format` parameter to the schema type that it applies to. */
 const FORMATS: ReadonlyMap<string, string> = new Map([
   ['resolved', 'AVRO'],
   ['ignore_extensions', 'PROTOBUF'],
@@ -64,7 +64,7 @@ export function tagsView({ parser }: RegistryParts, { subject, stored }: Subject
   return schemaTags.length === 0 ? {} : { schemaTags };
 }
 
-/** The response to a registration. The content may come from earlier versions, so only a caller who may read the subject gets it. */
+/** Builds the response to a registration. Its metadata and rules may be inherited from earlier versions, so only a caller who may read the subject gets the content. */
 export function registeredView(
   parts: RegistryParts,
   { content, found, ...identity }: RegisteredSchema,
@@ -75,7 +75,7 @@ export function registeredView(
   return { ...identity, ...contentView({ ...content, schema }), ...(found && historyView(found)) };
 }
 
-/** The response to a lookup by schema. */
+/** Builds the response to a lookup by schema. */
 export function foundView(parts: RegistryParts, found: SubjectVersion, call: ApiCall): object {
   const { subject, version, stored } = found;
   return { subject, version, id: stored.id, ...schemaView(parts, found, call) };

@@ -1,4 +1,4 @@
-/** The subjects, versions and schemas that a request selects. */
+/** Resolves which subjects, versions and schemas a request refers to. */
 
 import { contextOf, DEFAULT_CONTEXT, inContext, nameOf } from '../qualified-subject.ts';
 import type { NewSchema } from '../registration.ts';
@@ -33,7 +33,7 @@ export function checkReferencedSubjects({ access }: ApiCall, subject: string, { 
 export function schemaToRegister(state: RegistryState, call: ApiCall<SchemaBody>): NewSchema {
   const given = schemaIn(state, call);
   checkRules(given.ruleSet);
-  // An import affects the whole context: its ID may belong to a deleted schema that others' records still use, or may exhaust the context's IDs.
+  // Importing with an ID needs Write on the whole context: the ID may belong to a deleted schema that others' records still use, or may exhaust the context's IDs.
   if (given.id !== undefined) checkOperation(call.access, 'Write', inContext(contextOf(call.subject), ''));
   const latest = state.latestSchema(call.subject);
   if (given.schema !== '' || latest === undefined) return given;
@@ -47,7 +47,7 @@ export function selectedSubjects(state: RegistryState, call: ApiCall, prefix: st
   return state.subjects().filter((subject) => hasPrefix(subject, prefix) && call.access('Read', subject));
 }
 
-/** `prefix` is as `ApiCall.subjectPrefix` returns it. */
+/** Whether a subject matches a prefix from `ApiCall.subjectPrefix`, which may stand for all contexts. */
 export function hasPrefix(subject: string, prefix: string): boolean {
   if (prefix.startsWith(ALL_CONTEXTS)) return nameOf(subject).startsWith(prefix.slice(ALL_CONTEXTS.length));
   return subject.startsWith(prefix) && (prefix !== '' || contextOf(subject) === DEFAULT_CONTEXT);

@@ -1,4 +1,4 @@
-/** `/config` and `/mode`: settings of subjects and of contexts. */
+/** The endpoints `/config` and `/mode`, for the settings of subjects and contexts. */
 import { ANY_OBJECT, describedAs, maybe, tolerantObject } from '@skarab/http/api';
 import * as v from 'valibot';
 import { clearForImport } from '../deletion.ts';
@@ -25,7 +25,7 @@ import { type Endpoint, withBody } from './endpoint.ts';
 import { parameters } from './parameters.ts';
 import { checkOperation } from './subject-access.ts';
 
-/** One of `words` in any case. `refusal` returns the error for another value. */
+/** Declares a field that accepts one of `words` in any letter case. `onInvalid` returns the error for another value. */
 function wordOf<Word extends string>(words: readonly Word[], refusal: () => RestError) {
   const find = (value: unknown): Word => {
     const word = words.find((known) => known === wordIn(value));
@@ -45,7 +45,7 @@ const FIELDS = {
   normalize: BOOLEAN,
   validateFields: BOOLEAN,
   validateNewSchemas: BOOLEAN,
-  // This registry lacks the feature.
+  // This registry cannot validate rules, so only `false` is accepted.
   validateRules: maybe(v.pipe(v.unknown(), v.transform(onlyFalse), v.literal(false))),
   compatibilityPolicy: wordOf(COMPATIBILITY_POLICIES, () => canOnlyBe('compatibilityPolicy', 'STRICT or LENIENT')),
   alias: STRING,
@@ -55,7 +55,7 @@ const FIELDS = {
   defaultRuleSet: NEW_RULE_SET,
   overrideRuleSet: NEW_RULE_SET,
 };
-/** A null removes a setting, and becomes a field whose value is undefined. Errors: RestError 42203 for an unknown level, 422 for an unsupported setting. */
+/** The body of a config update. A null removes a setting, and becomes a field whose value is undefined. Errors: RestError 42203 for an unknown level, 422 for an unsupported setting. */
 const SETTINGS = v.pipe(ANY_OBJECT, v.transform(withoutIdleFields), tolerantObject(FIELDS));
 const MODE = tolerantObject({ mode: v.optional(describedAs(v.nullable(v.picklist(MODES)), v.unknown())) });
 
@@ -157,10 +157,10 @@ export const settingEndpoints: readonly Endpoint[] = [...configEndpoints, ...mod
 
 const ALL_SETTINGS = inContext(GLOBAL_CONTEXT, '');
 
-/** Returns whether the key is that of the default context or of the global settings. Their settings always exist. */
+/** Whether the subject stands for the default context or for the global settings, both of which always have settings. */
 const hasDefaults = (subject: string): boolean => subject === '' || subject === ALL_SETTINGS;
 
-/** Some clients send every setting that they know, with null for the settings that they do not mean to change. Errors: RestError 422. */
+/** Drops the null fields that don't mean "remove this setting". Some clients send every setting that they know, with null for those that they do not mean to change. Errors: RestError 422. */
 function withoutIdleFields(body: Readonly<Record<string, unknown>>): unknown {
   const fields = Object.entries(body).filter(
     ([name, value]) => value !== null || (Object.hasOwn(FIELDS, name) && name !== 'compatibilityLevel'),
@@ -181,7 +181,7 @@ function onlyFalse(value: unknown): unknown {
   return value;
 }
 
-/** Returns undefined for null, which removes the mode. Errors: RestError 42204. */
+/** Parses the mode in a request. Returns undefined for null, which removes the mode. Errors: RestError 42204. */
 function modeIn(subject: string, value: unknown): Mode | undefined {
   if (value === null) return undefined;
   const name = wordIn(value);

@@ -23,7 +23,7 @@ export type SubjectOperation = (typeof SUBJECT_OPERATIONS)[number];
 /** Returns whether the caller may perform the operation on the subject. */
 export type SubjectAccess = (operation: SubjectOperation, subject: string) => boolean;
 
-/** The part of `ApiCall` that decides on access. */
+/** The part of `ApiCall` that authorization needs. */
 interface SubjectCall {
   readonly access: SubjectAccess;
   readonly subject: string;
@@ -42,20 +42,20 @@ export function checkAccess(
     /^(?:\/contexts\/:context)?\/(subjects|config|mode|compatibility)(.*)$/.exec(path) ?? [];
   const isSetting = area === 'config' || area === 'mode';
   if (area === '' || (area === 'subjects' && rest === '')) return;
-  // Requests for settings address an alias itself. All other requests address the alias's target.
+  // A request for settings applies to an alias itself. All other requests apply to the alias's target.
   const subject = isSetting ? call.givenSubject : call.subject;
   const operation = isSetting || area === 'compatibility' ? settingOperation(method) : subjectOperation(method, rest);
   checkOperation(call.access, operation, subject);
 }
 
-/** Errors: RestError 40301. */
+/** Errors: RestError 40301 unless the caller may perform the operation on the subject. */
 export function checkOperation(access: SubjectAccess, operation: SubjectOperation, subject: string): void {
   if (access(operation, subject)) return;
   const resource = subject === '' ? 'the global settings' : `Subject: ${subject}`;
   throw new RestError(40301, `User is denied operation ${operation} on ${resource}`);
 }
 
-/** Compatibility is checked with POST, which changes nothing. */
+/** POST counts as a read here, because it is only used for compatibility checks, which change nothing. */
 function settingOperation(method: string): SubjectOperation {
   return method === 'GET' || method === 'POST' ? 'ReadCompatibility' : 'WriteCompatibility';
 }

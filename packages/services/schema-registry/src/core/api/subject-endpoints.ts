@@ -1,4 +1,4 @@
-/** `/subjects`: registration, lookup and deletion. */
+/** The endpoints below `/subjects`: registration, lookup and deletion. */
 
 import type { Steps } from '@skarab/base';
 import { deleteSubject, deleteVersion } from '../deletion.ts';
@@ -164,7 +164,7 @@ function foundVersion(state: RegistryState, call: ApiCall, withDeleted = call.qu
   throw failure;
 }
 
-/** Errors: RestError 42201, 40401, 40403. */
+/** Finds the version that has the schema in the request's body. Errors: RestError 42201, 40401, 40403. */
 function* foundSchema(parts: RegistryParts, call: ApiCall<SchemaBody>): Steps<SubjectVersion> {
   const { state } = parts;
   const options = { normalize: isNormalizing(state, call), withDeleted: call.query.deleted };
@@ -188,7 +188,7 @@ function isNormalizing(state: RegistryState, call: ApiCall): boolean {
   return call.query.normalize || state.config(call.subject).normalize === true;
 }
 
-/** Returns whether the metadata have every property that the query names. The parameters `key` and `value` come in pairs. */
+/** Whether the metadata has every property that the query names. The parameters `key` and `value` come in pairs. */
 function hasProperties({ properties = {} }: Metadata, call: ApiCall): boolean {
   return call.query.key.every((key, i) => properties[key] === call.query.value[i]);
 }
