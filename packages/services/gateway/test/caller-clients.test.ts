@@ -15,7 +15,7 @@ import { CallerClients, type CallerClientsOptions } from '@skarab/service/caller
 import { startBroker, type TestBroker } from '@skarab/testing';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { until } from '../../../../tests/harness/eventually.ts';
-import { restErrorOf } from '../src/requests/kafka-failure.ts';
+import { toRestError } from '../src/requests/kafka-failure.ts';
 
 let broker: TestBroker;
 let kafka: Kafka;
@@ -105,7 +105,7 @@ test('a caller can write once the gateway may create tokens for it', async () =>
   const write = () => clients.of(knownByName('alice')).producer().send({ topic: 'orders', value: 'x' });
   const failure = await write().then(
     () => undefined,
-    (error: unknown) => restErrorOf(error),
+    (error: unknown) => toRestError(error),
   );
   assert.equal(failure?.status, 403);
   assert.match(failure.message, /may not act for User:alice/);

@@ -19,7 +19,7 @@ import { cloudEventsIn } from '../records/cloud-event.ts';
 import { NEW_RECORD } from '../records/record-schemas.ts';
 import { type RecordToWrite, WRITTEN_RECORD, type WrittenRecord } from '../records/record-to-write.ts';
 import { recordJsonIn } from '../requests/json-body.ts';
-import { failureOf } from '../requests/kafka-failure.ts';
+import { toErrorBody } from '../requests/kafka-failure.ts';
 import { kafkaRoutes } from '../requests/kafka-route.ts';
 import { PartitionCheck } from '../requests/partition-check.ts';
 import { ERROR } from '../requests/rest-error.ts';
@@ -33,7 +33,7 @@ const JSON_TYPE = /^application\/([\w.-]+\+)?json\s*(;|$)/i;
 const headers = {
   'Idempotency-Key': 'A request with the same key is written once. Its repetition has the same response',
 };
-const OUTCOMES = v.object({ records: v.array(v.union([WRITTEN_RECORD, ERROR])) });
+const RESULTS = v.object({ records: v.array(v.union([WRITTEN_RECORD, ERROR])) });
 const WRITE_ONE = {
   query: {
     key: v.optional(v.string()),
@@ -44,18 +44,19 @@ const WRITE_ONE = {
   headers,
   body: v.unknown(),
   bodyTypes: ['*/*'],
-  returns: v.union([WRITTEN_RECORD, OUTCOMES]),
+  returns: v.union([WRITTEN_RECORD, RESULTS]),
   statuses: [200, 207],
 };
-const WRITE_LIST = { headers, body: longList(NEW_RECORD), returns: OUTCOMES, statuses: [200, 207] };
+const WRITE_LIST = { headers, body: longList(NEW_RECORD), returns: RESULTS, statuses: [200, 207] };
 
 /** Walk: gateway-request 5 — reads the body as one record, as CloudEvents or as a list of records. */
 export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites): Route[] {
   /** Produces the records. With `isList`, the response lists the partition and offset of each record; otherwise it has those of the single record. */
   const respond = async (request: HttpRequest, given: readonly RecordToWrite[], isList: boolean) => {
     const topic = request.params['topic']!;
-    const checkRight = () => new WritePermission(() => context.clients.of(request.caller).admin(), topic).checkTopic();
-    const records = (await context.topicSchemas?.encode(topic, given, checkRight)) ?? given;
+    const checkPermission = () =>
+      new WritePermission(() => context.clients.of(request.caller).admin(), topic).checkTopic();
+    const records = (await context.topicSchemas?.encode(topic, given, checkPermission)) ?? given;
     const idempotencyKey = request.headers['idempotency-key'];
     if (idempotencyKey === undefined) return writeEach(context, request, records, isList);
     const { records: written, isRepeated } = await keyedWrites.write({
@@ -77,7 +78,9 @@ export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites)
       WRITE_ONE,
       async (request, { query }) => {
         const body = await request.bytes();
-        const records = (await cloudEventsIn(request.headers, body, context.clock)) ?? [recordOf(request, query, body)];
+        const records = (await cloudEventsIn(request.headers, body, context.clock)) ?? [
+          buildRecord(request, query, body),
+        ];
         return asIs(await respond(request, records, records.length > 1));
       },
     ),
@@ -120,7 +123,7 @@ async function writeEach(
   if (failed !== undefined && results.every(({ status }) => status === 'rejected'))
     throw signal.reason instanceof AdminError ? signal.reason : failed.reason;
   const written = results.map((result) =>
-    result.status === 'fulfilled' ? placeOf(result.value) : failureOf(result.reason),
+    result.status === 'fulfilled' ? toWrittenRecord(result.value) : toErrorBody(result.reason),
   );
   return json(failed === undefined ? 200 : 207, isList ? { records: written } : written[0]);
 }
@@ -133,12 +136,12 @@ function settled<Value>(promise: Promise<Value>): Promise<PromiseSettledResult<V
   );
 }
 
-function placeOf({ partition, offset, timestamp }: WrittenRecord): WrittenRecord {
+function toWrittenRecord({ partition, offset, timestamp }: WrittenRecord): WrittenRecord {
   return { partition, offset, timestamp };
 }
 
 /** Builds the record of a single-record request from its query and body. Errors: HttpError 400. */
-function recordOf(request: HttpRequest, query: QueryOf<typeof WRITE_ONE.query>, value: Uint8Array): RecordToWrite {
+function buildRecord(request: HttpRequest, query: QueryOf<typeof WRITE_ONE.query>, value: Uint8Array): RecordToWrite {
   if (JSON_TYPE.test(request.headers['content-type'] ?? '')) recordJsonIn(value);
   const fields = [...request.query].filter(([name]) => name.startsWith(HEADER_PREFIX));
   const { key, partition, timestamp } = query;

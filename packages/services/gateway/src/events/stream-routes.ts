@@ -13,8 +13,8 @@ import * as v from 'valibot';
 import type { Feature, GatewayContext } from '../context/gateway-context.ts';
 import { recordToEvent } from '../records/cloud-event.ts';
 import type { StreamRecord } from '../records/stream-record.ts';
-import { failureOf, restErrorOf } from '../requests/kafka-failure.ts';
-import { kafkaRoutes, v1ErrorOf } from '../requests/kafka-route.ts';
+import { toErrorBody, toRestError } from '../requests/kafka-failure.ts';
+import { kafkaRoutes, toV1Error } from '../requests/kafka-route.ts';
 import { untilExpired } from '../requests/stream-ends.ts';
 import type { OpenStream, TopicStreams } from '../streams/topic-streams.ts';
 import { recordFilter } from './record-filter.ts';
@@ -65,7 +65,8 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
   };
   const route = kafkaRoutes(context.clock);
   const events = route('GET /topics/:topic/records', 'Streams records', STREAM, async (request, { query }) => {
-    const body = request.method === 'HEAD' ? '' : eventsOf(await open(request, query), renderer(request, query), query);
+    const body =
+      request.method === 'HEAD' ? '' : renderEvents(await open(request, query), renderer(request, query), query);
     return asIs({ status: 200, headers: HEADERS, body });
   });
   const socket: SocketRoute = {
@@ -74,7 +75,7 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
       checkParameters(QUERY, request.query);
       const query = checkQuery(QUERY, request.query);
       const stream = await open(request, query).catch((error: unknown) => {
-        throw v1ErrorOf(error, request) ?? error;
+        throw toV1Error(error, request) ?? error;
       });
       void ignoreMessages(channel);
       await sendAll(stream, renderer(request, query), query, request.signal, channel);
@@ -86,7 +87,7 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
 type Render = (record: StreamRecord) => string | undefined;
 
 /** Yields server-sent events, as one string for each batch of records. */
-async function* eventsOf(stream: CallerStream, render: Render, { limit }: Query): AsyncGenerator<string> {
+async function* renderEvents(stream: CallerStream, render: Render, { limit }: Query): AsyncGenerator<string> {
   const { cursor } = stream;
   let count = 0;
   try {
@@ -106,7 +107,7 @@ async function* eventsOf(stream: CallerStream, render: Render, { limit }: Query)
       if (count === limit) return;
     }
   } catch (error) {
-    yield `event: failure\ndata: ${JSON.stringify(failureOf(error))}\n\n`;
+    yield `event: failure\ndata: ${JSON.stringify(toErrorBody(error))}\n\n`;
   } finally {
     stream.close();
   }
@@ -130,7 +131,7 @@ async function sendAll(
         if (signal.aborted || (data !== undefined && ++count === limit)) return;
       }
   } catch (error) {
-    throw restErrorOf(error) ?? error;
+    throw toRestError(error) ?? error;
   } finally {
     stream.close();
   }

@@ -5,7 +5,7 @@ import { type PreparedTopic, prepareTopic, TopicLog } from '@skarab/service';
 import { hasFreeSlot } from '@skarab/service/callers';
 import type { WrittenRecord } from '../records/record-to-write.ts';
 
-export interface KeyOutcome {
+export interface KeyResult {
   /** A hash of the request's content, which a retry must match. */
   readonly request: string;
   readonly records: readonly WrittenRecord[];
@@ -13,9 +13,9 @@ export interface KeyOutcome {
   readonly owner: string | undefined;
 }
 
-interface StoredOutcome extends Omit<KeyOutcome, 'records'> {
+interface StoredResult extends Omit<KeyResult, 'records'> {
   /** The written records' `[partition, offset, timestamp]` tuples as a JSON string, which takes a third of the memory of objects. */
-  readonly places: string;
+  readonly positions: string;
   readonly expiresMs: number;
 }
 
@@ -33,7 +33,7 @@ export class KeyLog {
   readonly #log: TopicLog;
   readonly #windowMs: number;
   /** For each partition of the key topic, the stored results by key, in log order. */
-  readonly #outcomes: readonly Map<string, StoredOutcome>[];
+  readonly #results: readonly Map<string, StoredResult>[];
   /** For each partition of the key topic, the ID of the node that appended the last result. */
   readonly #writers: string[] = [];
   /** The number of keys, with large results counted as several (see `KEY_BYTES`). `#countByOwner` has the same count for each caller. */
@@ -58,7 +58,7 @@ export class KeyLog {
     this.partitions = topic.starts.length;
     this.#clock = clock;
     this.#windowMs = windowMs;
-    this.#outcomes = topic.starts.map(() => new Map());
+    this.#results = topic.starts.map(() => new Map());
     const apply = (record: ConsumerRecord<string, string>): void => this.#apply(record);
     this.#log = new TopicLog(topic, { kafka, clock, logger, apply, isolationLevel: 'read_committed' });
   }
@@ -74,10 +74,10 @@ export class KeyLog {
   }
 
   /** Returns the result for a key unless it has expired. Results from other nodes arrive a few milliseconds late; `catchUp` waits for them. */
-  find(partition: number, key: string): KeyOutcome | undefined {
-    const outcome = this.#outcomes[partition]!.get(key);
-    if (outcome === undefined || outcome.expiresMs <= this.#clock.nowMs()) return undefined;
-    return { request: outcome.request, records: recordsAt(JSON.parse(outcome.places)), owner: outcome.owner };
+  find(partition: number, key: string): KeyResult | undefined {
+    const result = this.#results[partition]!.get(key);
+    if (result === undefined || result.expiresMs <= this.#clock.nowMs()) return undefined;
+    return { request: result.request, records: recordsAt(JSON.parse(result.positions)), owner: result.owner };
   }
 
   /** Returns whether a caller may use another key. The last part of the capacity is reserved for callers that have few keys. */
@@ -85,7 +85,7 @@ export class KeyLog {
     const hasRoom = (): boolean => hasFreeSlot(MAX_KEYS, this.#count, () => this.#countByOwner.get(owner) ?? 0);
     if (hasRoom()) return true;
     // Remove expired keys here too. `add` normally does that, but it is not called while new keys are rejected.
-    for (const outcomes of this.#outcomes) this.#forgetExpired(outcomes);
+    for (const results of this.#results) this.#forgetExpired(results);
     return hasRoom();
   }
 
@@ -95,22 +95,22 @@ export class KeyLog {
   }
 
   /** Returns the record that stores a request's result. Produce it in the same transaction as the request's records. */
-  recordOf(partition: number, key: string, outcome: KeyOutcome, nodeId: string): ProducerRecord<string, string> {
-    const stored: Stored = [outcome.request, placesOf(outcome.records), nodeId, outcome.owner];
+  buildResultRecord(partition: number, key: string, result: KeyResult, nodeId: string): ProducerRecord<string, string> {
+    const stored: Stored = [result.request, toPositions(result.records), nodeId, result.owner];
     return { topic: KEY_TOPIC, partition, key, value: JSON.stringify(stored) };
   }
 
   /** Adds a result to the in-memory index. Call this only after its record has been committed. */
-  add(partition: number, key: string, outcome: KeyOutcome, timestamp = this.#clock.nowMs()): void {
-    const outcomes = this.#outcomes[partition]!;
-    this.#forgetExpired(outcomes);
+  add(partition: number, key: string, result: KeyResult, timestamp = this.#clock.nowMs()): void {
+    const results = this.#results[partition]!;
+    this.#forgetExpired(results);
     const expiresMs = timestamp + this.#windowMs;
     if (expiresMs <= this.#clock.nowMs()) return;
-    const earlier = outcomes.get(key);
+    const earlier = results.get(key);
     if (earlier !== undefined) this.#changeCount(earlier, -1);
-    const { request, records, owner } = outcome;
-    const stored = { request, owner, places: JSON.stringify(placesOf(records)), expiresMs };
-    outcomes.set(key, stored);
+    const { request, records, owner } = result;
+    const stored = { request, owner, positions: JSON.stringify(toPositions(records)), expiresMs };
+    results.set(key, stored);
     this.#changeCount(stored, 1);
   }
 
@@ -123,38 +123,39 @@ export class KeyLog {
     return this.#log.close();
   }
 
-  #changeCount({ owner, places }: StoredOutcome, sign: 1 | -1): void {
-    const change = sign * Math.ceil(places.length / KEY_BYTES);
+  #changeCount({ owner, positions }: StoredResult, sign: 1 | -1): void {
+    const change = sign * Math.ceil(positions.length / KEY_BYTES);
     const own = (this.#countByOwner.get(owner) ?? 0) + change;
     this.#count += change;
     if (own === 0) this.#countByOwner.delete(owner);
     else this.#countByOwner.set(owner, own);
   }
 
-  #forgetExpired(outcomes: Map<string, StoredOutcome>): void {
+  #forgetExpired(results: Map<string, StoredResult>): void {
     const nowMs = this.#clock.nowMs();
-    for (const [oldest, outcome] of outcomes) {
-      if (outcome.expiresMs > nowMs) return;
-      this.#changeCount(outcome, -1);
-      outcomes.delete(oldest);
+    for (const [oldest, result] of results) {
+      if (result.expiresMs > nowMs) return;
+      this.#changeCount(result, -1);
+      results.delete(oldest);
     }
   }
 
   #apply({ partition, key, value, timestamp }: ConsumerRecord<string, string>): void {
-    const [request, places, nodeId, owner] = JSON.parse(value ?? '') as Stored;
-    if (key === null || !places.every(Array.isArray)) throw new TypeError('the record is not the outcome of a request');
+    const [request, positions, nodeId, owner] = JSON.parse(value ?? '') as Stored;
+    if (key === null || !positions.every(Array.isArray))
+      throw new TypeError('the record is not the outcome of a request');
     this.#writers[partition] = nodeId;
-    this.add(partition, key, { request, records: recordsAt(places), owner: owner ?? undefined }, timestamp);
+    this.add(partition, key, { request, records: recordsAt(positions), owner: owner ?? undefined }, timestamp);
   }
 }
 
-type Place = [partition: number, offset: number, timestamp: number];
-type Stored = [request: string, places: Place[], nodeId: string, owner: string | null | undefined];
+type RecordPosition = [partition: number, offset: number, timestamp: number];
+type Stored = [request: string, positions: RecordPosition[], nodeId: string, owner: string | null | undefined];
 
-function placesOf(records: readonly WrittenRecord[]): Place[] {
+function toPositions(records: readonly WrittenRecord[]): RecordPosition[] {
   return records.map(({ partition, offset, timestamp }) => [partition, offset, timestamp]);
 }
 
-function recordsAt(places: readonly Place[]): WrittenRecord[] {
-  return places.map(([partition, offset, timestamp]) => ({ partition, offset, timestamp }));
+function recordsAt(positions: readonly RecordPosition[]): WrittenRecord[] {
+  return positions.map(([partition, offset, timestamp]) => ({ partition, offset, timestamp }));
 }

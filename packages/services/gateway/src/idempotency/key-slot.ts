@@ -9,7 +9,7 @@ import { backoffMs, type Clock, type Random, sleep } from '@skarab/base';
 import type { Kafka, OpenTransaction, Producer } from '@skarab/client';
 import { HttpError } from '@skarab/http';
 import type { RecordToWrite, WrittenRecord } from '../records/record-to-write.ts';
-import { KEY_TOPIC, type KeyLog, type KeyOutcome } from './key-log.ts';
+import { KEY_TOPIC, type KeyLog, type KeyResult } from './key-log.ts';
 
 export interface KeyedRequest {
   /** A hash of the caller's principal, the topic and the client's idempotency key. */
@@ -37,7 +37,7 @@ interface PendingRequest extends KeyedRequest {
   readonly resolve: (response: KeyedResponse) => void;
   readonly reject: (error: unknown) => void;
   /** True if the request must be retried in a transaction of its own, because a transaction that it shared has failed. */
-  isAlone: boolean;
+  needsOwnTransaction: boolean;
 }
 
 type Bytes = string | Uint8Array;
@@ -102,7 +102,7 @@ export class KeySlot {
   write(request: KeyedRequest): Promise<KeyedResponse> {
     if (this.#isClosed) return Promise.reject(stopping());
     const { promise, resolve, reject } = Promise.withResolvers<KeyedResponse>();
-    this.#pending.push({ ...request, resolve, reject, isAlone: false });
+    this.#pending.push({ ...request, resolve, reject, needsOwnTransaction: false });
     if (!this.#isRunning) void this.#run();
     return promise;
   }
@@ -135,8 +135,8 @@ export class KeySlot {
     const group = new Map<string, PendingRequest>();
     const rest: PendingRequest[] = [];
     for (const one of this.#pending) {
-      const isFull = group.size >= MAX_GROUP || group.values().next().value?.isAlone === true;
-      if (isFull || group.has(one.key) || (one.isAlone && group.size > 0)) rest.push(one);
+      const isFull = group.size >= MAX_GROUP || group.values().next().value?.needsOwnTransaction === true;
+      if (isFull || group.has(one.key) || (one.needsOwnTransaction && group.size > 0)) rest.push(one);
       else group.set(one.key, one);
     }
     this.#pending = rest;
@@ -148,13 +148,15 @@ export class KeySlot {
     if (unknown.length === 0) return;
     const transaction = await this.#begin();
     const fresh = unknown.filter((one) => !this.#respondIfKnown(one));
-    const outcomes = await Promise.all(fresh.map((one) => writeRecords(transaction, one)));
-    const stored = fresh.map(({ key }, i) => this.#log.recordOf(this.#partition, key, outcomes[i]!, this.#nodeId));
+    const results = await Promise.all(fresh.map((one) => writeRecords(transaction, one)));
+    const stored = fresh.map(({ key }, i) =>
+      this.#log.buildResultRecord(this.#partition, key, results[i]!, this.#nodeId),
+    );
     await Promise.all(stored.map((record) => transaction.send(record)));
     await transaction.commit();
     for (const [i, { key, resolve }] of fresh.entries()) {
-      this.#log.add(this.#partition, key, outcomes[i]!);
-      resolve({ records: outcomes[i]!.records, isRepeated: false });
+      this.#log.add(this.#partition, key, results[i]!);
+      resolve({ records: results[i]!.records, isRepeated: false });
     }
   }
 
@@ -188,7 +190,7 @@ export class KeySlot {
     const { code = '', retriable = false } = error as { readonly code?: string; readonly retriable?: boolean };
     const isInterrupted = retriable || INTERRUPTIONS.has(code);
     if (!isInterrupted && group.length > 1 && !this.#isClosed) {
-      this.#pending.unshift(...group.map((one) => Object.assign(one, { isAlone: true })));
+      this.#pending.unshift(...group.map((one) => Object.assign(one, { needsOwnTransaction: true })));
       return;
     }
     const reason = isInterrupted ? new SlotInterruption(String(error), { cause: error }) : error;
@@ -211,7 +213,7 @@ export function pauseAfterFencing(clock: Clock, random: Random, failures: number
 async function writeRecords(
   transaction: OpenTransaction<Bytes, Bytes>,
   { topic, request, owner, records }: KeyedRequest,
-): Promise<KeyOutcome> {
+): Promise<KeyResult> {
   const written = await Promise.all(records.map((record) => transaction.send({ ...record, topic })));
   return {
     request,

@@ -3,7 +3,7 @@ import { type Clock, type Logger, type Random, withDeadline } from '@skarab/base
 import type { ConsumerRecord, Kafka } from '@skarab/client';
 import { HttpError } from '@skarab/http';
 import { type PreparedTopic, prepareTopic, TopicLog } from '@skarab/service';
-import { restErrorOf } from '../requests/kafka-failure.ts';
+import { toRestError } from '../requests/kafka-failure.ts';
 
 interface Request {
   readonly id: string;
@@ -101,19 +101,19 @@ export class NodeLink {
 
   async #respond({ id, from, kind, request }: Request): Promise<void> {
     try {
-      await this.#write(from, await this.#outcomeOf(id, kind, request));
+      await this.#write(from, await this.#handle(id, kind, request));
     } catch (error) {
       this.#options.logger.warn({ error: String(error) }, 'cannot respond to another node');
     }
   }
 
-  async #outcomeOf(id: string, kind: string, request: unknown): Promise<Response> {
+  async #handle(id: string, kind: string, request: unknown): Promise<Response> {
     try {
       const handle = this.#options.handlers.get(kind);
       if (handle === undefined) throw new HttpError(501, `this node does not know ${kind}`);
       return { id, response: await handle(request) };
     } catch (error) {
-      const { status, message } = restErrorOf(error) ?? new HttpError(500, 'internal error');
+      const { status, message } = toRestError(error) ?? new HttpError(500, 'internal error');
       return { id, failure: { status, message } };
     }
   }

@@ -34,7 +34,7 @@ interface Lookup {
 /** How long a lookup is cached. After a topic gets its first schema, records may be produced unchecked for this long. */
 const LOOKUP_MS = 1000;
 /** How long a request waits for the registry before it falls back on an earlier result. */
-const PATIENCE_MS = 500;
+const REGISTRY_WAIT_MS = 500;
 const MAX_LOOKUPS = 10_000;
 /** The size of the magic byte and the schema ID that precede a serialized value. */
 const PREFIX_SIZE = 5;
@@ -65,17 +65,17 @@ export class TopicSchemas {
   async encode(
     topic: string,
     records: readonly RecordToWrite[],
-    checkRight: () => Promise<void>,
+    checkPermission: () => Promise<void>,
   ): Promise<readonly RecordToWrite[]> {
     const hasKeys = records.some(({ key }) => key != null);
     const subjects = [hasKeys ? `${topic}-key` : undefined, `${topic}-value`];
     const isKnown = subjects.every((subject) => subject === undefined || this.#recent(subject) !== undefined);
-    if (!isKnown) await checkRight();
+    if (!isKnown) await checkPermission();
     const schemas = await Promise.all(
       subjects.map((subject) => (subject === undefined ? undefined : this.#latest(subject))),
     );
     if (schemas.every((schema) => schema === undefined)) return records;
-    if (isKnown) await checkRight();
+    if (isKnown) await checkPermission();
     const [writeKey, writeValue] = await Promise.all(schemas.map((schema) => schema && this.#codec.writer(schema)));
     return mapSliced(this.#clock, records, (record, index) => {
       const encoded = (part: Part, write: JsonWriter | undefined): Field => {
@@ -141,7 +141,7 @@ export class TopicSchemas {
       return schema;
     };
     const previous = (): RegisteredSchema | undefined => known.schema;
-    return withDeadline(this.#clock, PATIENCE_MS, request.then(onResult, previous), previous);
+    return withDeadline(this.#clock, REGISTRY_WAIT_MS, request.then(onResult, previous), previous);
   }
 
   #request(subject: string): Promise<RegisteredSchema | undefined> {

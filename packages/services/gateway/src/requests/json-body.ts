@@ -86,7 +86,7 @@ function* recordsIn(body: Uint8Array): Generator<readonly [start: number, end: n
   const isInList = (): boolean =>
     (depth === 1 && openers[0] === OPEN_LIST) ||
     (depth === 2 && openers[0] === OPEN_OBJECT && openers[1] === OPEN_LIST);
-  let isText = false;
+  let isInString = false;
   let nextStepAt = STEP_BYTES;
   for (let at = 0; at < body.length; at++) {
     const byte = body[at];
@@ -94,10 +94,10 @@ function* recordsIn(body: Uint8Array): Generator<readonly [start: number, end: n
       nextStepAt += STEP_BYTES;
       yield [at, at];
     }
-    if (isText) {
+    if (isInString) {
       if (byte === BACKSLASH) at++;
-      else if (byte === QUOTE) isText = false;
-    } else if (byte === QUOTE) isText = true;
+      else if (byte === QUOTE) isInString = false;
+    } else if (byte === QUOTE) isInString = true;
     else if (byte === OPEN_OBJECT || byte === OPEN_LIST) {
       if (record === undefined && byte === OPEN_OBJECT && isInList()) record = { start: at, depth };
       if (depth < 2) openers[depth] = byte;

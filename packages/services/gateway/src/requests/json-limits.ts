@@ -16,11 +16,11 @@ export function withinJsonLimits(text: string): string {
   if (text.length <= MAX_VALUES && countOf('{', text) + countOf('[', text) <= MAX_DEPTH) return text;
   let depth = 0;
   let values = 0;
-  let isText = false;
+  let isInString = false;
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at);
-    if (code === QUOTE) isText = !isText;
-    else if (isText) at += code === BACKSLASH ? 1 : 0;
+    if (code === QUOTE) isInString = !isInString;
+    else if (isInString) at += code === BACKSLASH ? 1 : 0;
     else if (code === CLOSE_OBJECT || code === CLOSE_LIST) depth--;
     else if (code === OPEN_OBJECT || code === OPEN_LIST) {
       if (++depth > MAX_DEPTH) throw new HttpError(400, `JSON may be nested at most ${MAX_DEPTH} levels deep`);

@@ -4,11 +4,11 @@ import { HttpError } from '@skarab/http';
 import { RestError } from './rest-error.ts';
 
 /** The Kafka error codes that mean that the request itself is invalid or badly timed. They are reported as the client's fault. */
-const REFUSALS =
+const CLIENT_ERRORS =
   /^(INVALID_.*|TOPIC_ALREADY_EXISTS|POLICY_VIOLATION|NON_EMPTY_GROUP|STATE|CONFIG|UNSUPPORTED_VERSION|NO_REASSIGNMENT_IN_PROGRESS|MESSAGE_TOO_LARGE|INCONSISTENT_.*|UNKNOWN_MEMBER_ID)$/;
 
 /** Returns the HTTP error for an error. An HttpError passes unchanged, and an unexpected error gives undefined. */
-export function restErrorOf(error: unknown): HttpError | undefined {
+export function toRestError(error: unknown): HttpError | undefined {
   const known = httpErrorIn(error);
   if (known !== undefined) return known;
   if (!(error instanceof KafkaError)) return undefined;
@@ -19,7 +19,7 @@ export function restErrorOf(error: unknown): HttpError | undefined {
   if (code === 'UNKNOWN_TOPIC_OR_PARTITION' || code === 'UNKNOWN_TOPIC_ID')
     return new RestError(40403, 'This server does not host this topic-partition.');
   if (code === 'GROUP_ID_NOT_FOUND') return new RestError(404, message);
-  if (REFUSALS.test(code)) return new RestError(40002, message);
+  if (CLIENT_ERRORS.test(code)) return new RestError(40002, message);
   return new RestError(retriable ? 50003 : 50002, message);
 }
 
@@ -39,7 +39,7 @@ export function reasonOf(error: KafkaError): string {
 }
 
 /** Returns the JSON that reports an error where no HTTP status is available, such as in a stream or for one record of a list. */
-export function failureOf(error: unknown): object {
-  const { status, message } = restErrorOf(error) ?? new HttpError(500, 'internal error');
+export function toErrorBody(error: unknown): object {
+  const { status, message } = toRestError(error) ?? new HttpError(500, 'internal error');
   return { error_code: status, message };
 }

@@ -4,7 +4,7 @@ import { type Clock, KafkaError } from '@skarab/base';
 import { HttpError, type HttpRequest } from '@skarab/http';
 import { checkParameters, type DeclareRoute, type Refuse, routesIn } from '@skarab/http/api';
 import { jsonIn } from './json-body.ts';
-import { restErrorOf } from './kafka-failure.ts';
+import { toRestError } from './kafka-failure.ts';
 import { RestError } from './rest-error.ts';
 
 /** Converts a validation problem into an error: 422 for a value of the wrong JSON type, and 400 for anything else. */
@@ -23,16 +23,16 @@ export function kafkaRoutes(clock: Clock): DeclareRoute<HttpRequest> {
       try {
         return await respond(request);
       } catch (error) {
-        throw v1ErrorOf(error, request) ?? error;
+        throw toV1Error(error, request) ?? error;
       }
     },
   });
 }
 
-/** Like `restErrorOf`, but the message for an unknown topic names the topic. */
-export function v1ErrorOf(error: unknown, { params: { topic } }: HttpRequest): HttpError | undefined {
+/** Like `toRestError`, but the message for an unknown topic names the topic. */
+export function toV1Error(error: unknown, { params: { topic } }: HttpRequest): HttpError | undefined {
   const isUnknown = error instanceof KafkaError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION' && topic !== undefined;
   return isUnknown
     ? new RestError(40403, `unknown topic: ${topic} does not exist; GET /v1/topics lists those that do`)
-    : restErrorOf(error);
+    : toRestError(error);
 }

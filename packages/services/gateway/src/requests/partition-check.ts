@@ -5,7 +5,7 @@ interface PlacedRecord {
   readonly partition?: number | undefined;
 }
 
-const LEFT_TO_WRITE = ['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'];
+const ERRORS_LEFT_TO_PRODUCER = ['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'];
 
 /** Rejects records for partitions that the topic does not have. The producer alone would wait a minute for such a partition to appear. */
 export class PartitionCheck {
@@ -24,7 +24,7 @@ export class PartitionCheck {
     try {
       this.#count = (await this.#admin.describeTopics(this.#topic)).partitions.length;
     } catch (error) {
-      if (error instanceof AdminError && LEFT_TO_WRITE.includes(error.code)) return;
+      if (error instanceof AdminError && ERRORS_LEFT_TO_PRODUCER.includes(error.code)) return;
       throw error;
     }
     checkPartitions(this.#topic, this.#count, records);

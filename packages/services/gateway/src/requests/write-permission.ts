@@ -3,7 +3,7 @@ import { type Admin, AdminError } from '@skarab/client';
 import { RestError } from './rest-error.ts';
 
 /** Matches the key or value subject of a topic, in any context, and captures the topic. */
-const OF_TOPIC = /^(?::[^:]*:)?([\w.-]+)-(?:key|value)$/;
+const TOPIC_SUBJECT = /^(?::[^:]*:)?([\w.-]+)-(?:key|value)$/;
 
 /** Caches the results of the checks, so create one instance for each request. */
 export class WritePermission {
@@ -32,7 +32,7 @@ export class WritePermission {
     if (isNew && this.#registered.length > 0) this.#allowed.clear();
     await this.checkTopic();
     if (!isNew) return;
-    await this.#check(OF_TOPIC.exec(subject)?.[1] ?? this.#topic);
+    await this.#check(TOPIC_SUBJECT.exec(subject)?.[1] ?? this.#topic);
     this.#registered = [registration, ...this.#registered.slice(0, 1)];
   }
 

@@ -53,7 +53,7 @@ export function adminService({ clients }: GatewayContext): ServiceImpl<typeof Ad
     },
 
     async describeConfigs({ type, name }, call) {
-      const { configs } = await adminOf(call).describeConfigs(resourceOf(type, name), { signal: call.signal });
+      const { configs } = await adminOf(call).describeConfigs(parseResource(type, name), { signal: call.signal });
       return {
         configs: configs.map(({ name, value, source, isReadOnly: readOnly, isSensitive: sensitive }) => ({
           name,
@@ -66,7 +66,7 @@ export function adminService({ clients }: GatewayContext): ServiceImpl<typeof Ad
     },
 
     async alterConfigs({ type, name, set, delete: deleted, validateOnly }, call) {
-      const change = { ...resourceOf(type, name), set, delete: deleted };
+      const change = { ...parseResource(type, name), set, delete: deleted };
       await adminOf(call).alterConfigs(change, { validateOnly, signal: call.signal });
       return {};
     },
@@ -181,7 +181,7 @@ const RESOURCES: ReadonlyMap<ResourceType, ConfigResource['type']> = new Map([
 ]);
 
 /** Errors: ConnectError INVALID_ARGUMENT if the resource type is not set. */
-function resourceOf(wanted: ResourceType, name: string): ConfigResource {
+function parseResource(wanted: ResourceType, name: string): ConfigResource {
   const type = RESOURCES.get(wanted);
   if (type === undefined) throw new ConnectError('type is missing', Code.InvalidArgument);
   return { type, name };

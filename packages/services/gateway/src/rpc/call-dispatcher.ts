@@ -11,7 +11,7 @@ import {
   type NodeRequestDetails,
   type Outgoing,
 } from '@skarab/http';
-import { rpcErrorOf } from './rpc-error.ts';
+import { toRpcError } from './rpc-error.ts';
 
 export interface CallDispatcherOptions {
   /** The handlers by path, such as `/skarab.v1.RecordService/Produce`. */
@@ -80,7 +80,7 @@ export class CallDispatcher {
       }
       if (collected.size > 0) yield collected.take();
     } catch (error) {
-      if (error instanceof HttpError) throw rpcErrorOf(error, this.#options.logger);
+      if (error instanceof HttpError) throw toRpcError(error, this.#options.logger);
       throw error instanceof ConnectError ? error : new ConnectError('the client has left', Code.Canceled);
     }
   }

@@ -30,8 +30,8 @@ export function queueService({ queues }: RpcContext): ServiceImpl<typeof QueueSe
         group: groupId,
         max: maxRecords,
         signal,
-        waitMs: Math.min(millisecondsOf('wait', wait), timeoutMs() ?? Number.POSITIVE_INFINITY),
-        lockMs: millisecondsOf('lock', lock),
+        waitMs: Math.min(parseDuration('wait', wait), timeoutMs() ?? Number.POSITIVE_INFINITY),
+        lockMs: parseDuration('lock', lock),
       });
       if (signal.aborted) {
         const receipts = acquired.map(({ receipt }) => receipt);
@@ -56,7 +56,7 @@ export function queueService({ queues }: RpcContext): ServiceImpl<typeof QueueSe
 }
 
 /** Converts a duration to milliseconds, with its default. Errors: ConnectError INVALID_ARGUMENT if it is out of range. */
-function millisecondsOf(name: 'wait' | 'lock', duration: Duration | undefined): number {
+function parseDuration(name: 'wait' | 'lock', duration: Duration | undefined): number {
   if (duration === undefined) return 1000 * DEFAULT_SECONDS[name];
   const value = durationMs(duration);
   if (value < 0 || value > 1000 * MAX_SECONDS[name])

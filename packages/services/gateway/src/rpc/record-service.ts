@@ -24,7 +24,7 @@ import type {
 } from './generated/skarab/v1/skarab_pb.ts';
 import { recordMessage } from './record-message.ts';
 import type { RpcContext } from './rpc-context.ts';
-import { failureIn, rpcErrorOf } from './rpc-error.ts';
+import { failureIn, toRpcError } from './rpc-error.ts';
 
 const MAX_RECORDS = 1000;
 /** The target size of a response. It stays well below the 4 MiB that gRPC clients accept by default. */
@@ -44,7 +44,7 @@ export function recordService(context: RpcContext, stopping: AbortSignal): Servi
   return {
     produce: (request, { values, signal }) => {
       const caller = callerIn(values);
-      const written = recordsIn(context, caller, request).then((checked) =>
+      const written = validateRecords(context, caller, request).then((checked) =>
         write(context, caller, request, checked, signal),
       );
       return untilAborted(written, signal);
@@ -59,7 +59,7 @@ export function recordService(context: RpcContext, stopping: AbortSignal): Servi
     async *subscribe({ topic, start }, { values, signal }) {
       const end = AbortSignal.any([signal, stopping]);
       const caller = callerIn(values);
-      const { cursor, close } = await context.streams.open(caller, topic, placeOf(start));
+      const { cursor, close } = await context.streams.open(caller, topic, parseStart(start));
       end.addEventListener('abort', close, { once: true });
       try {
         yield { cursor: cursor.id };
@@ -88,15 +88,15 @@ export function recordService(context: RpcContext, stopping: AbortSignal): Servi
 }
 
 /** Validates a produce request, and serializes its records with the topic's schemas. Errors: ConnectError, HttpError, RestError, AdminError. */
-async function recordsIn(context: RpcContext, caller: Caller, request: ProduceRequest): Promise<CheckedRecords> {
+async function validateRecords(context: RpcContext, caller: Caller, request: ProduceRequest): Promise<CheckedRecords> {
   const { topic, idempotencyKey } = request;
   if (topic === '') throw new ConnectError('topic is missing', Code.InvalidArgument);
   if (request.records.length > MAX_RECORDS)
     throw new ConnectError(`a request may have at most ${MAX_RECORDS} records`, Code.InvalidArgument);
   const given = request.records.map(recordToWrite);
   const admin = () => context.clients.of(caller).admin();
-  const checkRight = () => new WritePermission(admin, topic).checkTopic();
-  const records = (await context.topicSchemas?.encode(topic, given, checkRight)) ?? given;
+  const checkPermission = () => new WritePermission(admin, topic).checkTopic();
+  const records = (await context.topicSchemas?.encode(topic, given, checkPermission)) ?? given;
   if (idempotencyKey === '') await new PartitionCheck(admin(), topic).check(records);
   // Hash the records before serialization, so that a retry is recognized even if the topic has a new schema by then.
   const needsHash = idempotencyKey !== '' && records !== given;
@@ -122,7 +122,7 @@ async function write(
   if (failed === undefined)
     return { records: results.flatMap((result) => (result.status === 'fulfilled' ? [positionOf(result.value)] : [])) };
   const written = results.flatMap(({ status }, index) => (status === 'fulfilled' ? [index] : []));
-  throw rpcErrorOf(failed.reason, context.logger, written);
+  throw toRpcError(failed.reason, context.logger, written);
 }
 
 /** Starts one request of a stream. The next request waits for the returned promise, which keeps the order of requests without an idempotency key. */
@@ -133,10 +133,10 @@ async function startWrite(
 ): Promise<StartedWork<MessageInitShape<typeof ProduceStreamResponseSchema>>> {
   const size = request.records.reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0), 0);
   const failure = (error: unknown) => ({
-    outcome: { case: 'failure' as const, value: failureIn(rpcErrorOf(error, context.logger)) },
+    outcome: { case: 'failure' as const, value: failureIn(toRpcError(error, context.logger)) },
   });
   try {
-    const checked = await recordsIn(context, caller, request);
+    const checked = await validateRecords(context, caller, request);
     const result = write(context, caller, request, checked).then(
       (value) => ({ outcome: { case: 'written' as const, value } }),
       failure,
@@ -162,7 +162,7 @@ function positionOf({ partition, offset, timestamp }: WrittenRecord) {
 }
 
 /** Converts the start of a subscription into the argument `from` of `TopicStreams.open`. Errors: ConnectError INVALID_ARGUMENT. */
-function placeOf(start: SubscribeRequest['start']): string {
+function parseStart(start: SubscribeRequest['start']): string {
   switch (start.case) {
     case 'cursor':
       if (positionsFromText(start.value) === undefined)

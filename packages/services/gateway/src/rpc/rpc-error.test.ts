@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { Code } from '@connectrpc/connect';
 import { silentLogger } from '@skarab/base';
 import { HttpError } from '@skarab/http';
-import { failureIn, rpcErrorOf } from './rpc-error.ts';
+import { failureIn, toRpcError } from './rpc-error.ts';
 
 function outcomeOf(status: number): unknown {
-  const error = rpcErrorOf(new HttpError(status, 'why'), silentLogger);
+  const error = toRpcError(new HttpError(status, 'why'), silentLogger);
   return [error.code, failureIn(error)];
 }
 

@@ -13,7 +13,7 @@ import { queueService } from './queue-service.ts';
 import { recordService } from './record-service.ts';
 import { reflectionService } from './reflection-service.ts';
 import type { RpcContext } from './rpc-context.ts';
-import { rpcErrorOf } from './rpc-error.ts';
+import { toRpcError } from './rpc-error.ts';
 
 /** The largest message, both before and after decompression. It is limited because a message in JSON is parsed without yielding. */
 const MAX_MESSAGE_BYTES = 4 << 20;
@@ -52,7 +52,7 @@ function describeErrors(logger: Logger): Interceptor {
       const response = await next(request);
       return response.stream ? { ...response, message: describingErrors(response.message, logger) } : response;
     } catch (error) {
-      throw rpcErrorOf(error, logger);
+      throw toRpcError(error, logger);
     }
   };
 }
@@ -61,6 +61,6 @@ async function* describingErrors<Message>(messages: AsyncIterable<Message>, logg
   try {
     yield* messages;
   } catch (error) {
-    throw rpcErrorOf(error, logger);
+    throw toRpcError(error, logger);
   }
 }

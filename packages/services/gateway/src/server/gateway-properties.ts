@@ -50,9 +50,9 @@ const catalogue = new PropertyCatalogue({
  */
 export function parseGatewayProperties(
   properties: Properties,
-  surroundings: Partial<HttpEnvironment> = {},
+  givenEnvironment: Partial<HttpEnvironment> = {},
 ): GatewayProperties {
-  const environment = completeEnvironment(surroundings);
+  const environment = completeEnvironment(givenEnvironment);
   const common = catalogue.commonOptions(properties, environment);
   const settings = readSettings(gatewaySettings, properties);
   const { bootstrapServers, advertisedUrl, tokenMechanism, webhooksFile } = settings;
@@ -65,10 +65,10 @@ export function parseGatewayProperties(
     options: {
       ...common,
       advertisedUrl: advertisedUrl?.split(',')[0]?.trim().replace(/\/+$/, '') || undefined,
-      schemaRegistry: registryOf(settings, properties),
+      schemaRegistry: buildRegistryOptions(settings, properties),
       restProxy: readSettings(restProxySettings, properties),
       tokenMechanism,
-      ...loginsOf(settings, consumers.get('sasl.mechanism')),
+      ...resolveCredentialPropagation(settings, consumers.get('sasl.mechanism')),
       ...(webhooksFile !== undefined && {
         webhooks: parseWebhooks(webhooksText(webhooksFile), environment.env),
       }),
@@ -109,7 +109,7 @@ function clientProperties(kind: string, bootstrapServers: string, properties: Pr
   ]);
 }
 
-function registryOf(
+function buildRegistryOptions(
   { registryUrl: url, registryUser = '' }: Settings,
   properties: Properties,
 ): SchemaRegistryOptions | undefined {
@@ -128,7 +128,7 @@ function registryOf(
 }
 
 /** Returns the options for passing on callers' credentials. They use the same SASL mechanism as the gateway's own Kafka clients. */
-function loginsOf(
+function resolveCredentialPropagation(
   { propagation }: Settings,
   mechanism: string | undefined,
 ): Pick<GatewayOptions, 'passwordMechanism' | 'passesTokens'> {

@@ -33,7 +33,7 @@ test('slow, fast and resumed readers get each record once, in the order of its p
       topic: 't',
       kafka: {} as Kafka,
       reader: { read },
-      tail: { recent, onChange: (call: () => void) => call() },
+      tailer: { recent, onChange: (call: () => void) => call() },
     };
     const readers = Array.from({ length: 3 }, () => ({ cursor: new StreamCursor(source, [...ends]), seen: [0, 0, 0] }));
     const take = async (reader: (typeof readers)[number]): Promise<void> => {

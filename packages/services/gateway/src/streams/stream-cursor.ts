@@ -4,12 +4,12 @@ import type { StreamRecord } from '../records/stream-record.ts';
 import type { LogReader } from './log-reader.ts';
 import { type Positions, positionsToText } from './positions.ts';
 import type { RecentRecords } from './recent-records.ts';
-import type { TopicTail } from './topic-tail.ts';
+import type { TopicTailer } from './topic-tailer.ts';
 
 export interface StreamSource {
   readonly topic: string;
   readonly kafka: Kafka;
-  readonly tail: Pick<TopicTail, 'recent' | 'onChange'>;
+  readonly tailer: Pick<TopicTailer, 'recent' | 'onChange'>;
   readonly reader: Pick<LogReader, 'read'>;
 }
 
@@ -42,10 +42,10 @@ export class StreamCursor {
 
   /** Resolves with the next records. The list may be empty, such as after a wait; call again then. Errors: ClientError. */
   async take(): Promise<readonly StreamRecord[]> {
-    const { tail, reader, kafka, topic } = this.#source;
+    const { tailer, reader, kafka, topic } = this.#source;
     for (const [partition, offset] of this.#next?.entries() ?? []) this.#positions[partition] = offset;
     this.#next = undefined;
-    const { recent } = tail;
+    const { recent } = tailer;
     if (!recent.covers(this.#positions)) {
       const { records, next } = await reader.read({ kafka, topic, from: this.#positions, to: [...recent.starts] });
       this.#next = next;
@@ -55,7 +55,7 @@ export class StreamCursor {
     if (found.length > 0) return found;
     await new Promise<void>((resolve) => {
       this.#wake = resolve;
-      tail.onChange(resolve);
+      tailer.onChange(resolve);
     });
     return found;
   }

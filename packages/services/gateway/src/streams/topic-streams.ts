@@ -9,7 +9,7 @@ import { StreamRecords } from '../records/stream-record.ts';
 import { LogReader } from './log-reader.ts';
 import { type Positions, positionsFromText } from './positions.ts';
 import { StreamCursor } from './stream-cursor.ts';
-import { TopicTail } from './topic-tail.ts';
+import { TopicTailer } from './topic-tailer.ts';
 
 export interface OpenStream {
   readonly cursor: StreamCursor;
@@ -17,8 +17,8 @@ export interface OpenStream {
   close(): void;
 }
 
-interface SharedTail {
-  readonly opening: Promise<TopicTail>;
+interface SharedTailer {
+  readonly opening: Promise<TopicTailer>;
   streams: number;
 }
 
@@ -29,7 +29,7 @@ export class TopicStreams {
   readonly #context: GatewayContext;
   readonly #records: StreamRecords;
   readonly #reader: LogReader;
-  readonly #tails = new Map<CallerClient, Map<string, SharedTail>>();
+  readonly #tailers = new Map<CallerClient, Map<string, SharedTailer>>();
   #isClosed = false;
 
   constructor(context: GatewayContext) {
@@ -41,12 +41,12 @@ export class TopicStreams {
   /** Opens a stream. `from` is `earliest`, `latest`, a time, or an event ID. Errors: HttpError 400, AdminError. */
   async open(caller: Caller, topic: string, from: string): Promise<OpenStream> {
     const client = this.#context.clients.of(caller);
-    const start = await startOf(client.admin(), topic, from);
+    const start = await resolveStart(client.admin(), topic, from);
     const shared = this.#share(caller, client, topic);
     shared.streams++;
     try {
-      const tail = await shared.opening;
-      const cursor = new StreamCursor({ topic, kafka: client.kafka, tail, reader: this.#reader }, start);
+      const tailer = await shared.opening;
+      const cursor = new StreamCursor({ topic, kafka: client.kafka, tailer, reader: this.#reader }, start);
       let isOpen = true;
       const close = (): void => {
         if (isOpen) this.#leave(client, topic, shared);
@@ -62,21 +62,21 @@ export class TopicStreams {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    const all = [...this.#tails.values()].flatMap((topics) => [...topics.values()]);
-    this.#tails.clear();
-    await Promise.all(all.map(closeTail));
+    const all = [...this.#tailers.values()].flatMap((topics) => [...topics.values()]);
+    this.#tailers.clear();
+    await Promise.all(all.map(closeTailer));
   }
 
-  #share(caller: Caller, client: CallerClient, topic: string): SharedTail {
+  #share(caller: Caller, client: CallerClient, topic: string): SharedTailer {
     if (this.#isClosed) throw new HttpError(503, 'the gateway is stopping');
     const { clients, clock } = this.#context;
-    const topics = this.#tails.get(client) ?? new Map<string, SharedTail>();
-    this.#tails.set(client, topics);
+    const topics = this.#tailers.get(client) ?? new Map<string, SharedTailer>();
+    this.#tailers.set(client, topics);
     const known = topics.get(topic);
     if (known !== undefined) return known;
     // After a failure, forget this shared consumer. New streams then open a new one, while the current streams end with the error.
     const onFailed = (): void => this.#forget(client, topic, shared);
-    const opening = TopicTail.open({
+    const opening = TopicTailer.open({
       topic,
       kafka: client.kafka,
       records: this.#records,
@@ -86,34 +86,34 @@ export class TopicStreams {
       admin: () => clients.of(caller).admin(),
     });
     opening.catch(onFailed);
-    const shared: SharedTail = { opening, streams: 0 };
+    const shared: SharedTailer = { opening, streams: 0 };
     topics.set(topic, shared);
     return shared;
   }
 
-  #leave(client: CallerClient, topic: string, shared: SharedTail): void {
+  #leave(client: CallerClient, topic: string, shared: SharedTailer): void {
     if (--shared.streams > 0) return;
     this.#context.clock.after(LINGER_MS, () => {
       if (shared.streams > 0) return;
       this.#forget(client, topic, shared);
-      void closeTail(shared);
+      void closeTailer(shared);
     });
   }
 
-  #forget(client: CallerClient, topic: string, shared: SharedTail): void {
-    const topics = this.#tails.get(client);
+  #forget(client: CallerClient, topic: string, shared: SharedTailer): void {
+    const topics = this.#tailers.get(client);
     if (topics?.get(topic) !== shared) return;
     topics.delete(topic);
-    if (topics.size === 0) this.#tails.delete(client);
+    if (topics.size === 0) this.#tailers.delete(client);
   }
 }
 
-async function closeTail({ opening }: SharedTail): Promise<void> {
-  const tail = await opening.catch(() => undefined);
-  await tail?.close();
+async function closeTailer({ opening }: SharedTailer): Promise<void> {
+  const tailer = await opening.catch(() => undefined);
+  await tailer?.close();
 }
 
-async function startOf(admin: Admin, topic: string, from: string): Promise<Positions> {
+async function resolveStart(admin: Admin, topic: string, from: string): Promise<Positions> {
   const given = positionsFromText(from);
   const { partitions } = await admin.describeTopics(topic);
   const list = (at: Date | 'earliest' | 'latest') =>

@@ -31,7 +31,7 @@ export interface OutgoingWebhookOptions {
 const PARALLEL = 8;
 const RETRY = { initialMs: 1000, maxMs: 300_000 };
 /** A record goes to the dead letter queue (DLQ) after the endpoint has rejected it this many times. */
-const MAX_REFUSALS = 5;
+const MAX_REJECTIONS = 5;
 /** How often a record that waits for a retry checks whether its partition has moved to another node. */
 const CHECK_MS = 1000;
 const RESTART_MS = 5000;
@@ -41,7 +41,7 @@ export class OutgoingWebhookSender {
   readonly #options: OutgoingWebhookOptions;
   readonly #settings: SettingsOf<typeof outgoingSettings>;
   readonly #endpoint: WebhookEndpoint;
-  readonly #counters: Readonly<Record<'delivered' | 'failed' | 'buried', Counter>>;
+  readonly #counters: Readonly<Record<'delivered' | 'failed' | 'deadLettered', Counter>>;
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
   #deadLetters: Producer<Uint8Array, Uint8Array> | undefined;
@@ -57,7 +57,7 @@ export class OutgoingWebhookSender {
     this.#counters = {
       delivered: count('deliveries', 'Records that the endpoint has accepted'),
       failed: count('failures', 'Failed attempts to deliver a record'),
-      buried: count('dead_letters', 'Records that went to the dead-letter topic'),
+      deadLettered: count('dead_letters', 'Records that went to the dead-letter topic'),
     };
     this.#running = this.#run();
   }
@@ -111,7 +111,7 @@ export class OutgoingWebhookSender {
     const id = `${record.topic}-${record.partition}-${record.offset}`;
     const body = await this.#render(record, format);
     const endMs = clock.monotonicMs() + retryMs;
-    let refusals = 0;
+    let rejections = 0;
     for (let attempt = 0; batch.isCurrent; attempt++) {
       const headers = { 'content-type': TYPES[format], ...standardHeaders(id, body, webhook.secret, clock.nowMs()) };
       const delivery = await this.#endpoint.send(headers, body, this.#stop.signal);
@@ -121,10 +121,10 @@ export class OutgoingWebhookSender {
       }
       if (this.#stop.signal.aborted) return false;
       this.#counters.failed.add();
-      if (delivery.isRefused) refusals++;
+      if (delivery.isRejected) rejections++;
       logger.warn({ webhook: name, record: id, attempt, reason: delivery.reason }, 'cannot deliver a record');
-      if (refusals >= MAX_REFUSALS || clock.monotonicMs() >= endMs) {
-        await this.#bury(record, delivery.reason);
+      if (rejections >= MAX_REJECTIONS || clock.monotonicMs() >= endMs) {
+        await this.#sendToDlq(record, delivery.reason);
         return true;
       }
       await this.#wait(batch, retryDelayMs(attempt, delivery, random));
@@ -147,7 +147,7 @@ export class OutgoingWebhookSender {
     }
   }
 
-  async #bury(record: ConsumerRecord, reason: string): Promise<void> {
+  async #sendToDlq(record: ConsumerRecord, reason: string): Promise<void> {
     const { name, webhook, kafka, logger } = this.#options;
     const topic = webhook.deadLetterTopic ?? `${name}-dead-letters`;
     if (this.#deadLetters === undefined) {
@@ -163,7 +163,7 @@ export class OutgoingWebhookSender {
     ] as const;
     const headers = [...record.headers.map((header) => [header.key, header.value] as const), ...own];
     await this.#deadLetters.send({ topic, key, value, timestamp, headers });
-    this.#counters.buried.add();
+    this.#counters.deadLettered.add();
     logger.error({ webhook: name, topic, reason }, 'record written to the dead letters');
   }
 

@@ -10,7 +10,7 @@ export type Delivery =
       readonly isDelivered: false;
       readonly reason: string;
       /** True if the endpoint has rejected this particular message, and false if it is unavailable for all messages. */
-      readonly isRefused: boolean;
+      readonly isRejected: boolean;
       /** The delay that the endpoint has asked for with Retry-After. */
       readonly retryAfterMs: number | undefined;
     };
@@ -42,13 +42,13 @@ export class WebhookEndpoint {
       const response = await this.#client.request(this.#url, { method: 'POST', headers, body, signal });
       if (response.ok) return { isDelivered: true };
       const { status } = response;
-      const isRefused = status >= 300 && status < 500 && !TEMPORARY.has(status);
+      const isRejected = status >= 300 && status < 500 && !TEMPORARY.has(status);
       const seconds = Number(response.headers['retry-after']);
       const retryAfterMs = seconds > 0 ? 1000 * seconds : undefined;
-      return { isDelivered: false, reason: `the status is ${status}`, isRefused, retryAfterMs };
+      return { isDelivered: false, reason: `the status is ${status}`, isRejected, retryAfterMs };
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      return { isDelivered: false, reason, isRefused: false, retryAfterMs: undefined };
+      return { isDelivered: false, reason, isRejected: false, retryAfterMs: undefined };
     }
   }
 

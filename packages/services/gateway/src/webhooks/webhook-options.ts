@@ -40,7 +40,7 @@ export function parseWebhooks(text: string, env: Readonly<Record<string, string 
     const [place = ''] = / \(line \d+ column \d+\)$/.exec((error as Error).message) ?? [];
     throw invalid('webhooks', `is not valid JSON${place}`);
   }
-  const { incoming = {}, outgoing = {}, ...others } = fieldsOf('webhooks', root);
+  const { incoming = {}, outgoing = {}, ...others } = requireObject('webhooks', root);
   const [other] = Object.keys(others);
   if (other !== undefined) throw invalid(`webhooks.${other}`, 'must be incoming or outgoing');
   return {
@@ -56,11 +56,11 @@ function section<Webhook>(
   required: readonly string[],
   env: Readonly<Record<string, string | undefined>>,
 ): Record<string, Webhook> {
-  const webhooks = Object.entries(fieldsOf(name, value)).map(([id, one]) => {
+  const webhooks = Object.entries(requireObject(name, value)).map(([id, one]) => {
     const path = `${name}.${id}`;
     if (!/^[\w.-]+$/.test(id)) throw invalid(path, 'must have a name of letters, digits, - and _');
-    const fields: Record<string, unknown> = { ...fieldsOf(path, one) };
-    if (fields['secret'] !== undefined) fields['secret'] = secretOf(`${path}.secret`, fields['secret'], env);
+    const fields: Record<string, unknown> = { ...requireObject(path, one) };
+    if (fields['secret'] !== undefined) fields['secret'] = resolveSecret(`${path}.secret`, fields['secret'], env);
     for (const field of [...required, ...Object.keys(fields)]) {
       if (!Object.hasOwn(table, field)) throw invalid(`${path}.${field}`, 'is unknown');
       const { accepts, values } = table[field]!;
@@ -71,9 +71,9 @@ function section<Webhook>(
   return Object.fromEntries(webhooks);
 }
 
-function secretOf(path: string, value: unknown, env: Readonly<Record<string, string | undefined>>): unknown {
+function resolveSecret(path: string, value: unknown, env: Readonly<Record<string, string | undefined>>): unknown {
   if (typeof value === 'string') return value;
-  const { env: name, file } = fieldsOf(path, value);
+  const { env: name, file } = requireObject(path, value);
   if (typeof name === 'string') return env[name];
   if (typeof file !== 'string') return undefined;
   try {
@@ -83,7 +83,7 @@ function secretOf(path: string, value: unknown, env: Readonly<Record<string, str
   }
 }
 
-function fieldsOf(path: string, value: unknown): Readonly<Record<string, unknown>> {
+function requireObject(path: string, value: unknown): Readonly<Record<string, unknown>> {
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Record<string, unknown>;
   throw invalid(path, 'must be an object');
 }

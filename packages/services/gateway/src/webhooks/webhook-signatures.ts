@@ -29,8 +29,8 @@ export function checkSignature(kind: SignatureKind, message: SignedMessage): str
 
 /** Rejects a message whose signature headers are missing or too old, before its body is read. Errors: HttpError 401. */
 export function checkSignatureHeaders(kind: SignatureKind, headers: IncomingHttpHeaders, nowMs: number): void {
-  for (const name of HEADERS[kind]) textOf(headers, name);
-  if (kind === 'standard') checkAge(textOf(headers, 'webhook-timestamp'), nowMs);
+  for (const name of HEADERS[kind]) requireHeader(headers, name);
+  if (kind === 'standard') checkAge(requireHeader(headers, 'webhook-timestamp'), nowMs);
 }
 
 const HEADERS: Readonly<Record<SignatureKind, readonly string[]>> = {
@@ -41,21 +41,21 @@ const HEADERS: Readonly<Record<SignatureKind, readonly string[]>> = {
 
 const CHECKS: Readonly<Record<SignatureKind, (message: SignedMessage) => string>> = {
   standard: ({ headers, body, secret, nowMs }) => {
-    const id = textOf(headers, 'webhook-id');
-    const seconds = textOf(headers, 'webhook-timestamp');
+    const id = requireHeader(headers, 'webhook-id');
+    const seconds = requireHeader(headers, 'webhook-timestamp');
     checkAge(seconds, nowMs);
     const expected = standardHmac(secret, id, seconds, body);
-    const signatures = textOf(headers, 'webhook-signature').split(' ');
+    const signatures = requireHeader(headers, 'webhook-signature').split(' ');
     ensure(signatures.some((one) => one.startsWith('v1,') && isEqual(Buffer.from(one.slice(3), 'base64'), expected)));
     return id;
   },
   github: ({ headers, body, secret }) => {
-    const signature = textOf(headers, 'x-hub-signature-256').replace(/^sha256=/, '');
+    const signature = requireHeader(headers, 'x-hub-signature-256').replace(/^sha256=/, '');
     ensure(isEqual(Buffer.from(signature, 'hex'), createHmac('sha256', secret).update(body).digest()));
-    return textOf(headers, 'x-github-delivery');
+    return requireHeader(headers, 'x-github-delivery');
   },
   stripe: ({ headers, body, secret, nowMs }) => {
-    const fields = textOf(headers, 'stripe-signature')
+    const fields = requireHeader(headers, 'stripe-signature')
       .split(',')
       .map((field) => field.trim().split('=', 2) as [string, string?]);
     const seconds = fields.find(([name]) => name === 't')?.[1] ?? '';
@@ -97,7 +97,7 @@ function standardHmac(secret: string, id: string, seconds: string, body: Uint8Ar
   return createHmac('sha256', key).update(`${id}.${seconds}.`).update(body).digest();
 }
 
-function textOf(headers: IncomingHttpHeaders, name: string): string {
+function requireHeader(headers: IncomingHttpHeaders, name: string): string {
   const value = headers[name];
   if (typeof value === 'string' && value !== '') return value;
   throw new HttpError(401, `the header ${name} is missing`);

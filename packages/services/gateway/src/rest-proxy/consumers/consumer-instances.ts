@@ -28,7 +28,7 @@ export interface InstanceName {
 
 /** The fraction of `maxInstances` that one caller may have. Anonymous callers cannot be distinguished, so they are exempt. */
 const MAX_SHARE = 0.25;
-const ANYBODY = formatPrincipal(ANONYMOUS_CALLER.principal);
+const ANONYMOUS_PRINCIPAL = formatPrincipal(ANONYMOUS_CALLER.principal);
 
 export class ConsumerInstances {
   readonly #options: InstancesOptions;
@@ -50,7 +50,7 @@ export class ConsumerInstances {
       throw new RestError(40902, 'Consumer with specified consumer ID already exists in the specified consumer group.');
     const { maxInstances } = this.#options;
     const isFull = this.#entries.size >= maxInstances;
-    if (isFull || (owner !== ANYBODY && this.#countOf(owner) >= maxInstances * MAX_SHARE))
+    if (isFull || (owner !== ANONYMOUS_PRINCIPAL && this.#countOf(owner) >= maxInstances * MAX_SHARE))
       throw new RestError(
         503,
         `${isFull ? 'The gateway has' : 'You have'} too many consumer instances: delete those that are not needed`,

@@ -12,7 +12,7 @@ import { FORMATS, type RecordFormats } from '../record-format.ts';
 import type { RestProxySettings } from '../rest-proxy-settings.ts';
 import { ConsumerInstance, type OpenConsumer } from './consumer-instance.ts';
 
-export interface InstanceSurroundings {
+export interface InstanceDependencies {
   readonly kafka: Kafka;
   readonly formats: RecordFormats;
   readonly clock: Clock;
@@ -43,7 +43,7 @@ const FETCH_MAX_BYTES = 1 << 20;
 export function createInstance(
   groupId: string,
   fields: Shape<typeof NEW_INSTANCE>,
-  { kafka, formats, clock, settings: defaults }: InstanceSurroundings,
+  { kafka, formats, clock, settings: defaults }: InstanceDependencies,
 ): { readonly name: string; readonly create: () => ConsumerInstance } {
   const name = fields.id || fields.name || `rest-consumer-${randomUUID()}`;
   if (name.length > MAX_NAME_LENGTH || !name.isWellFormed() || /^\.\.?$/.test(name))

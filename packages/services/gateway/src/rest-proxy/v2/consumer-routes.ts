@@ -16,7 +16,7 @@ import type { RecordFormats } from '../record-format.ts';
 import type { RestProxySettings } from '../rest-proxy-settings.ts';
 import { RECORD_TYPES, responseType } from './content-type.ts';
 import { type InstanceCall, offsetRoutes } from './offset-routes.ts';
-import { PARTITIONS, PLACE, TOPICS } from './partition-fields.ts';
+import { PARTITION_FIELDS, PARTITIONS, TOPICS } from './partition-fields.ts';
 import { v2Routes } from './v2-route.ts';
 
 const INSTANCE = '/consumers/:group/instances/:instance';
@@ -31,7 +31,7 @@ const SUBSCRIBE = { body: object({ topics: maybe(TOPICS), topic_pattern: maybe(T
 const SUBSCRIBED = { returns: v.object({ topics: v.array(v.string()) }) };
 const READ = {
   query: { timeout: v.optional(noted('Milliseconds', LIMIT), -1), max_bytes: v.optional(LIMIT, -1) },
-  returns: v.array(v.object({ ...PLACE, offset: COUNT, key: v.unknown(), value: v.unknown() })),
+  returns: v.array(v.object({ ...PARTITION_FIELDS, offset: COUNT, key: v.unknown(), value: v.unknown() })),
   responseTypes: RECORD_TYPES,
 };
 
@@ -41,24 +41,24 @@ export function consumerRoutes(
   formats: RecordFormats,
   settings: RestProxySettings,
 ): Route[] {
-  const logins = new WeakMap<ConsumerInstance, RenewableCredentials>();
+  const credentialsByInstance = new WeakMap<ConsumerInstance, RenewableCredentials>();
   const { clock } = context;
   const groupRoute = v2Routes<HttpRequest>(clock, '/consumers/:group', (request, respond) => respond(request));
   const route = v2Routes<InstanceCall>(clock, INSTANCE, (request, respond) =>
     instances.use(nameOf(request), ownerOf(request), (instance) => {
-      logins.get(instance)?.renew(request.caller);
+      credentialsByInstance.get(instance)?.renew(request.caller);
       return respond({ instance, request });
     }),
   );
   return [
     groupRoute('POST', 'Creates a consumer instance', CREATE, async (request, { body }) => {
       const group = request.params['group']!;
-      const login = context.clients.renewableCredentialsOf(request.caller);
-      const { kafka } = login;
+      const credentials = context.clients.renewableCredentialsOf(request.caller);
+      const { kafka } = credentials;
       const { name, create } = createInstance(group, (await body()) ?? {}, { kafka, formats, clock, settings });
       instances.add({ group, name }, ownerOf(request), () => {
         const instance = create();
-        logins.set(instance, login);
+        credentialsByInstance.set(instance, credentials);
         return instance;
       });
       const path = [group, 'instances', name].map(encodeURIComponent).join('/');
@@ -70,7 +70,7 @@ export function consumerRoutes(
     route('POST /subscription', 'Subscribes to topics or to a pattern', SUBSCRIBE, async ({ instance }, { body }) => {
       const { topics, topic_pattern: pattern } = await body();
       if (topics !== undefined) await instance.select({ topics });
-      else if (pattern !== undefined) await instance.select({ pattern: expressionOf(pattern) });
+      else if (pattern !== undefined) await instance.select({ pattern: translatePattern(pattern) });
     }),
     route('GET /subscription', 'Lists the topics of the subscription', SUBSCRIBED, async ({ instance }) => ({
       topics: instance.topics,
@@ -114,7 +114,7 @@ function ownerOf({ caller }: HttpRequest): string {
 }
 
 /** Translates a subscription pattern, which has Java's syntax and must match whole names, into the RE2 syntax that brokers evaluate. Errors: RestError 422. */
-function expressionOf(pattern: string): RegExp {
+function translatePattern(pattern: string): RegExp {
   try {
     return new RegExp(`^(?:${new JavaPattern(pattern).toTopicRe2()})$`);
   } catch (error) {

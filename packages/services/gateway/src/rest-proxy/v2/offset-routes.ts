@@ -4,7 +4,7 @@ import { COUNT, type DeclareRoute, maybe, noted } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { GatewayContext } from '../../context/gateway-context.ts';
 import { type ConsumerInstance, nameOf } from '../consumers/consumer-instance.ts';
-import { offsetsFrom, PARTITIONS, PLACE } from './partition-fields.ts';
+import { offsetsFrom, PARTITION_FIELDS, PARTITIONS } from './partition-fields.ts';
 
 /** A request to a consumer instance. */
 export interface InstanceCall {
@@ -15,7 +15,7 @@ export interface InstanceCall {
 const COMMIT = { body: maybe(offsetsFrom(-1)), returns: noted('Always empty', v.array(v.unknown())) };
 const COMMITTED = {
   body: v.optional(PARTITIONS),
-  returns: v.object({ offsets: v.array(v.object({ ...PLACE, offset: COUNT, metadata: v.string() })) }),
+  returns: v.object({ offsets: v.array(v.object({ ...PARTITION_FIELDS, offset: COUNT, metadata: v.string() })) }),
 };
 const SEEK = { body: PARTITIONS };
 

@@ -8,11 +8,11 @@ const MAX_LIST_LENGTH = 10_000;
 
 const TOPIC = v.pipe(TEXT, v.nonEmpty());
 export const TOPICS = longList(TOPIC, MAX_LIST_LENGTH);
-export const PLACE = { topic: TOPIC, partition: NATURAL };
-export const PARTITIONS = object({ partitions: longList(object(PLACE), MAX_LIST_LENGTH) });
+export const PARTITION_FIELDS = { topic: TOPIC, partition: NATURAL };
+export const PARTITIONS = object({ partitions: longList(object(PARTITION_FIELDS), MAX_LIST_LENGTH) });
 
 /** Returns the schema of a body with a list of offsets, of which `min` is the lowest valid one. */
 export function offsetsFrom(min: number) {
-  const offset = object({ ...PLACE, offset: orDigits(integer(min)), metadata: maybe(TEXT) });
+  const offset = object({ ...PARTITION_FIELDS, offset: orDigits(integer(min)), metadata: maybe(TEXT) });
   return object({ offsets: maybe(longList(offset, MAX_LIST_LENGTH)) });
 }

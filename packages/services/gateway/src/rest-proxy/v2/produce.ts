@@ -17,7 +17,7 @@ import { findSchema } from '../schema-choice.ts';
 import { RECORD_TYPES, requestFormat } from './content-type.ts';
 
 const NOT_AUTHORIZED = 40301;
-const CONCERNS_ALL = /^(AUTHENTICATION|UNKNOWN_TOPIC_OR_PARTITION)$/;
+const REQUEST_WIDE_ERRORS = /^(AUTHENTICATION|UNKNOWN_TOPIC_OR_PARTITION)$/;
 
 const RECORD = object({ key: v.optional(v.unknown()), value: v.optional(v.unknown()), partition: maybe(NATURAL) });
 const RECORDS = object({
@@ -134,7 +134,7 @@ function written({ partition, offset }: { readonly partition: number; readonly o
 
 /** Returns the entry for a failed record. Errors: rethrows an error that concerns the caller or the topic, and so all records. */
 function failed(error: unknown): Written {
-  if (!(error instanceof KafkaError) || CONCERNS_ALL.test(error.code)) throw error;
+  if (!(error instanceof KafkaError) || REQUEST_WIDE_ERRORS.test(error.code)) throw error;
   const code = error.code.endsWith('AUTHORIZATION_FAILED') ? NOT_AUTHORIZED : error.retriable ? 50003 : 50002;
   return { partition: null, offset: null, error_code: code, error: error.message };
 }

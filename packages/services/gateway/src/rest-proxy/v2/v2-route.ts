@@ -1,6 +1,6 @@
 import type { Clock } from '@skarab/base';
 import { type ApiStyle, type DeclareRoute, routesIn } from '@skarab/http/api';
-import { restErrorOf } from '../../requests/kafka-failure.ts';
+import { toRestError } from '../../requests/kafka-failure.ts';
 import { RestError, renderError } from '../../requests/rest-error.ts';
 import { proxyStyle } from '../proxy-style.ts';
 import { PLAIN_TYPE, responseType } from './content-type.ts';
@@ -21,7 +21,7 @@ export function v2Routes<Context>(
         const response = await open(request, respond, route);
         return response.status === 204 ? response : { ...response, headers };
       } catch (error) {
-        const known = restErrorOf(error);
+        const known = toRestError(error);
         if (known === undefined || known.status === 415) throw known ?? error;
         return { ...renderError(known), headers: { ...known.headers, ...headers } };
       }

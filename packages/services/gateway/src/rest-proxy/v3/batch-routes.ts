@@ -3,7 +3,7 @@ import { INTEGER, longList, maybe, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import { RestError } from '../../requests/rest-error.ts';
 import type { RecordFormats } from '../record-format.ts';
-import { RECORD_FIELDS, recordOf } from './new-record.ts';
+import { buildRecord, RECORD_FIELDS } from './new-record.ts';
 import { RecordWriter, type Report, WRITTEN_FIELDS } from './record-writer.ts';
 import type { V3Routes } from './v3-route.ts';
 
@@ -31,7 +31,7 @@ export function addBatchRoutes(routes: V3Routes, formats: RecordFormats): void {
     const { entries = [] } = (await body()) ?? refuse('Request body is empty. Data is required.');
     if (entries.length === 0) refuse('Empty batch.');
     if (entries.length > MAX_ENTRIES) refuse('Too many entries in batch.');
-    const records = new Map(entries.map((entry) => [entry.id, recordOf(call.param('topic'), entry)]));
+    const records = new Map(entries.map((entry) => [entry.id, buildRecord(call.param('topic'), entry)]));
     if (records.size < entries.length) refuse('Batch entry IDs are not distinct.');
     const writer = new RecordWriter(call, formats, call.request.signal);
     const pending: Promise<Report & { readonly id: string }>[] = [];

@@ -72,10 +72,10 @@ export function addConfigRoutes(routes: V3Routes): void {
     const brokers = nodes.map(({ nodeId }): ConfigResource => ({ type: 'BROKER', name: String(nodeId) }));
     return listAll(call, BROKER, brokers, ['brokers', '-', 'configs']);
   });
-  for (const owner of [TOPIC, BROKER, ALL_BROKERS]) addRoutesOf(owner, routes);
+  for (const owner of [TOPIC, BROKER, ALL_BROKERS]) addOwnerRoutes(owner, routes);
 }
 
-function addRoutesOf(owner: ConfigOwner, routes: V3Routes): void {
+function addOwnerRoutes(owner: ConfigOwner, routes: V3Routes): void {
   const { kind, route, resourceOf, path } = owner;
   const alter = async (
     call: V3Call,

@@ -5,7 +5,7 @@ import { COUNT } from '@skarab/http/api';
 import * as v from 'valibot';
 import { RestError } from '../../requests/rest-error.ts';
 import { remainingResults } from '../remaining-results.ts';
-import { PLACE } from './partition-routes.ts';
+import { PARTITION_FIELDS } from './partition-routes.ts';
 import { LINK, type ResourcePath, type Resources, resourceKind } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 
@@ -29,13 +29,13 @@ const MEMBER = resourceKind('KafkaConsumer', { consumer_group_id: v.string(), ..
 const ASSIGNMENT = resourceKind('KafkaConsumerAssignment', {
   consumer_group_id: v.string(),
   consumer_id: v.string(),
-  ...PLACE,
+  ...PARTITION_FIELDS,
   partition: LINK,
   lag: LINK,
 });
 const LAG = resourceKind('KafkaConsumerLag', {
   consumer_group_id: v.string(),
-  ...PLACE,
+  ...PARTITION_FIELDS,
   ...MEMBER_FIELDS,
   current_offset: COUNT,
   log_end_offset: COUNT,
@@ -104,7 +104,7 @@ export function addConsumerGroupRoutes(routes: V3Routes): void {
   });
   routes.add(`GET ${ONE}/lags`, 'Lists how far a group is behind in each partition', LAG.list, async (call) => {
     const group = call.param('group');
-    const lags = await lagsOf(call);
+    const lags = await fetchLags(call);
     return call.resources.list(
       LAG,
       ['consumer-groups', group, 'lags'],
@@ -112,10 +112,10 @@ export function addConsumerGroupRoutes(routes: V3Routes): void {
     );
   });
   routes.add(`GET ${ONE}/lags${PARTITION}`, 'Returns the lag in a partition', LAG.one, async (call) =>
-    lagResource(call.resources, call.param('group'), findPartition(call, await lagsOf(call))),
+    lagResource(call.resources, call.param('group'), findPartition(call, await fetchLags(call))),
   );
   routes.add(`GET ${ONE}/lag-summary`, 'Returns how far a group is behind', LAG_SUMMARY.one, async (call) => {
-    const lags = await lagsOf(call);
+    const lags = await fetchLags(call);
     return summaryResource(call.resources, call.param('group'), lags);
   });
 }
@@ -146,7 +146,7 @@ async function isSimple(admin: Admin, { groupId, type, members }: ConsumerGroupD
   return (await admin.describeClassicGroups(groupId)).protocolType === '';
 }
 
-async function lagsOf(call: V3Call): Promise<Lag[]> {
+async function fetchLags(call: V3Call): Promise<Lag[]> {
   const { groupId, members } = await findGroup(call);
   const { offsets } = await call.admin.listGroupOffsets(groupId);
   if (offsets.length === 0) throw new RestError(404, 'Consumer group offsets could not be found.');

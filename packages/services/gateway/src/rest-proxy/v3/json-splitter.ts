@@ -11,7 +11,7 @@ export class JsonSplitter {
   /** The bytes received so far of an incomplete object. */
   readonly #pieces = new ByteCollector();
   #depth = 0;
-  #isText = false;
+  #isInString = false;
   #isEscaped = false;
 
   /** `maxBytes` is the largest size of an object. */
@@ -29,12 +29,12 @@ export class JsonSplitter {
     let start = 0;
     for (let at = 0; at < chunk.length; at++) {
       const byte = chunk[at]!;
-      if (this.#isText) this.#readText(byte);
+      if (this.#isInString) this.#readText(byte);
       else if (byte === OPEN) {
         if (this.#depth++ === 0) start = at;
       } else if (this.#depth === 0) {
         if (!WHITESPACE.has(byte)) throw new RestError(400, 'The request body must consist of JSON objects');
-      } else if (byte === QUOTE) this.#isText = true;
+      } else if (byte === QUOTE) this.#isInString = true;
       else if (byte === CLOSE && --this.#depth === 0) {
         this.#keep(chunk.subarray(start, at + 1));
         const { buffer, byteOffset, length } = this.#pieces.take();
@@ -47,7 +47,7 @@ export class JsonSplitter {
   #readText(byte: number): void {
     if (this.#isEscaped) this.#isEscaped = false;
     else if (byte === BACKSLASH) this.#isEscaped = true;
-    else if (byte === QUOTE) this.#isText = false;
+    else if (byte === QUOTE) this.#isInString = false;
   }
 
   #keep(piece: Uint8Array): void {

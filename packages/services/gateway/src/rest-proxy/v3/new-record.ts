@@ -3,7 +3,7 @@ import { maybe, noted, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import { BASE64 } from '../../records/record-schemas.ts';
 import { INT32, TEXT } from '../lenient-fields.ts';
-import { fieldOf, NEW_FIELD, type NewField } from './record-fields.ts';
+import { NEW_FIELD, type NewField, parseField } from './record-fields.ts';
 
 export interface NewRecord {
   readonly partition: number | undefined;
@@ -35,13 +35,13 @@ export const RECORD_FIELDS = {
 export const NEW_RECORD = object(RECORD_FIELDS);
 
 /** Errors: RestError 400 for a key or value whose fields contradict each other. */
-export function recordOf(topic: string, fields: v.InferOutput<typeof NEW_RECORD>): NewRecord {
+export function buildRecord(topic: string, fields: v.InferOutput<typeof NEW_RECORD>): NewRecord {
   const { partition_id: partition, headers = [], key, value, timestamp } = fields;
   return {
     partition,
     headers,
-    key: key && fieldOf(topic, 'key', key),
-    value: value && fieldOf(topic, 'value', value),
+    key: key && parseField(topic, 'key', key),
+    value: value && parseField(topic, 'value', value),
     timestamp,
   };
 }

@@ -10,23 +10,27 @@ import type { V3Call, V3Routes } from './v3-route.ts';
 const ONE = '/topics/:topic/partitions/:partition';
 
 /** The fields that name a partition. */
-export const PLACE = { topic_name: v.string(), partition_id: COUNT };
+export const PARTITION_FIELDS = { topic_name: v.string(), partition_id: COUNT };
 const PARTITION = resourceKind('KafkaPartition', {
-  ...PLACE,
+  ...PARTITION_FIELDS,
   leader: v.nullable(LINK),
   replicas: LINK,
   reassignment: LINK,
 });
-const OFFSETS = resourceKind('KafkaPartitionWithOffsets', { ...PLACE, earliest_offset: COUNT, latest_offset: COUNT });
+const OFFSETS = resourceKind('KafkaPartitionWithOffsets', {
+  ...PARTITION_FIELDS,
+  earliest_offset: COUNT,
+  latest_offset: COUNT,
+});
 export const REPLICA = resourceKind('KafkaReplica', {
-  ...PLACE,
+  ...PARTITION_FIELDS,
   broker_id: INTEGER,
   is_leader: v.boolean(),
   is_in_sync: v.boolean(),
   broker: LINK,
 });
 const REASSIGNMENT = resourceKind('KafkaReassignment', {
-  ...PLACE,
+  ...PARTITION_FIELDS,
   adding_replicas: v.array(INTEGER),
   removing_replicas: v.array(INTEGER),
   replicas: LINK,

@@ -47,7 +47,7 @@ export const WRITTEN_FIELD = v.object({
 });
 
 /** Errors: RestError 400 for fields that contradict each other. */
-export function fieldOf(topic: string, name: 'key' | 'value', fields: Fields): NewField {
+export function parseField(topic: string, name: 'key' | 'value', fields: Fields): NewField {
   const { data, type, schema, schema_id: id, schema_version: version } = fields;
   const format = type?.toLowerCase() as (typeof TYPES)[number] | undefined;
   const isGiven = (field: keyof Fields): boolean => fields[field] !== undefined;

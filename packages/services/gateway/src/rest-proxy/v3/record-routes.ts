@@ -16,7 +16,7 @@ import { untilExpired } from '../../requests/stream-ends.ts';
 import { checkType, refuseField } from '../proxy-style.ts';
 import type { RecordFormats } from '../record-format.ts';
 import { JsonSplitter } from './json-splitter.ts';
-import { NEW_RECORD, recordOf } from './new-record.ts';
+import { buildRecord, NEW_RECORD } from './new-record.ts';
 import { failureReport, RecordWriter, type Report, WRITTEN_RECORD } from './record-writer.ts';
 import type { V3Routes } from './v3-route.ts';
 
@@ -30,7 +30,7 @@ export function addRecordRoutes(routes: V3Routes, formats: RecordFormats, clock:
     const { request, param } = call;
     checkType(request);
     const writer = new RecordWriter(call, formats);
-    const texts = untilExpired(textsOf(request.chunks()), request.caller, clock);
+    const texts = untilExpired(splitJsonObjects(request.chunks()), request.caller, clock);
     const reports = new OrderedResults(texts, (text) => startWrite(writer, param('topic'), text), clock);
     return asIs({ status: 200, headers: { 'content-type': 'application/json' }, body: linesOf(reports) });
   });
@@ -44,7 +44,7 @@ async function* linesOf(reports: AsyncIterable<Report>): AsyncGenerator<string> 
   }
 }
 
-async function* textsOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+async function* splitJsonObjects(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const splitter = new JsonSplitter(MAX_JSON_BYTES);
   for await (const chunk of chunks) yield* splitter.split(chunk);
   if (!splitter.isComplete) throw new RestError(400, 'The last JSON object of the request body is incomplete');
@@ -54,7 +54,7 @@ async function startWrite(writer: RecordWriter, topic: string, text: string): Pr
   const size = text.length;
   try {
     const fields = check(NEW_RECORD, parseExactJson(withinJsonLimits(text)), refuseField);
-    const { result } = await writer.start(recordOf(topic, fields));
+    const { result } = await writer.start(buildRecord(topic, fields));
     return { result, size };
   } catch (error) {
     // In a stream, an unknown field also gets 400, not the usual 422.

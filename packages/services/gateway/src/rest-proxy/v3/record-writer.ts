@@ -3,19 +3,19 @@
 import { KafkaError } from '@skarab/base';
 import { INTEGER, type Shape, titled } from '@skarab/http/api';
 import * as v from 'valibot';
-import { reasonOf, restErrorOf } from '../../requests/kafka-failure.ts';
+import { reasonOf, toRestError } from '../../requests/kafka-failure.ts';
 import { PartitionCheck } from '../../requests/partition-check.ts';
 import { type ERROR, RestError } from '../../requests/rest-error.ts';
 import { WritePermission } from '../../requests/write-permission.ts';
 import type { RecordFormats } from '../record-format.ts';
 import type { NewRecord } from './new-record.ts';
-import { PLACE } from './partition-routes.ts';
+import { PARTITION_FIELDS } from './partition-routes.ts';
 import { encodeField, WRITTEN_FIELD } from './record-fields.ts';
 import type { V3Call } from './v3-route.ts';
 
 export const WRITTEN_FIELDS = {
   cluster_id: v.string(),
-  ...PLACE,
+  ...PARTITION_FIELDS,
   offset: INTEGER,
   timestamp: v.string(),
   key: v.optional(WRITTEN_FIELD),
@@ -25,7 +25,7 @@ export const WRITTEN_RECORD = titled('WrittenRecordV3', v.object({ error_code: v
 
 export type Report = Shape<typeof WRITTEN_RECORD> | Shape<typeof ERROR>;
 
-/** Kafka errors whose code in a report differs from the code that `restErrorOf` gives them. */
+/** Kafka errors whose code in a report differs from the code that `toRestError` gives them. */
 const CODES: Readonly<Record<string, number>> = {
   MESSAGE_TOO_LARGE: 413,
   RECORD_LIST_TOO_LARGE: 413,
@@ -99,7 +99,7 @@ export class RecordWriter {
 export function failureReport(error: unknown): Report {
   if (error instanceof KafkaError && error.code in CODES)
     return { error_code: CODES[error.code]!, message: reasonOf(error) };
-  const known = restErrorOf(error) ?? new RestError(500, 'Internal Server Error');
+  const known = toRestError(error) ?? new RestError(500, 'Internal Server Error');
   const { status, message } = known;
   const code = known instanceof RestError ? known.errorCode : status;
   return status === 422 && code !== 422

@@ -5,7 +5,7 @@ import type { HttpRequest, Route } from '@skarab/http';
 import { type DeclareRoute, routesIn } from '@skarab/http/api';
 import type { CallerClient } from '@skarab/service/callers';
 import type { GatewayContext } from '../../context/gateway-context.ts';
-import { restErrorOf } from '../../requests/kafka-failure.ts';
+import { toRestError } from '../../requests/kafka-failure.ts';
 import { RestError } from '../../requests/rest-error.ts';
 import { proxyStyle } from '../proxy-style.ts';
 import { Resources } from './resources.ts';
@@ -46,7 +46,7 @@ export class V3Routes {
         try {
           return await respond(await this.#open(request));
         } catch (error) {
-          throw restErrorOf(error) ?? error;
+          throw toRestError(error) ?? error;
         }
       },
     });

@@ -15,7 +15,7 @@ import type { StreamRecords } from '../records/stream-record.ts';
 import type { Positions } from './positions.ts';
 import { RecentRecords } from './recent-records.ts';
 
-export interface TopicTailOptions {
+export interface TopicTailerOptions {
   readonly topic: string;
   readonly kafka: Kafka;
   readonly admin: () => Admin;
@@ -34,7 +34,7 @@ const TICK_MS = 15_000;
 const REPLACED = ['STATE', 'LOG_TRUNCATION'];
 
 /** The consumer skips aborted transactions, which interrupted requests with an idempotency key leave behind. */
-const TAIL_OPTIONS = {
+const CONSUMER_OPTIONS = {
   isolationLevel: 'read_committed',
   // Fail instead of resetting the offset: the records of a recreated topic have offsets that streams have already passed.
   autoOffsetReset: 'none',
@@ -43,8 +43,8 @@ const TAIL_OPTIONS = {
   fetchMaxWaitMs: 5000,
 } as const;
 
-export class TopicTail {
-  readonly #options: TopicTailOptions;
+export class TopicTailer {
+  readonly #options: TopicTailerOptions;
   readonly #topicId: string;
   readonly #consumer: Consumer;
   readonly #recent: RecentRecords;
@@ -54,25 +54,25 @@ export class TopicTail {
   #isClosed = false;
 
   /** Starts tailing the topic. Errors: AdminError. */
-  static async open(options: TopicTailOptions): Promise<TopicTail> {
+  static async open(options: TopicTailerOptions): Promise<TopicTailer> {
     const { topic, admin } = options;
     const { topicId, partitions } = await admin().describeTopics(topic);
-    const places = partitions.map(({ partition }) => ({ topic, partition }));
+    const topicPartitions = partitions.map(({ partition }) => ({ topic, partition }));
     const at = (spec: 'earliest' | 'latest') =>
       admin().listOffsets(
-        places.map((place) => ({ ...place, at: spec })),
+        topicPartitions.map((place) => ({ ...place, at: spec })),
         { isolationLevel: 'read_committed' },
       );
     const [firsts, ends] = await Promise.all([at('earliest'), at('latest')]);
     const starts = ends.map(({ offset }, i) => Math.max(firsts[i]!.offset, offset - HISTORY));
-    return new TopicTail(options, topicId, starts);
+    return new TopicTailer(options, topicId, starts);
   }
 
-  private constructor(options: TopicTailOptions, topicId: string, starts: Positions) {
+  private constructor(options: TopicTailerOptions, topicId: string, starts: Positions) {
     this.#options = options;
     this.#topicId = topicId;
     this.#recent = new RecentRecords(MAX_BYTES, starts);
-    this.#consumer = options.kafka.consumer(TAIL_OPTIONS);
+    this.#consumer = options.kafka.consumer(CONSUMER_OPTIONS);
     this.#assign();
     this.#timer = this.#startTimer();
     void this.#read();
