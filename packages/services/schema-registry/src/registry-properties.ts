@@ -39,9 +39,9 @@ export function registryVariables(env: HttpEnvironment['env']): Map<string, stri
  */
 export function parseRegistryProperties(
   properties: ReadonlyMap<string, string>,
-  surroundings: Partial<HttpEnvironment> = {},
+  givenEnvironment: Partial<HttpEnvironment> = {},
 ): RegistryProperties {
-  const environment = completeEnvironment(surroundings);
+  const environment = completeEnvironment(givenEnvironment);
   const common = catalogue.commonOptions(properties, environment);
   const { bootstrapServers, securityProtocol, accessFile } = readSettings(accessSettings, properties);
   const client = new Map([

@@ -5,12 +5,12 @@ const LENGTH = 1_000_000;
 
 /** Returns as many parts as fit into a request, which escapes quotes. */
 function filled(part: (i: number) => string, separator = ''): string {
-  const parts: string[] = [];
+  const dependencies: string[] = [];
   for (let i = 1, length = 0; length < LENGTH; i++) {
-    parts.push(part(i));
-    length += JSON.stringify(parts.at(-1) + separator).length - 2;
+    dependencies.push(part(i));
+    length += JSON.stringify(dependencies.at(-1) + separator).length - 2;
   }
-  return parts.join(separator);
+  return dependencies.join(separator);
 }
 
 const proto = (text: string) => (name: string) => ({

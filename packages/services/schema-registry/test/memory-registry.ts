@@ -2,7 +2,7 @@
 import type { Steps } from '@skarab/base';
 import { RouteTable } from '@skarab/http';
 import { ApiCall } from '../src/core/api/api-call.ts';
-import { RawText, stepsOf } from '../src/core/api/endpoint.ts';
+import { RawText, toSteps } from '../src/core/api/endpoint.ts';
 import { endpoints } from '../src/core/api/endpoints.ts';
 import { checkAccess, fullAccess, type SubjectAccess } from '../src/core/api/subject-access.ts';
 import { decodeRecord, type EncodedRecord, encodeRecord } from '../src/core/registry-record.ts';
@@ -34,12 +34,15 @@ export class MemoryRegistry {
     const { pathname, searchParams } = new URL(url, 'http://registry');
     const { route, params } = this.#routes.find(method, pathname);
     const clusters = { kafka: 'kafka-id', registry: 'schema-registry' };
-    const parts = { state: this.#state, parser: this.#parser, clusters };
+    const dependencies = { state: this.#state, parser: this.#parser, clusters };
     const call = new ApiCall(route, { params, query: searchParams, body }, this.#state, this.access);
     try {
       checkAccess(route, call);
-      const decision = this.#finish(stepsOf(route.write?.(parts, call)));
-      const { records, result } = decision ?? { records: [], result: this.#finish(stepsOf(route.read?.(parts, call))) };
+      const decision = this.#finish(toSteps(route.write?.(dependencies, call)));
+      const { records, result } = decision ?? {
+        records: [],
+        result: this.#finish(toSteps(route.read?.(dependencies, call))),
+      };
       for (const record of records) this.#append(encodeRecord(record));
       return result instanceof RawText ? result.text : JSON.parse(JSON.stringify(result ?? ''));
     } catch (error) {

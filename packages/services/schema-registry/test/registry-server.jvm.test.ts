@@ -26,5 +26,5 @@ test('JVM Kafka refuses records of former leaders', async (t) => {
   const former = new RecordSequence({ ...last, epoch: last.epoch - 1 });
   const appender = new TopicAppender(kafka, '_schemas');
   t.after(() => appender.close());
-  await assert.rejects(appender.append(former.substitutes, 10_000, former), { code: 'INVALID_PRODUCER_EPOCH' });
+  await assert.rejects(appender.append(former.pendingNoops, 10_000, former), { code: 'INVALID_PRODUCER_EPOCH' });
 });

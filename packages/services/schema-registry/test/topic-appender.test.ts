@@ -10,12 +10,12 @@ test('a write that has failed is not made later', async () => {
   try {
     const writer = { producerId: 7, epoch: 1 };
     const [sequence, late] = [new RecordSequence(writer), new RecordSequence(writer)];
-    await appender.append(sequence.substitutes, 10_000, sequence);
+    await appender.append(sequence.pendingNoops, 10_000, sequence);
     late.begin(1);
     late.written();
     // A request with two records gets no response. It reaches the broker after the next one.
     sequence.begin(2);
-    await appender.append(sequence.substitutes, 10_000, sequence);
+    await appender.append(sequence.pendingNoops, 10_000, sequence);
     const records = [1, 2].map((version) => ({ keytype: 'SCHEMA', subject: 'late', version }) as const);
     await appender.append(records, 10_000, late);
     await appender.append([{ keytype: 'MODE', subject: 'last', mode: undefined }], 10_000, sequence);

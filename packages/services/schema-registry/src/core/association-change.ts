@@ -10,7 +10,7 @@ import { associationExists, invalidAssociation, notPermitted, RestError } from '
 export type Resource = Pick<Association, 'resourceName' | 'resourceNamespace' | 'resourceId' | 'resourceType'>;
 
 /** The settings that a request gives for one association, which is for either the keys or the values of a topic. */
-export interface AssociationWish {
+export interface AssociationSettings {
   readonly associationType: string;
   readonly subject: string | undefined;
   readonly lifecycle: Lifecycle | undefined;
@@ -19,17 +19,17 @@ export interface AssociationWish {
 }
 
 /** Returns a new association. If the request includes a schema, the association is STRONG by default, and with `isCreate` also frozen. Errors: RestError 42212. */
-export function newAssociation(resource: Resource, wish: AssociationWish, isCreate: boolean): Association {
-  const { associationType, hasSchema } = wish;
-  const lifecycle = wish.lifecycle ?? (hasSchema ? 'STRONG' : 'WEAK');
-  const frozen = wish.frozen ?? (hasSchema && isCreate);
-  const own = ownSubject({ ...resource, associationType });
-  const { subject = own } = wish;
+export function newAssociation(resource: Resource, requested: AssociationSettings, isCreate: boolean): Association {
+  const { associationType, hasSchema } = requested;
+  const lifecycle = requested.lifecycle ?? (hasSchema ? 'STRONG' : 'WEAK');
+  const frozen = requested.frozen ?? (hasSchema && isCreate);
+  const own = defaultSubject({ ...resource, associationType });
+  const { subject = own } = requested;
   const guid = crypto()
     .hash('sha256', JSON.stringify([resource, associationType, subject]), 'hex')
     .replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
   const association = { ...resource, associationType, subject, guid, lifecycle, frozen };
-  if (lifecycle === 'WEAK') checkWeak(association, hasSchema, wish.subject !== undefined);
+  if (lifecycle === 'WEAK') checkWeak(association, hasSchema, requested.subject !== undefined);
   if (hasSchema && frozen !== isCreate) {
     const detail = isCreate
       ? 'cannot be false when schema is provided for create'
@@ -43,8 +43,8 @@ export function newAssociation(resource: Resource, wish: AssociationWish, isCrea
 }
 
 /** Returns the association after an update, which may change only the lifecycle. Errors: RestError 42212. */
-export function changedAssociation(old: Association, wish: AssociationWish): Association {
-  const { subject = old.subject, lifecycle = old.lifecycle, frozen = old.frozen, hasSchema } = wish;
+export function changedAssociation(old: Association, requested: AssociationSettings): Association {
+  const { subject = old.subject, lifecycle = old.lifecycle, frozen = old.frozen, hasSchema } = requested;
   if (subject !== old.subject)
     throw invalidAssociation(
       'subject',
@@ -99,7 +99,7 @@ export function deleteAssociations(
 }
 
 /** Returns the default subject, for an association whose request names no subject. */
-function ownSubject(of: Resource & Pick<Association, 'associationType'>): string {
+function defaultSubject(of: Resource & Pick<Association, 'associationType'>): string {
   return `:.${of.resourceNamespace}:${of.resourceName}-${of.associationType}`;
 }
 
@@ -108,6 +108,6 @@ function checkWeak(association: Association, hasSchema: boolean, hasSubject: boo
   if (hasSchema) throw invalidAssociation('lifecycle', 'cannot be WEAK when schema is provided');
   if (frozen) throw invalidAssociation('frozen', 'association with lifecycle of WEAK cannot be frozen');
   if (!hasSubject) throw invalidAssociation('subject', 'must be provided for WEAK associations');
-  if (subject === ownSubject(association))
+  if (subject === defaultSubject(association))
     throw invalidAssociation('subject', `WEAK associations cannot use subject '${subject}'`);
 }

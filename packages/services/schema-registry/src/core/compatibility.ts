@@ -29,7 +29,7 @@ function groupOf({ metadata }: SchemaContent, property: string | undefined): str
 }
 
 /** The result of a compatibility check, as messages in the format of Confluent's registry. */
-export interface Findings {
+export interface CompatibilityResult {
   /** Why the schema is rejected; empty if it is accepted. */
   readonly messages: readonly string[];
   /** Why records may become unreadable, although Confluent's registry accepts the schema. With `failOnWarnings`, these go into `messages` instead. */
@@ -47,7 +47,7 @@ export function* findIncompatibilities(
   subject: string,
   content: SchemaContent,
   versions: readonly SubjectVersion[],
-): Steps<Findings> {
+): Steps<CompatibilityResult> {
   const { compatibilityLevel = 'NONE', validateFields = false, failOnWarnings = false } = config;
   const context = contextOf(subject);
   const schema = yield* parser.parseNew(context, content, config);
@@ -74,7 +74,7 @@ export function* findIncompatibilities(
 }
 
 /** Compares the new schema with one old version. An old schema that this registry cannot parse gives only a warning, because an error would keep the subject from ever getting a corrected version. */
-function* compare(config: SubjectConfig, schema: Schema, parsing: Steps<Schema>): Steps<Findings> {
+function* compare(config: SubjectConfig, schema: Schema, parsing: Steps<Schema>): Steps<CompatibilityResult> {
   const { compatibilityLevel: level = 'NONE', compatibilityPolicy } = config;
   const options = { isLenient: compatibilityPolicy === 'LENIENT' };
   const texts = (found: readonly Incompatibility[]): string[] => found.map((one) => describe(schema.type, one));

@@ -28,7 +28,7 @@ export function withContract(config: SubjectConfig, content: SchemaContent): Sch
  * Fills in missing metadata and rules from the latest version. A client sends empty metadata or rules to remove them. Serializers register schemas without
  * either, and that must not switch off a rule such as the encryption of a field.
  */
-export function inheriting(latest: SchemaContent | undefined, content: SchemaContent): SchemaContent {
+export function inheritContract(latest: SchemaContent | undefined, content: SchemaContent): SchemaContent {
   return { ...content, metadata: content.metadata ?? latest?.metadata, ruleSet: content.ruleSet ?? latest?.ruleSet };
 }
 

@@ -31,7 +31,7 @@ export function deleteSubject(state: RegistryState, subject: string, isPermanent
   const deleted = isPermanent ? all : live;
   checkUnused(state, deleted, isPermanent);
   const records: RegistryRecord[] = isPermanent
-    ? [...removalOf(state, deleted.toReversed()), ...settingsRemoval(state, subject)]
+    ? [...removalRecords(state, deleted.toReversed()), ...settingsRemoval(state, subject)]
     : [{ keytype: 'DELETE_SUBJECT', subject, version: all.at(-1)!.version }];
   return { records, result: deleted.map(({ version }) => version) };
 }
@@ -53,7 +53,7 @@ export function deleteVersion(
   checkUnused(state, [found], isPermanent);
   if (isPermanent) {
     const settings = state.versionsOf(subject).length === 1 ? settingsRemoval(state, subject) : [];
-    return { records: [...removalOf(state, [found]), ...settings], result: version };
+    return { records: [...removalRecords(state, [found]), ...settings], result: version };
   }
   const { id, schemaType, schema, references, metadata, ruleSet } = stored;
   const content = { id, schemaType, schema, references, metadata, ruleSet };
@@ -95,7 +95,7 @@ export function clearForImport(state: RegistryState, scope: string): RegistryRec
   const versions = state.versionsWithin(scope);
   if (versions.some(({ isDeleted }) => !isDeleted)) throw notPermitted('Cannot import since found existing subjects');
   checkUnused(state, versions, true);
-  return [...removalOf(state, versions), { keytype: 'CLEAR_SUBJECT', subject: scope }];
+  return [...removalRecords(state, versions), { keytype: 'CLEAR_SUBJECT', subject: scope }];
 }
 
 /** Errors: RestError 40904 if the subject has an association. */
@@ -111,7 +111,7 @@ function settingsRemoval(state: RegistryState, subject: string): RegistryRecord[
 }
 
 /** Returns the records of a permanent deletion. The record that preserves the highest ID comes first, so that a crash in between cannot lose the ID. */
-function removalOf(state: RegistryState, versions: readonly SubjectVersion[]): RegistryRecord[] {
+function removalRecords(state: RegistryState, versions: readonly SubjectVersion[]): RegistryRecord[] {
   const removals = versions.map(({ subject, version }) => ({ keytype: 'SCHEMA', subject, version }) as const);
   return [...lastIdRecords(state, versions), ...removals];
 }

@@ -14,25 +14,25 @@ export class RecordSequence {
   readonly writer: WriterEpoch;
   #next = 0;
   /** The number of sequence numbers, from `#next` on, whose append has an unknown outcome. It starts at 1, so that a first NOOP record makes the new epoch known to the broker. */
-  #openCount = 1;
+  #unconfirmedCount = 1;
 
   constructor(writer: WriterEpoch) {
     this.writer = writer;
   }
 
   /** The NOOP records to append before any other record. The list is empty if the outcome of every earlier append is known. */
-  get substitutes(): RegistryRecord[] {
-    return Array.from({ length: this.#openCount }, () => ({ keytype: 'NOOP' }));
+  get pendingNoops(): RegistryRecord[] {
+    return Array.from({ length: this.#unconfirmedCount }, () => ({ keytype: 'NOOP' }));
   }
 
   /** Returns the producer state for a batch of the next `count` records. Call `written` once the broker has acknowledged the batch. */
   begin(count: number): ProducerState {
-    this.#openCount = count;
+    this.#unconfirmedCount = count;
     return { producerId: this.writer.producerId, producerEpoch: this.writer.epoch, baseSequence: this.#next };
   }
 
   written(): void {
-    this.#next = (this.#next + this.#openCount) % (MAX_SEQUENCE + 1);
-    this.#openCount = 0;
+    this.#next = (this.#next + this.#unconfirmedCount) % (MAX_SEQUENCE + 1);
+    this.#unconfirmedCount = 0;
   }
 }

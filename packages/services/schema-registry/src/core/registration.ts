@@ -3,7 +3,13 @@
  */
 import type { Steps } from '@skarab/base';
 import { findIncompatibilities, versionsToCheck } from './compatibility.ts';
-import { hasVersionProperty, inheriting, isSameContract, withContract, withVersionProperty } from './data-contract.ts';
+import {
+  hasVersionProperty,
+  inheritContract,
+  isSameContract,
+  withContract,
+  withVersionProperty,
+} from './data-contract.ts';
 import { isLastId } from './last-id.ts';
 import { contextOf, DEFAULT_CONTEXT, GLOBAL_CONTEXT, inContext, nameOf } from './qualified-subject.ts';
 import type { RegistryDecision } from './registry-decision.ts';
@@ -18,8 +24,8 @@ import {
   unparsableSchema,
   wrongMode,
 } from './rest-error.ts';
-import { guidOf, isSameContent } from './schema-guid.ts';
-import { type RegistryParts, versionsWithSchema } from './schema-lookup.ts';
+import { computeGuid, isSameContent } from './schema-guid.ts';
+import { type RegistryDependencies, versionsWithSchema } from './schema-lookup.ts';
 
 /** The highest ID and version. A serialized record has four bytes for the ID of its schema. */
 const MAX_INT = 0x7fffffff;
@@ -44,13 +50,13 @@ export interface RegisteredSchema {
 
 /** Finds an existing registration of the schema. Returns undefined if the subject does not have it yet. Errors: RestError 42201 for an invalid schema. */
 export function* findRegistered(
-  parts: RegistryParts,
+  dependencies: RegistryDependencies,
   subject: string,
   { id, version, ...given }: NewSchema,
   normalize: boolean,
 ): Steps<RegisteredSchema | undefined> {
-  const { state } = parts;
-  const same = yield* versionsWithSchema(parts, subject, given, { normalize, withDeleted: false });
+  const { state } = dependencies;
+  const same = yield* versionsWithSchema(dependencies, subject, given, { normalize, withDeleted: false });
   const latest = state.versionsOf(subject).findLast(({ isDeleted }) => !isDeleted);
   // A match must also have the requested ID and version, because a schema may be imported again with another ID, or registered again as another version.
   const versions = same.filter(
@@ -60,7 +66,7 @@ export function* findRegistered(
   );
   const config = state.config(subject);
   const own = withContract(config, given);
-  const inherited = withContract(config, inheriting(latest?.stored, given));
+  const inherited = withContract(config, inheritContract(latest?.stored, given));
   const isInherited = ({ stored }: SubjectVersion): boolean =>
     hasVersionProperty(stored) && !hasVersionProperty(given)
       ? isSameContract(withVersionProperty(stored, 0), withVersionProperty(inherited, 0))
@@ -87,16 +93,16 @@ export function* findRegistered(
  * Walk: registration 6 — decides: checks mode, references and compatibility, chooses ID and version, and returns records.
  */
 export function* register(
-  parts: RegistryParts,
+  dependencies: RegistryDependencies,
   subject: string,
   schema: NewSchema,
   normalize: boolean,
   earlier: readonly RegistryRecord[] = [],
 ): Steps<RegistryDecision & { readonly result: RegisteredSchema }> {
-  const registered = yield* findRegistered(parts, subject, schema, normalize);
+  const registered = yield* findRegistered(dependencies, subject, schema, normalize);
   if (registered !== undefined) return { records: [], result: registered };
 
-  const { state, parser } = parts;
+  const { state, parser } = dependencies;
   const { id, version, ...given } = schema;
   checkSubject(subject);
   checkMode(state, subject, id);
@@ -108,11 +114,11 @@ export function* register(
   let stored: SchemaContent;
   if (id === undefined) {
     if (number !== next) throw invalidSchema('Version is not one more than previous version');
-    stored = { ...withContract(config, inheriting(state.latestSchema(subject), given)), schema: text };
+    stored = { ...withContract(config, inheritContract(state.latestSchema(subject), given)), schema: text };
     if (version !== undefined || hasVersionProperty(stored)) stored = withVersionProperty(stored, number);
     checkReferences(state, context, given);
     // Check the schema as the request spells it, because the canonical text may hide a mistake, such as `required` in proto3.
-    yield* checkCompatibility(parts, subject, { ...stored, schema: given.schema });
+    yield* checkCompatibility(dependencies, subject, { ...stored, schema: given.schema });
   } else {
     stored = { ...withContract(config, given), schema: text };
     const known = state.schema(context, id);
@@ -121,7 +127,7 @@ export function* register(
     if (state.versionsOf(subject).some((other) => other.version === number && other.stored.id !== id))
       throw notPermitted(`Overwrite version ${number} of subject ${subject} is not permitted.`);
   }
-  const guid = guidOf(stored);
+  const guid = computeGuid(stored);
   const pending = earlier.filter(isSchemaRecord).filter((record) => contextOf(record.subject) === context);
   const twin = [...state.schemasByGuid(context, guid), ...pending].find((other) => isSameContent(other, stored));
   const chosenId = id ?? twin?.id ?? Math.max(state.lastId(context), ...pending.map((record) => record.id)) + 1;
@@ -175,7 +181,11 @@ export function checkWritable(state: RegistryState, subject: string): void {
   if (state.mode(subject).startsWith('READONLY')) throw wrongMode(subject, 'in read-only mode');
 }
 
-function* checkCompatibility({ state, parser }: RegistryParts, subject: string, content: SchemaContent): Steps<void> {
+function* checkCompatibility(
+  { state, parser }: RegistryDependencies,
+  subject: string,
+  content: SchemaContent,
+): Steps<void> {
   const config = state.config(subject);
   const versions = versionsToCheck(config, state.versionsOf(subject), content);
   const { messages } = yield* findIncompatibilities(parser, config, subject, content, versions);

@@ -10,7 +10,7 @@ import type {
   SchemaRecord,
   SubjectConfig,
 } from './registry-record.ts';
-import { guidOf, isSameContent } from './schema-guid.ts';
+import { computeGuid, isSameContent } from './schema-guid.ts';
 
 export interface StoredSchema extends SchemaContent {
   /** The schema ID, which is unique only within its context. */
@@ -228,7 +228,7 @@ export class RegistryState {
     const context = this.#context(contextName);
     const known = context.byId.get(id);
     if (known !== undefined && isSameContent(known, content)) return known;
-    const guid = guidOf(content);
+    const guid = computeGuid(content);
     const { schemaType, schema, references, metadata, ruleSet } = content;
     const stored = { id, guid, schemaType, schema, references, metadata, ruleSet, versions: new Set<SubjectVersion>() };
     context.byId.set(id, stored);

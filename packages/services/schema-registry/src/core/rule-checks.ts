@@ -12,13 +12,15 @@ export function checkRules(ruleSet: RuleSet = {}): void {
   const names = new Set<string>();
   for (const list of RULE_LISTS)
     for (const rule of ruleSet[list] ?? []) {
-      const mistake = names.has(rule.name) ? `Found rule with duplicate name '${rule.name}'` : mistakeIn(rule, list);
-      if (mistake !== undefined) throw new RestError(42210, mistake);
+      const ruleError = names.has(rule.name)
+        ? `Found rule with duplicate name '${rule.name}'`
+        : findRuleError(rule, list);
+      if (ruleError !== undefined) throw new RestError(42210, ruleError);
       names.add(rule.name);
     }
 }
 
-function mistakeIn(
+function findRuleError(
   { name, type, mode = 'WRITEREAD', onSuccess, onFailure }: Rule,
   list: keyof typeof TITLES,
 ): string | undefined {

@@ -13,7 +13,7 @@ type Part = string | Uint8Array | undefined;
 const PRESENT = Uint8Array.of(1);
 
 /** Different contents can have the same GUID, such as the same text with two schema types. Use `isSameContent` to test for equality. */
-export function guidOf({ schema, references, metadata, ruleSet }: SchemaContent): string {
+export function computeGuid({ schema, references, metadata, ruleSet }: SchemaContent): string {
   const parts = [
     ...references.flatMap(({ name, subject, version }) => [name, subject, int32(version)]),
     ...(metadata === undefined ? [] : [PRESENT, ...metadataParts(metadata)]),

@@ -35,7 +35,7 @@ export function parseVersion(text: string): number | 'latest' {
   return number;
 }
 
-export interface RegistryParts {
+export interface RegistryDependencies {
   readonly state: RegistryState;
   readonly parser: SchemaParser;
   readonly clusters: ClusterIds;
@@ -61,7 +61,7 @@ export interface LookupOptions {
  * Errors: RestError 42201 if the schema is invalid.
  */
 export function* versionsWithSchema(
-  { state, parser }: RegistryParts,
+  { state, parser }: RegistryDependencies,
   subject: string,
   content: SchemaContent,
   { normalize, withDeleted }: LookupOptions,
@@ -86,10 +86,10 @@ export function* versionsWithSchema(
     return same;
   }
   // Generated Avro classes send their schema with the referenced types inlined, and without references.
-  const mayBeWrittenOut = content.schemaType === 'AVRO' && content.references.length === 0;
+  const mayBeInlined = content.schemaType === 'AVRO' && content.references.length === 0;
   const equal: SubjectVersion[] = [];
   for (const version of new Set(versions).difference(new Set(same)))
-    if (mayBeWrittenOut || referencesKey(version.stored) === references)
+    if (mayBeInlined || referencesKey(version.stored) === references)
       if ((yield* parser.identifyStored(context, version.stored)) === wanted) equal.push(version);
   return [...equal, ...same];
 }
@@ -104,13 +104,13 @@ function referencesKey({ references }: SchemaContent): string {
  * Errors: RestError 42201 if the schema is invalid.
  */
 export function* findSchema(
-  parts: RegistryParts,
+  dependencies: RegistryDependencies,
   subject: string,
   content: SchemaContent,
   options: LookupOptions,
 ): Steps<SubjectVersion | undefined> {
-  const versions = yield* versionsWithSchema(parts, subject, content, options);
-  const wanted = withContract(parts.state.config(subject), content);
+  const versions = yield* versionsWithSchema(dependencies, subject, content, options);
+  const wanted = withContract(dependencies.state.config(subject), content);
   const givenParts = (of: SchemaContent): SchemaContent => {
     return { ...of, metadata: content.metadata && of.metadata, ruleSet: content.ruleSet && of.ruleSet };
   };

@@ -16,13 +16,13 @@ import { invalidSchema, RestError, unparsableSchema } from './rest-error.ts';
 export type Schema = ReturnType<typeof parseSchema>;
 
 /** The limit for the total length of the schemas in the cache, in characters. It fits the largest request, its stored form and the previous version. A parsed schema takes up to 50 times as much memory as its source. */
-const MAX_KEPT_LENGTH = 4_000_000;
+const MAX_CACHED_LENGTH = 4_000_000;
 /** If a schema and its references have more characters than this, the work on the schema yields to the event loop between phases. */
 const SHORT_LENGTH = 20_000;
 /** The maximum number of characters of a schema and its references together. Parsing more would block the event loop. */
 const MAX_LENGTH = 10_000_000;
 
-interface KeptSchema {
+interface CachedSchema {
   readonly schema: Schema;
   readonly length: number;
 }
@@ -32,8 +32,8 @@ const longSchemas = new WeakSet<Schema>();
 export class SchemaParser {
   readonly #state: RegistryState;
   /** An LRU cache of parsed schemas, keyed by context and content. */
-  readonly #kept = new Map<string, KeptSchema>();
-  #keptLength = 0;
+  readonly #cache = new Map<string, CachedSchema>();
+  #cachedLength = 0;
   /** The value of `RegistryState.removals` when the cache was last cleared. */
   #removals = 0;
   readonly #identities = new WeakMap<StoredSchema, string | undefined>();
@@ -44,17 +44,17 @@ export class SchemaParser {
 
   /** Parses a schema, or returns it from the cache. References that name no context are resolved in `context`. Errors: RestError 42201. */
   parse(context: string, content: SchemaContent): Schema {
-    if (this.#removals !== this.#state.removals) this.#forget();
+    if (this.#removals !== this.#state.removals) this.#clearCache();
     const key = `${context} ${digestOf(content)}`;
-    const known = this.#kept.get(key);
+    const known = this.#cache.get(key);
     if (known !== undefined) {
-      this.#kept.delete(key);
-      this.#kept.set(key, known);
+      this.#cache.delete(key);
+      this.#cache.set(key, known);
       return known.schema;
     }
     const parsed = this.#parse(context, content);
     if (parsed.length > SHORT_LENGTH) longSchemas.add(parsed.schema);
-    this.#keep(key, parsed);
+    this.#addToCache(key, parsed);
     return parsed.schema;
   }
 
@@ -86,7 +86,7 @@ export class SchemaParser {
     try {
       text = yield* textOf(schema, normalize);
     } catch (error) {
-      throw restErrorOf(content, error);
+      throw toRestError(content, error);
     }
     textsBySchema.set(schema, texts.set(normalize, text));
     yield* pauseAfter(schema);
@@ -124,24 +124,24 @@ export class SchemaParser {
     return this.#identities.get(stored);
   }
 
-  #keep(key: string, parsed: KeptSchema): void {
-    this.#kept.set(key, parsed);
-    this.#keptLength += parsed.length;
-    for (const [oldest, { length }] of this.#kept) {
-      if (this.#keptLength <= MAX_KEPT_LENGTH) return;
-      this.#kept.delete(oldest);
-      this.#keptLength -= length;
+  #addToCache(key: string, parsed: CachedSchema): void {
+    this.#cache.set(key, parsed);
+    this.#cachedLength += parsed.length;
+    for (const [oldest, { length }] of this.#cache) {
+      if (this.#cachedLength <= MAX_CACHED_LENGTH) return;
+      this.#cache.delete(oldest);
+      this.#cachedLength -= length;
     }
   }
 
   /** Clears the cache after a permanent deletion, because a referenced version may then be registered again with a different schema. */
-  #forget(): void {
+  #clearCache(): void {
     this.#removals = this.#state.removals;
-    this.#kept.clear();
-    this.#keptLength = 0;
+    this.#cache.clear();
+    this.#cachedLength = 0;
   }
 
-  #parse(context: string, content: SchemaContent): KeptSchema {
+  #parse(context: string, content: SchemaContent): CachedSchema {
     const { schemaType, schema, references } = content;
     if (schema.trim() === '') throw invalidSchema('Empty schema');
     return asRestError(content, () => {
@@ -192,11 +192,11 @@ export function asRestError<Result>(content: SchemaContent, work: () => Result):
   try {
     return work();
   } catch (error) {
-    throw restErrorOf(content, error);
+    throw toRestError(content, error);
   }
 }
 
-function restErrorOf({ schemaType }: SchemaContent, error: unknown): unknown {
+function toRestError({ schemaType }: SchemaContent, error: unknown): unknown {
   return error instanceof SchemaError ? unparsableSchema(schemaType, error.message) : error;
 }
 

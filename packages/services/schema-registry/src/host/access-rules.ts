@@ -53,12 +53,12 @@ function parseRules(text: string): ReadonlyMap<string, readonly Permission[]> {
   for (const [user, value] of parseProperties(text))
     rules.set(
       user,
-      value.split(',').map((part) => permissionIn(user, part.trim())),
+      value.split(',').map((part) => parsePermission(user, part.trim())),
     );
   return rules;
 }
 
-function permissionIn(user: string, text: string): Permission {
+function parsePermission(user: string, text: string): Permission {
   const [, name, pattern] = /^(\*|\w+):(.+)$/.exec(text) ?? [];
   const operation = ([ANY, ...SUBJECT_OPERATIONS] as const).find((known) => known === name);
   if (operation !== undefined && pattern !== undefined) return { operation, pattern };

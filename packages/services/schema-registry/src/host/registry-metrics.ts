@@ -11,7 +11,7 @@ export class RegistryMetrics {
   constructor(metrics: MetricsRegistry) {
     const gauge = (name: string, help: string, read: (node: RegistryNode) => number): void =>
       metrics.gauge(`schema_registry_${name}`, help, () => (this.node === undefined ? 0 : read(this.node)));
-    gauge('subjects', 'Subjects, including soft-deleted ones', ({ parts }) => parts.state.subjectCount);
+    gauge('subjects', 'Subjects, including soft-deleted ones', ({ dependencies }) => dependencies.state.subjectCount);
     gauge('leader', '1 if this node is the leader, else 0', ({ election }) =>
       Number(election.leader?.writer !== undefined),
     );

@@ -4,7 +4,7 @@ import type { Kafka } from '@skarab/client';
 import type { NodeIdentity } from '../core/leader-assignment.ts';
 import type { CompatibilityLevel } from '../core/registry-record.ts';
 import { RegistryState } from '../core/registry-state.ts';
-import type { RegistryParts } from '../core/schema-lookup.ts';
+import type { RegistryDependencies } from '../core/schema-lookup.ts';
 import { SchemaParser } from '../core/schema-parser.ts';
 import { FreshReads } from './fresh-reads.ts';
 import { LeaderElection } from './leader-election.ts';
@@ -23,7 +23,7 @@ export interface RegistryNodeOptions {
 }
 
 export class RegistryNode {
-  readonly parts: RegistryParts;
+  readonly dependencies: RegistryDependencies;
   readonly log: SchemaLog;
   readonly election: LeaderElection;
   readonly writer: RegistryWriter;
@@ -33,7 +33,7 @@ export class RegistryNode {
   static async open(options: RegistryNodeOptions, former?: RegistryNode): Promise<RegistryNode> {
     const { kafka, topic, clock, logger, compatibilityLevel, failOnWarnings } = options;
     const state = new RegistryState(compatibilityLevel, failOnWarnings);
-    if (former !== undefined) state.skipIdsOf(former.parts.state);
+    if (former !== undefined) state.skipIdsOf(former.dependencies.state);
     const log = await SchemaLog.open({ kafka, topic, state, clock, logger });
     return new RegistryNode(options, state, log);
   }
@@ -41,7 +41,7 @@ export class RegistryNode {
   private constructor(options: RegistryNodeOptions, state: RegistryState, log: SchemaLog) {
     const { groupId } = options;
     this.log = log;
-    this.parts = {
+    this.dependencies = {
       state,
       parser: new SchemaParser(state),
       clusters: { kafka: log.clusterId, registry: groupId },

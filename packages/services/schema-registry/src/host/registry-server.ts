@@ -14,12 +14,12 @@ import {
 } from '@skarab/service';
 import { ApiCall } from '../core/api/api-call.ts';
 import { acceptedType, DEFAULT_CONTENT_TYPE } from '../core/api/content-type.ts';
-import { type Endpoint, RawText, stepsOf } from '../core/api/endpoint.ts';
+import { type Endpoint, RawText, toSteps } from '../core/api/endpoint.ts';
 import { endpoints } from '../core/api/endpoints.ts';
 import { checkAccess, fullAccess } from '../core/api/subject-access.ts';
 import type { RegistryDecision } from '../core/registry-decision.ts';
 import { RestError } from '../core/rest-error.ts';
-import type { RegistryParts } from '../core/schema-lookup.ts';
+import type { RegistryDependencies } from '../core/schema-lookup.ts';
 import { schemaRegistryService } from '../definition.ts';
 import { registrySettings } from '../registry-settings.ts';
 import type { AccessRules } from './access-rules.ts';
@@ -42,7 +42,7 @@ const CHANGE_TIMEOUT_MS = 20_000;
 const RETRY_DELAY_MS = 500;
 const ITEMS_PER_PIECE = 500;
 /** Confluent's messages for HTTP errors that occur before an endpoint runs, by status. */
-const TEXTS: Readonly<Record<number, string>> = {
+const HTTP_MESSAGES: Readonly<Record<number, string>> = {
   401: 'Unauthorized',
   404: 'HTTP 404 Not Found',
   405: 'HTTP 405 Method Not Allowed',
@@ -145,22 +145,30 @@ class RegistryLogic implements ServiceLogic {
 
   /** Walk: registration 2 — checks the caller's access. If the subject already has the schema, any node responds at once. */
   async #respond(node: RegistryNode, endpoint: Endpoint, request: HttpRequest, body: unknown): Promise<HttpResponse> {
-    const { parts } = node;
+    const { dependencies } = node;
     const { read, known, write } = endpoint;
     const access = this.#options.accessRules?.accessOf(request.caller) ?? fullAccess;
-    const call = new ApiCall(endpoint, { params: request.params, query: request.query, body }, parts.state, access);
+    const call = new ApiCall(
+      endpoint,
+      { params: request.params, query: request.query, body },
+      dependencies.state,
+      access,
+    );
     // Check access again before each action, because the subject may have become an alias while the request waited.
-    const permitted = async <Result>(act: (parts: RegistryParts, call: ApiCall) => Result | Steps<Result>) => {
+    const permitted = async <Result>(
+      act: (dependencies: RegistryDependencies, call: ApiCall) => Result | Steps<Result>,
+    ) => {
       checkAccess(endpoint, call);
-      return finishInTurns(stepsOf(act(parts, call)), this.#context.clock);
+      return finishInTurns(toSteps(act(dependencies, call)), this.#context.clock);
     };
     // Refresh before reads that could be stale. A plain write needs no refresh here, because the leader catches up before it decides.
-    if (known !== undefined || (read !== undefined && !endpoint.isLasting?.(parts, call))) await node.reads.ready();
+    if (known !== undefined || (read !== undefined && !endpoint.isImmutable?.(dependencies, call)))
+      await node.reads.ready();
     checkAccess(endpoint, call);
     const found = known && (await permitted(known).catch(unlessRestError));
     if (found !== undefined) return respond(request, 200, found);
     if (write !== undefined)
-      return this.#change(node, () => permitted(write), request, body, endpoint.isUnrepeatable?.(call) === true);
+      return this.#change(node, () => permitted(write), request, body, endpoint.isNonIdempotent?.(call) === true);
     return respond(request, 200, await readOrRefresh(node.log, () => read && permitted(read)));
   }
 
@@ -170,7 +178,7 @@ class RegistryLogic implements ServiceLogic {
     decide: () => Promise<RegistryDecision>,
     request: HttpRequest,
     body: unknown,
-    isUnrepeatable: boolean,
+    isNonIdempotent: boolean,
   ): Promise<HttpResponse> {
     const endMs = this.#context.clock.monotonicMs() + CHANGE_TIMEOUT_MS;
     let failure = new RestError(50004, 'Error while forwarding the request: the leader is unknown');
@@ -187,7 +195,7 @@ class RegistryLogic implements ServiceLogic {
       } catch (error) {
         // A forwarded request is not retried here: the node that forwarded it looks for the next leader.
         if (isForwarded(request) || !(error instanceof RestError) || !isLeaderLost(error)) throw error;
-        if (isUnrepeatable && !isUnsent(error)) throw error;
+        if (isNonIdempotent && !isUnsent(error)) throw error;
         failure = error;
         // Wait only briefly for a new leader, because the same leader may recover, such as after late heartbeats.
         await election.elected(RETRY_DELAY_MS, leader.term);
@@ -266,6 +274,6 @@ function* listPieces(items: readonly unknown[]): Generator<string> {
 
 /** Renders an error that occurs before an endpoint is called, such as an unknown path. */
 function renderError({ status, message }: HttpError): HttpResponse {
-  const content = { error_code: status, message: TEXTS[status] ?? message };
+  const content = { error_code: status, message: HTTP_MESSAGES[status] ?? message };
   return text(status, JSON.stringify(content), DEFAULT_CONTENT_TYPE);
 }

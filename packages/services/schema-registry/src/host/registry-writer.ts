@@ -52,7 +52,7 @@ export class RegistryWriter {
     const sequence = this.#sequence;
     try {
       // Append NOOP records for any sequence numbers with an unknown outcome. After that, the state contains every record that earlier appends, by this leader or its predecessors, can ever add to the topic.
-      await this.#append(sequence.substitutes, sequence);
+      await this.#append(sequence.pendingNoops, sequence);
       const { records, result } = await decide();
       // Check the lease again, because reading and deciding may have taken a long time.
       this.#ownEpoch();

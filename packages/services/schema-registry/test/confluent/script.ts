@@ -24,7 +24,7 @@ export const finalReads: readonly RegistryRequest[] = [
   ['GET /config/s?defaultToGlobal=true'],
 ];
 
-const parts = {
+const dependencies = {
   subjects,
   types,
   compatibility,
@@ -42,9 +42,9 @@ const parts = {
 };
 
 /** The parts after which both registries must have the same state. */
-export const equalParts = Object.keys(parts);
+export const equalParts = Object.keys(dependencies);
 
 export const script: Readonly<Record<string, readonly RegistryRequest[]>> = {
-  ...Object.fromEntries(Object.entries(parts).map(([name, requests]) => [name, [...requests, ...finalReads]])),
+  ...Object.fromEntries(Object.entries(dependencies).map(([name, requests]) => [name, [...requests, ...finalReads]])),
   differences,
 };

@@ -4,7 +4,7 @@ import { check, type Refuse, type RouteDetails, type Schema } from '@skarab/http
 import { contextFromPath, contextOf, DEFAULT_CONTEXT, inContext } from '../qualified-subject.ts';
 import type { RegistryState } from '../registry-state.ts';
 import { RestError } from '../rest-error.ts';
-import { type Query, queryOf } from './parameters.ts';
+import { parseQuery, type Query } from './parameters.ts';
 import type { SubjectAccess } from './subject-access.ts';
 
 export const ALL_CONTEXTS = ':*:';
@@ -47,7 +47,7 @@ export class ApiCall<Body = unknown> {
 
   /** The validated query parameters. Errors: RestError 404 for an invalid value. */
   get query(): Query {
-    this.#query ??= queryOf(this.#declaration.query ?? {}, this.#request.query);
+    this.#query ??= parseQuery(this.#declaration.query ?? {}, this.#request.query);
     return this.#query;
   }
 
@@ -84,7 +84,7 @@ export class ApiCall<Body = unknown> {
 
   /** The schema ID in the path. Errors: RestError 404 unless it is a 32-bit integer. */
   get id(): number {
-    return integerOf(this.pathPart('id'));
+    return parseInteger(this.pathPart('id'));
   }
 
   get guid(): string {
@@ -130,7 +130,7 @@ export class ApiCall<Body = unknown> {
   }
 }
 
-function integerOf(text: string): number {
+function parseInteger(text: string): number {
   if (/^-?\d{1,10}$/.test(text) && Number(text) === (Number(text) | 0)) return Number(text);
   throw new RestError(404, 'HTTP 404 Not Found');
 }

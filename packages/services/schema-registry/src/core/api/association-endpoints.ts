@@ -4,8 +4,8 @@ import { deleteAssociations } from '../association-change.ts';
 import type { StoredAssociation } from '../association-table.ts';
 import { RestError } from '../rest-error.ts';
 import type { ApiCall } from './api-call.ts';
-import { associate } from './associating.ts';
 import { ASSOCIATIONS, selectedAssociations } from './association-request.ts';
+import { associate } from './association-updates.ts';
 import { type Endpoint, withBody } from './endpoint.ts';
 import { FILTER, PAGE, parameters } from './parameters.ts';
 import { checkOperation } from './subject-access.ts';
@@ -19,7 +19,7 @@ export const associationEndpoints: readonly Endpoint[] = [
     summary: 'Creates the associations of a resource',
     query: parameters('context', 'dryRun'),
     body: ASSOCIATIONS,
-    write: (parts, call) => associate(parts, call, true),
+    write: (dependencies, call) => associate(dependencies, call, true),
   }),
   withBody({
     method: 'PUT',
@@ -27,7 +27,7 @@ export const associationEndpoints: readonly Endpoint[] = [
     summary: 'Creates or changes the associations of a resource',
     query: parameters('context', 'dryRun'),
     body: ASSOCIATIONS,
-    write: (parts, call) => associate(parts, call, false),
+    write: (dependencies, call) => associate(dependencies, call, false),
   }),
   {
     method: 'GET',

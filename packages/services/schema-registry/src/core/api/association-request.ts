@@ -1,7 +1,7 @@
 /** Reads and checks the bodies and query parameters of requests for associations. */
 import { ANY_OBJECT, describedAs, maybe, tolerantObject } from '@skarab/http/api';
 import * as v from 'valibot';
-import type { AssociationWish, Resource } from '../association-change.ts';
+import type { AssociationSettings, Resource } from '../association-change.ts';
 import { LIFECYCLES, type StoredAssociation } from '../association-table.ts';
 import { contextOf, inContext } from '../qualified-subject.ts';
 import { invalidAssociation } from '../rest-error.ts';
@@ -33,14 +33,14 @@ export const ASSOCIATIONS = tolerantObject({
 });
 export type AssociationCall = ApiCall<v.InferOutput<typeof ASSOCIATIONS>>;
 
-export interface RequestedAssociation extends AssociationWish {
+export interface RequestedAssociation extends AssociationSettings {
   /** A schema to register with the association, in the same form as the body of a registration. */
   readonly schema: object | undefined;
   readonly normalize: boolean;
 }
 
 /** Returns the resource in the body. Only a dry run may omit the resource ID, which is then ''. Errors: RestError 400, 42212. */
-export function resourceIn(call: AssociationCall): Resource {
+export function parseResource(call: AssociationCall): Resource {
   const [resourceName, resourceNamespace] = [nameIn(call, 'resourceName'), nameIn(call, 'resourceNamespace')];
   const resourceId = textIn(call, 'resourceId', call.query.dryRun);
   const resourceType = call.body.resourceType || 'topic';
@@ -49,7 +49,7 @@ export function resourceIn(call: AssociationCall): Resource {
 }
 
 /** Returns the associations in the body: one for keys, one for values, or both. Errors: RestError 400, 42212. */
-export function associationsIn(call: AssociationCall): RequestedAssociation[] {
+export function parseAssociations(call: AssociationCall): RequestedAssociation[] {
   const list = call.body.associations ?? [];
   if (list.length === 0) throw invalidAssociation('associations', 'cannot be null or empty');
   const types = new Set<string>();

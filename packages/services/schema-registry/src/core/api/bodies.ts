@@ -10,7 +10,7 @@ import { checkRules } from '../rule-checks.ts';
 const SCHEMA_TYPES: readonly SchemaType[] = ['AVRO', 'JSON', 'PROTOBUF'];
 
 /** Declares an optional field that reports the same message for any problem anywhere inside it. */
-function whole<Value>(expected: string, schema: Schema<Value>) {
+function withSingleMessage<Value>(expected: string, schema: Schema<Value>) {
   return maybe(v.message(schema, `must be ${expected}`));
 }
 
@@ -24,13 +24,13 @@ const TEXT: Schema<string> = v.pipe(
   v.transform((value) => (typeof value === 'object' ? value : String(value))),
   v.string(),
 );
-const TEXTS = v.array(TEXT);
+const STRINGS = v.array(TEXT);
 
 /** The `metadata` field. Its types are checked strictly, because clients in typed languages could not parse a response with other values. */
-export const METADATA = whole(
+export const METADATA = withSingleMessage(
   'an object with tags, properties and sensitive',
   v.pipe(
-    tolerantObject({ tags: maybe(mapOf(TEXTS)), properties: maybe(mapOf(TEXT)), sensitive: maybe(TEXTS) }),
+    tolerantObject({ tags: maybe(mapOf(STRINGS)), properties: maybe(mapOf(TEXT)), sensitive: maybe(STRINGS) }),
     v.title('Metadata'),
     v.transform((metadata) => canonicalMetadata(metadata)),
   ),
@@ -42,7 +42,7 @@ const RULE = tolerantObject({
   kind: maybe(v.picklist(['TRANSFORM', 'CONDITION'])),
   mode: maybe(v.picklist(['UPGRADE', 'DOWNGRADE', 'UPDOWN', 'WRITE', 'READ', 'WRITEREAD'])),
   type: STRING,
-  tags: maybe(TEXTS),
+  tags: maybe(STRINGS),
   params: maybe(mapOf(TEXT)),
   expr: STRING,
   onSuccess: STRING,
@@ -50,7 +50,7 @@ const RULE = tolerantObject({
   disabled: BOOLEAN,
 });
 const RULES = maybe(v.array(titled('Rule', RULE)));
-const RULE_SET = whole(
+const RULE_SET = withSingleMessage(
   'an object with lists of rules that have names',
   v.pipe(
     tolerantObject({ migrationRules: RULES, domainRules: RULES, encodingRules: RULES, enableAt: STRING }),
@@ -69,21 +69,21 @@ export const NEW_RULE_SET = v.pipe(
 );
 
 const ENTITY = tolerantObject({ entityPath: v.string(), entityType: v.picklist(['sr_record', 'sr_field']) });
-const TAGS = whole(
+const TAGS = withSingleMessage(
   'a list of objects with tags and a schemaEntity, which has an entityPath and the entityType sr_record or sr_field',
   v.array(tolerantObject({ schemaEntity: ENTITY, tags: v.array(v.string()) })),
 );
 
-function schemaTypeOf(name: string): SchemaType {
+function parseSchemaType(name: string): SchemaType {
   const type = SCHEMA_TYPES.find((known) => known === name);
   if (type === undefined) throw invalidSchema(`Invalid schema type ${name}`);
   return type;
 }
 
 const SCHEMA_FIELDS = {
-  schemaType: maybe(describedAs(v.picklist(SCHEMA_TYPES), v.pipe(v.string(), v.transform(schemaTypeOf)))),
+  schemaType: maybe(describedAs(v.picklist(SCHEMA_TYPES), v.pipe(v.string(), v.transform(parseSchemaType)))),
   schema: STRING,
-  references: whole(
+  references: withSingleMessage(
     'a list of objects with name, subject and version',
     v.array(tolerantObject({ name: v.string(), subject: v.string(), version: INTEGER })),
   ),
@@ -109,13 +109,13 @@ export const RETAGGING = tolerantObject({
   newVersion: INT32,
   metadata: METADATA,
   rulesToMerge: NEW_RULE_SET,
-  rulesToRemove: whole('a list of strings', v.array(v.string())),
+  rulesToRemove: withSingleMessage('a list of strings', v.array(v.string())),
   ruleSet: NEW_RULE_SET,
 });
 export type Retagging = v.InferOutput<typeof RETAGGING>;
 
 /** Converts a request body to a `NewSchema` with its defaults. Clients send -1 or 0 as the ID, and 0 as the version, to let the registry choose. */
-export function newSchemaOf(body: SchemaBody): NewSchema {
+export function toNewSchema(body: SchemaBody): NewSchema {
   const { schema = '', schemaType = 'AVRO', references = [], metadata, ruleSet, id = 0, version = 0 } = body;
   const chosen = { id: id > 0 ? id : undefined, version: version > 0 || version === -1 ? version : undefined };
   return { schema, schemaType, references, metadata, ruleSet, ...chosen };

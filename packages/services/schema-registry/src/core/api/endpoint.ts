@@ -3,7 +3,7 @@
 import type { Steps } from '@skarab/base';
 import type { RouteDetails } from '@skarab/http/api';
 import type { RegistryDecision } from '../registry-decision.ts';
-import type { RegistryParts } from '../schema-lookup.ts';
+import type { RegistryDependencies } from '../schema-lookup.ts';
 import type { ApiCall, Declaration } from './api-call.ts';
 
 /** An endpoint. Its functions throw a `RestError` to send the client an error. A function that may run long returns `Steps`, so that it can yield to the event loop. */
@@ -14,15 +14,18 @@ export interface Endpoint<Body = unknown> extends Declaration<Body>, Pick<RouteD
   /** A one-line summary for the OpenAPI document. */
   readonly summary: string;
   /** Serves a read, and returns the response body: a value to serialize as JSON, or a `RawText`. */
-  readonly read?: (parts: RegistryParts, call: ApiCall<Body>) => unknown;
+  readonly read?: (dependencies: RegistryDependencies, call: ApiCall<Body>) => unknown;
   /** Returns true if later changes cannot alter a successful result of `read`. The node then responds without first reading to the end of the topic. */
-  readonly isLasting?: (parts: RegistryParts, call: ApiCall<Body>) => boolean;
+  readonly isImmutable?: (dependencies: RegistryDependencies, call: ApiCall<Body>) => boolean;
   /** Returns the response if the requested change has already been made, so that any node can respond. Returns undefined if the leader must decide. */
-  readonly known?: (parts: RegistryParts, call: ApiCall<Body>) => unknown;
+  readonly known?: (dependencies: RegistryDependencies, call: ApiCall<Body>) => unknown;
   /** Returns true if the request is not idempotent, so that a node must not retry it when its outcome is unknown. */
-  readonly isUnrepeatable?: (call: ApiCall<Body>) => boolean;
+  readonly isNonIdempotent?: (call: ApiCall<Body>) => boolean;
   /** Decides on a change, and runs only on the leader. An undefined `result` gives a response without a body. */
-  readonly write?: (parts: RegistryParts, call: ApiCall<Body>) => RegistryDecision | Steps<RegistryDecision>;
+  readonly write?: (
+    dependencies: RegistryDependencies,
+    call: ApiCall<Body>,
+  ) => RegistryDecision | Steps<RegistryDecision>;
 }
 
 /** Declares an endpoint with a request body, so that TypeScript infers the body's type from its schema. */
@@ -40,6 +43,6 @@ export class RawText {
 }
 
 /** Wraps the return value of an endpoint's function as `Steps`, whether it is a plain value or already a generator. */
-export function* stepsOf<Result>(returned: Result | Steps<Result>): Steps<Result> {
+export function* toSteps<Result>(returned: Result | Steps<Result>): Steps<Result> {
   return returned instanceof Iterator ? yield* returned as Steps<Result> : (returned as Result);
 }

@@ -11,7 +11,7 @@ const FLAG = v.pipe(
   v.boolean(),
 );
 const TEXT = v.optional(v.string());
-const TEXTS = v.array(v.string());
+const STRINGS = v.array(v.string());
 
 /** Makes an empty string count as a missing parameter. */
 function unlessEmpty<Value>(schema: Schema<Value>) {
@@ -26,7 +26,7 @@ const NUMBER = unlessEmpty(orDigits(integer(-(2 ** 31), 2 ** 31 - 1)));
 
 const PARAMETERS = {
   aliases: FLAG,
-  associationType: TEXTS,
+  associationType: STRINGS,
   cascadeLifecycle: FLAG,
   context: TEXT,
   contextPrefix: TEXT,
@@ -36,10 +36,10 @@ const PARAMETERS = {
   deletedOnly: FLAG,
   dryRun: FLAG,
   fetchMaxId: FLAG,
-  findTags: TEXTS,
+  findTags: STRINGS,
   force: FLAG,
   format: TEXT,
-  key: TEXTS,
+  key: STRINGS,
   latestOnly: FLAG,
   lifecycle: unlessEmpty(v.picklist(LIFECYCLES)),
   limit: NUMBER,
@@ -52,7 +52,7 @@ const PARAMETERS = {
   ruleType: TEXT,
   subject: TEXT,
   subjectPrefix: TEXT,
-  value: TEXTS,
+  value: STRINGS,
   verbose: FLAG,
 };
 
@@ -73,7 +73,7 @@ export function parameters(...names: readonly (keyof Query)[]): v.ObjectEntries 
 }
 
 /** Parses the query. Parameters that the endpoint does not declare count as missing. Errors: RestError 404 for an invalid value, as in Confluent's registry. */
-export function queryOf(declared: v.ObjectEntries, query: URLSearchParams): Query {
+export function parseQuery(declared: v.ObjectEntries, query: URLSearchParams): Query {
   if (query.size === 0) return ABSENT;
   return { ...ABSENT, ...checkQuery(declared, query, () => new RestError(404, 'HTTP 404 Not Found')) };
 }

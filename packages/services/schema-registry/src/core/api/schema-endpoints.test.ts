@@ -10,11 +10,11 @@ test('a node reads the latest changes before it takes an ID from another subject
   const state = new RegistryState();
   const content = { schemaType: 'AVRO', schema: '"int"', references: [] } as const;
   state.apply({ keytype: 'SCHEMA', subject: 'known', version: 1, id: 1, ...content, deleted: false }, 0);
-  const parts = { state, parser: new SchemaParser(state), clusters: { kafka: '', registry: '' } };
+  const dependencies = { state, parser: new SchemaParser(state), clusters: { kafka: '', registry: '' } };
   const endpoint = schemaEndpoints.find(({ path }) => path === '/schemas/ids/:id')!;
   const results = ['', 'subject=known', 'subject=new', 'fetchMaxId=true'].map((query) =>
-    endpoint.isLasting?.(
-      parts,
+    endpoint.isImmutable?.(
+      dependencies,
       new ApiCall(endpoint, { params: { id: '1' }, query: new URLSearchParams(query) }, state, fullAccess),
     ),
   );

@@ -4,7 +4,7 @@ import { contextOf, DEFAULT_CONTEXT, inContext, isContext } from '../qualified-s
 import { RULE_LISTS } from '../registry-record.ts';
 import type { RegistryState, StoredSchema, SubjectVersion } from '../registry-state.ts';
 import { schemaNotFound } from '../rest-error.ts';
-import type { RegistryParts } from '../schema-lookup.ts';
+import type { RegistryDependencies } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
 import { selectedAssociations } from './association-request.ts';
 import { type Endpoint, RawText } from './endpoint.ts';
@@ -28,8 +28,8 @@ export const schemaEndpoints: readonly Endpoint[] = [
       ...PAGE,
       ...VIEW,
     ),
-    *read(parts, call) {
-      const { state } = parts;
+    *read(dependencies, call) {
+      const { state } = dependencies;
       const prefix = call.subjectPrefix('');
       const aliases = call.query.aliases ? state.aliases().filter(({ alias }) => hasPrefix(alias, prefix)) : [];
       const aliasesOf = Map.groupBy(aliases, ({ subject }) => subject);
@@ -46,10 +46,10 @@ export const schemaEndpoints: readonly Endpoint[] = [
       const found = versions.filter(({ stored }) => ruleType === undefined || hasRule(stored, ruleType));
       const views: object[] = [];
       for (const version of call.page(found)) {
-        yield* parsedForView(parts, version, call);
+        yield* parsedForView(dependencies, version, call);
         const names = aliasesOf.get(version.subject)?.map(({ alias }) => alias);
         views.push({
-          ...versionView(parts, version, call),
+          ...versionView(dependencies, version, call),
           aliases: names,
           associations: associationsOf(version.subject),
         });
@@ -70,18 +70,18 @@ export const schemaEndpoints: readonly Endpoint[] = [
     path: '/schemas/ids/:id',
     summary: 'Describes the schema with an ID',
     query: parameters('subject', 'fetchMaxId', 'findTags', ...VIEW),
-    isLasting: isLastingId,
-    *read(parts, call) {
-      const found = yield* parsedForView(parts, foundUse(parts.state, call, call.id), call);
+    isImmutable: isImmutableId,
+    *read(dependencies, call) {
+      const found = yield* parsedForView(dependencies, findVersionById(dependencies.state, call, call.id), call);
       const { subject, version } = found;
-      const maxId = call.query.fetchMaxId ? parts.state.lastId(contextOf(subject)) : undefined;
+      const maxId = call.query.fetchMaxId ? dependencies.state.lastId(contextOf(subject)) : undefined;
       return {
         subject,
         version,
-        ...schemaView(parts, found, call),
+        ...schemaView(dependencies, found, call),
         maxId,
         ...historyView(found),
-        ...tagsView(parts, found, call),
+        ...tagsView(dependencies, found, call),
       };
     },
   },
@@ -90,10 +90,14 @@ export const schemaEndpoints: readonly Endpoint[] = [
     path: '/schemas/ids/:id/schema',
     summary: 'Returns the schema with an ID',
     query: parameters('subject', 'format'),
-    isLasting: isLastingId,
-    *read(parts, call) {
-      const { subject, stored } = yield* parsedForView(parts, foundUse(parts.state, call, call.id), call);
-      return new RawText(schemaText(parts, contextOf(subject), stored, call.query.format));
+    isImmutable: isImmutableId,
+    *read(dependencies, call) {
+      const { subject, stored } = yield* parsedForView(
+        dependencies,
+        findVersionById(dependencies.state, call, call.id),
+        call,
+      );
+      return new RawText(schemaText(dependencies, contextOf(subject), stored, call.query.format));
     },
   },
   {
@@ -102,7 +106,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
     summary: 'Lists the subjects that have a schema',
     query: parameters('subject', 'deleted', ...PAGE),
     read: ({ state }, call) => {
-      const subjects = new Set(usesOf(state, call).map(({ subject }) => subject));
+      const subjects = new Set(versionsById(state, call).map(({ subject }) => subject));
       return call.page([...subjects]);
     },
   },
@@ -111,19 +115,20 @@ export const schemaEndpoints: readonly Endpoint[] = [
     path: '/schemas/ids/:id/versions',
     summary: 'Lists the versions that have a schema',
     query: parameters('subject', 'deleted', ...PAGE),
-    read: ({ state }, call) => call.page(usesOf(state, call)).map(({ subject, version }) => ({ subject, version })),
+    read: ({ state }, call) =>
+      call.page(versionsById(state, call)).map(({ subject, version }) => ({ subject, version })),
   },
   {
     method: 'GET',
     path: '/schemas/guids/:guid',
     summary: 'Describes the schema with a GUID',
     query: parameters(...VIEW),
-    isLasting: () => true,
-    *read(parts, call) {
-      const [found] = usesByGuid(parts.state, call);
+    isImmutable: () => true,
+    *read(dependencies, call) {
+      const [found] = versionsByGuid(dependencies.state, call);
       if (found === undefined) throw schemaNotFound(call.guid);
-      yield* parsedForView(parts, found, call);
-      return { ...schemaView(parts, found, call), ...historyView(found) };
+      yield* parsedForView(dependencies, found, call);
+      return { ...schemaView(dependencies, found, call), ...historyView(found) };
     },
   },
   {
@@ -131,7 +136,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
     path: '/schemas/guids/:guid/ids',
     summary: 'Lists the IDs that a schema has in the contexts',
     read: ({ state }, call) =>
-      usesByGuid(state, call).map(({ subject, stored }) => ({ context: contextOf(subject), id: stored.id })),
+      versionsByGuid(state, call).map(({ subject, stored }) => ({ context: contextOf(subject), id: stored.id })),
   },
   {
     method: 'GET',
@@ -144,7 +149,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
 ];
 
 /** Returns the default context, and every context in which the caller may read everything or at least one subject. */
-function readableContexts(state: RegistryParts['state'], { access }: ApiCall): string[] {
+function readableContexts(state: RegistryDependencies['state'], { access }: ApiCall): string[] {
   const isOpen = (name: string): boolean => name === DEFAULT_CONTEXT || access('Read', inContext(name, ''));
   const all = state.contexts();
   if (all.every(isOpen)) return all;
@@ -158,7 +163,7 @@ function readableContexts(state: RegistryParts['state'], { access }: ApiCall): s
  * Returns whether a lookup by ID is safe on a node that lags. It is not if the node has not seen the ID in the named subject: the schema may be in another
  * context, and the node would return the default context's schema with the same ID.
  */
-function isLastingId({ state }: RegistryParts, call: ApiCall): boolean {
+function isImmutableId({ state }: RegistryDependencies, call: ApiCall): boolean {
   const { id, subjectParameter: subject } = call;
   if (call.query.fetchMaxId) return false;
   return isContext(subject) || state.versionsOf(subject).some(({ stored }) => stored.id === id);
@@ -173,7 +178,7 @@ function hasRule({ ruleSet = {} }: StoredSchema, ruleType: string): boolean {
  * every context.
  * Errors: RestError 40403, with `shownId` in its message, if there is no such schema or the caller may read none of its subjects.
  */
-function foundUse(state: RegistryState, call: ApiCall, shownId?: number): SubjectVersion {
+function findVersionById(state: RegistryState, call: ApiCall, shownId?: number): SubjectVersion {
   const { id, subjectParameter: given } = call;
   const context = contextOf(given);
   for (const subject of isContext(given) ? [] : searchedSubjects(state, call, given)) {
@@ -181,13 +186,13 @@ function foundUse(state: RegistryState, call: ApiCall, shownId?: number): Subjec
     if (found !== undefined && call.access('Read', subject)) return found;
   }
   const isAnySubject = isContext(given) || context === DEFAULT_CONTEXT;
-  const found = isAnySubject ? anyUse(state.schema(context, id)?.versions ?? [], call) : undefined;
+  const found = isAnySubject ? firstReadableVersion(state.schema(context, id)?.versions ?? [], call) : undefined;
   if (found === undefined) throw schemaNotFound(shownId);
   return found;
 }
 
 /** Returns the first version that the caller may read, preferring one that is not soft-deleted. */
-function anyUse(versions: Iterable<SubjectVersion>, call: ApiCall): SubjectVersion | undefined {
+function firstReadableVersion(versions: Iterable<SubjectVersion>, call: ApiCall): SubjectVersion | undefined {
   let deleted: SubjectVersion | undefined;
   for (const version of versions) {
     if (!call.access('Read', version.subject)) continue;
@@ -198,19 +203,19 @@ function anyUse(versions: Iterable<SubjectVersion>, call: ApiCall): SubjectVersi
 }
 
 /** Returns the versions that use the schema with the requested ID, sorted by subject. Errors: RestError 40403, whose message omits the ID. */
-function usesOf(state: RegistryState, call: ApiCall): SubjectVersion[] {
-  return [...foundUse(state, call).stored.versions]
+function versionsById(state: RegistryState, call: ApiCall): SubjectVersion[] {
+  return [...findVersionById(state, call).stored.versions]
     .filter((version) => call.query.deleted || !version.isDeleted)
     .filter((version) => call.access('Read', version.subject))
     .sort((a, b) => (a.subject === b.subject ? a.version - b.version : a.subject < b.subject ? -1 : 1));
 }
 
 /** Returns one readable version from each context that has a schema with the requested GUID. */
-function usesByGuid(state: RegistryState, call: ApiCall): SubjectVersion[] {
+function versionsByGuid(state: RegistryState, call: ApiCall): SubjectVersion[] {
   return state.contexts().flatMap((context) => {
     const schemas = state.schemasByGuid(context, call.guid).values();
     return (
-      anyUse(
+      firstReadableVersion(
         schemas.flatMap(({ versions }) => versions),
         call,
       ) ?? []

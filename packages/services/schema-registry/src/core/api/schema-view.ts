@@ -5,8 +5,8 @@ import { contextOf, inContext } from '../qualified-subject.ts';
 import type { RegisteredSchema } from '../registration.ts';
 import type { SchemaContent } from '../registry-record.ts';
 import type { SubjectVersion } from '../registry-state.ts';
-import { guidOf } from '../schema-guid.ts';
-import type { RegistryParts } from '../schema-lookup.ts';
+import { computeGuid } from '../schema-guid.ts';
+import type { RegistryDependencies } from '../schema-lookup.ts';
 import { asRestError } from '../schema-parser.ts';
 import type { ApiCall } from './api-call.ts';
 
@@ -14,7 +14,12 @@ import type { ApiCall } from './api-call.ts';
  * Returns the schema's text in `format`, the value of the query parameter. If the schema's type lacks that format, it returns the stored text, because clients
  * request the same format for schemas of all types.
  */
-export function schemaText({ parser }: RegistryParts, context: string, stored: SchemaContent, format = ''): string {
+export function schemaText(
+  { parser }: RegistryDependencies,
+  context: string,
+  stored: SchemaContent,
+  format = '',
+): string {
   if (FORMATS.get(format.trim()) !== stored.schemaType) return stored.schema;
   const schema = parser.parse(context, stored);
   return asRestError(stored, () => {
@@ -25,7 +30,11 @@ export function schemaText({ parser }: RegistryParts, context: string, stored: S
 }
 
 /** Parses the version's schema in advance, in steps, if the query parameter `format` will need it. Returns `found` unchanged. */
-export function* parsedForView({ parser }: RegistryParts, found: SubjectVersion, call: ApiCall): Steps<SubjectVersion> {
+export function* parsedForView(
+  { parser }: RegistryDependencies,
+  found: SubjectVersion,
+  call: ApiCall,
+): Steps<SubjectVersion> {
   const { subject, stored } = found;
   if (FORMATS.get(call.query.format?.trim() ?? '') === stored.schemaType)
     yield* parser.parseWhole(contextOf(subject), stored);
@@ -40,14 +49,18 @@ const FORMATS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Returns the schema as a response shows it, according to the query parameters `format` and `referenceFormat`. */
-export function schemaView(parts: RegistryParts, { subject, stored }: SubjectVersion, call: ApiCall): object {
+export function schemaView(
+  dependencies: RegistryDependencies,
+  { subject, stored }: SubjectVersion,
+  call: ApiCall,
+): object {
   const context = contextOf(subject);
   const isQualified = call.query.referenceFormat === 'qualified';
   const references = isQualified
     ? stored.references.map((used) => ({ ...used, subject: inContext(context, used.subject) }))
     : stored.references;
-  const schema = schemaText(parts, context, stored, call.query.format);
-  const guid = isQualified ? guidOf({ ...stored, references }) : stored.guid;
+  const schema = schemaText(dependencies, context, stored, call.query.format);
+  const guid = isQualified ? computeGuid({ ...stored, references }) : stored.guid;
   return { guid, ...contentView({ ...stored, references, schema }) };
 }
 
@@ -56,7 +69,7 @@ export function contentView({ schemaType, references, metadata, ruleSet, schema 
 }
 
 /** Returns the records and fields that have a tag listed in the query parameter `findTags`. The value `*` matches every tag. */
-export function tagsView({ parser }: RegistryParts, { subject, stored }: SubjectVersion, call: ApiCall): object {
+export function tagsView({ parser }: RegistryDependencies, { subject, stored }: SubjectVersion, call: ApiCall): object {
   const wanted = new Set(call.query.findTags);
   if (wanted.size === 0) return {};
   const all = asRestError(stored, () => tagsOf(parser.parse(contextOf(subject), stored), { withReferences: true }));
@@ -66,23 +79,23 @@ export function tagsView({ parser }: RegistryParts, { subject, stored }: Subject
 
 /** Builds the response to a registration. Its metadata and rules may be inherited from earlier versions, so only a caller who may read the subject gets the content. */
 export function registeredView(
-  parts: RegistryParts,
+  dependencies: RegistryDependencies,
   { content, found, ...identity }: RegisteredSchema,
   call: ApiCall,
 ): object {
   if (!call.access('Read', call.subject)) return identity;
-  const schema = schemaText(parts, contextOf(call.subject), content, call.query.format);
+  const schema = schemaText(dependencies, contextOf(call.subject), content, call.query.format);
   return { ...identity, ...contentView({ ...content, schema }), ...(found && historyView(found)) };
 }
 
 /** Builds the response to a lookup by schema. */
-export function foundView(parts: RegistryParts, found: SubjectVersion, call: ApiCall): object {
+export function foundView(dependencies: RegistryDependencies, found: SubjectVersion, call: ApiCall): object {
   const { subject, version, stored } = found;
-  return { subject, version, id: stored.id, ...schemaView(parts, found, call) };
+  return { subject, version, id: stored.id, ...schemaView(dependencies, found, call) };
 }
 
-export function versionView(parts: RegistryParts, found: SubjectVersion, call: ApiCall): object {
-  return { ...foundView(parts, found, call), ...historyView(found) };
+export function versionView(dependencies: RegistryDependencies, found: SubjectVersion, call: ApiCall): object {
+  return { ...foundView(dependencies, found, call), ...historyView(found) };
 }
 
 export const historyView = ({ timestampMs, isDeleted }: SubjectVersion): object => ({

@@ -7,7 +7,7 @@ import type { RegistryState, SubjectVersion } from '../registry-state.ts';
 import { checkRules } from '../rule-checks.ts';
 import { withReferencedVersions } from '../schema-lookup.ts';
 import { ALL_CONTEXTS, type ApiCall } from './api-call.ts';
-import { newSchemaOf, type SchemaBody } from './bodies.ts';
+import { type SchemaBody, toNewSchema } from './bodies.ts';
 import { checkOperation } from './subject-access.ts';
 
 /**
@@ -15,8 +15,8 @@ import { checkOperation } from './subject-access.ts';
  * Errors: RestError 40301 unless the caller may read every referenced subject, because a response could reveal their schemas; 42201 if a reference to the
  * version -1 names an unknown subject.
  */
-export function schemaIn(state: RegistryState, call: ApiCall<SchemaBody>, subject = call.subject): NewSchema {
-  const newSchema = newSchemaOf(call.body);
+export function parseRequestSchema(state: RegistryState, call: ApiCall<SchemaBody>, subject = call.subject): NewSchema {
+  const newSchema = toNewSchema(call.body);
   checkReferencedSubjects(call, subject, newSchema);
   return withReferencedVersions(state, contextOf(subject), newSchema);
 }
@@ -28,10 +28,10 @@ export function checkReferencedSubjects({ access }: ApiCall, subject: string, { 
 
 /**
  * Returns the schema to register. If the request has no schema text, its metadata and rules apply to the subject's latest schema.
- * Errors: the same as for `schemaIn`; RestError 42210 for invalid rules; 40301 if the request has an ID and the caller may not write to the whole context.
+ * Errors: the same as for `parseRequestSchema`; RestError 42210 for invalid rules; 40301 if the request has an ID and the caller may not write to the whole context.
  */
 export function schemaToRegister(state: RegistryState, call: ApiCall<SchemaBody>): NewSchema {
-  const given = schemaIn(state, call);
+  const given = parseRequestSchema(state, call);
   checkRules(given.ruleSet);
   // Importing with an ID needs Write on the whole context: the ID may belong to a deleted schema that others' records still use, or may exhaust the context's IDs.
   if (given.id !== undefined) checkOperation(call.access, 'Write', inContext(contextOf(call.subject), ''));

@@ -26,10 +26,10 @@ import { parameters } from './parameters.ts';
 import { checkOperation } from './subject-access.ts';
 
 /** Declares a field that accepts one of `words` in any letter case. `onInvalid` returns the error for another value. */
-function wordOf<Word extends string>(words: readonly Word[], refusal: () => RestError) {
+function enumField<Word extends string>(words: readonly Word[], onInvalid: () => RestError) {
   const find = (value: unknown): Word => {
     const word = words.find((known) => known === wordIn(value));
-    if (word === undefined) throw refusal();
+    if (word === undefined) throw onInvalid();
     return word;
   };
   return maybe(v.pipe(v.unknown(), v.transform(find), v.picklist(words)));
@@ -39,15 +39,15 @@ const canOnlyBe = (name: string, values: string) => new RestError(422, `The sett
 
 const FIELDS = {
   // Requests call the level `compatibility` and responses call it `compatibilityLevel`, but clients send both names.
-  compatibility: wordOf(COMPATIBILITY_LEVELS, invalidLevel),
-  compatibilityLevel: wordOf(COMPATIBILITY_LEVELS, invalidLevel),
+  compatibility: enumField(COMPATIBILITY_LEVELS, invalidLevel),
+  compatibilityLevel: enumField(COMPATIBILITY_LEVELS, invalidLevel),
   failOnWarnings: BOOLEAN,
   normalize: BOOLEAN,
   validateFields: BOOLEAN,
   validateNewSchemas: BOOLEAN,
   // This registry cannot validate rules, so only `false` is accepted.
   validateRules: maybe(v.pipe(v.unknown(), v.transform(onlyFalse), v.literal(false))),
-  compatibilityPolicy: wordOf(COMPATIBILITY_POLICIES, () => canOnlyBe('compatibilityPolicy', 'STRICT or LENIENT')),
+  compatibilityPolicy: enumField(COMPATIBILITY_POLICIES, () => canOnlyBe('compatibilityPolicy', 'STRICT or LENIENT')),
   alias: STRING,
   compatibilityGroup: STRING,
   defaultMetadata: METADATA,
@@ -56,7 +56,7 @@ const FIELDS = {
   overrideRuleSet: NEW_RULE_SET,
 };
 /** The body of a config update. A null removes a setting, and becomes a field whose value is undefined. Errors: RestError 42203 for an unknown level, 422 for an unsupported setting. */
-const SETTINGS = v.pipe(ANY_OBJECT, v.transform(withoutIdleFields), tolerantObject(FIELDS));
+const SETTINGS = v.pipe(ANY_OBJECT, v.transform(withoutUnchangedFields), tolerantObject(FIELDS));
 const MODE = tolerantObject({ mode: v.optional(describedAs(v.nullable(v.picklist(MODES)), v.unknown())) });
 
 const configEndpoints: readonly Endpoint[] = [
@@ -120,7 +120,7 @@ const modeEndpoints: readonly Endpoint[] = [
     body: MODE,
     write: ({ state }, call) => {
       const { givenSubject: subject, body } = call;
-      const mode = modeIn(subject, body.mode);
+      const mode = parseMode(subject, body.mode);
       const isCleared = mode === 'IMPORT' && state.mode(subject) !== 'IMPORT' && !call.query.force;
       const records = isCleared ? clearForImport(state, subject === ALL_SETTINGS ? '' : subject) : [];
       for (const record of records)
@@ -161,7 +161,7 @@ const ALL_SETTINGS = inContext(GLOBAL_CONTEXT, '');
 const hasDefaults = (subject: string): boolean => subject === '' || subject === ALL_SETTINGS;
 
 /** Drops the null fields that don't mean "remove this setting". Some clients send every setting that they know, with null for those that they do not mean to change. Errors: RestError 422. */
-function withoutIdleFields(body: Readonly<Record<string, unknown>>): unknown {
+function withoutUnchangedFields(body: Readonly<Record<string, unknown>>): unknown {
   const fields = Object.entries(body).filter(
     ([name, value]) => value !== null || (Object.hasOwn(FIELDS, name) && name !== 'compatibilityLevel'),
   );
@@ -182,7 +182,7 @@ function onlyFalse(value: unknown): unknown {
 }
 
 /** Parses the mode in a request. Returns undefined for null, which removes the mode. Errors: RestError 42204. */
-function modeIn(subject: string, value: unknown): Mode | undefined {
+function parseMode(subject: string, value: unknown): Mode | undefined {
   if (value === null) return undefined;
   const name = wordIn(value);
   if (name === 'FORWARD' && subject !== ALL_SETTINGS) throw invalidMode('Forward mode only supported on global level');

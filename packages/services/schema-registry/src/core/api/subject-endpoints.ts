@@ -8,13 +8,19 @@ import type { RegistryDecision } from '../registry-decision.ts';
 import type { Metadata } from '../registry-record.ts';
 import type { RegistryState, SubjectVersion } from '../registry-state.ts';
 import { RestError, schemaNotFound, subjectNotFound } from '../rest-error.ts';
-import { existingVersions, findSchema, findVersion, parseVersion, type RegistryParts } from '../schema-lookup.ts';
+import {
+  existingVersions,
+  findSchema,
+  findVersion,
+  parseVersion,
+  type RegistryDependencies,
+} from '../schema-lookup.ts';
 import { ALL_CONTEXTS, type ApiCall } from './api-call.ts';
 import { REGISTRATION, RETAGGING, SCHEMA, type SchemaBody } from './bodies.ts';
 import { type Endpoint, RawText, withBody } from './endpoint.ts';
 import { PAGE, parameters, VIEW } from './parameters.ts';
 import { foundView, parsedForView, registeredView, schemaText, tagsView, versionView } from './schema-view.ts';
-import { schemaIn, searchedSubjects, selectedSubjects, selectedVersions } from './selection.ts';
+import { parseRequestSchema, searchedSubjects, selectedSubjects, selectedVersions } from './selection.ts';
 import { checkOperation } from './subject-access.ts';
 import { retaggedSchema, taggedSchemaToRegister } from './tagging.ts';
 
@@ -37,8 +43,12 @@ export const subjectEndpoints: readonly Endpoint[] = [
     summary: 'Finds the version that has a schema',
     query: parameters('normalize', 'deleted', ...VIEW),
     body: SCHEMA,
-    *read(parts, call) {
-      return foundView(parts, yield* parsedForView(parts, yield* foundSchema(parts, call), call), call);
+    *read(dependencies, call) {
+      return foundView(
+        dependencies,
+        yield* parsedForView(dependencies, yield* requireSchema(dependencies, call), call),
+        call,
+      );
     },
   }),
   {
@@ -67,16 +77,16 @@ export const subjectEndpoints: readonly Endpoint[] = [
     summary: 'Registers a schema',
     query: parameters('normalize', 'format'),
     body: REGISTRATION,
-    *known(parts, call) {
+    *known(dependencies, call) {
       const found = yield* findRegistered(
-        parts,
+        dependencies,
         call.subject,
-        taggedSchemaToRegister(parts, call),
-        isNormalizing(parts.state, call),
+        taggedSchemaToRegister(dependencies, call),
+        isNormalizing(dependencies.state, call),
       );
-      return found && registeredView(parts, found, call);
+      return found && registeredView(dependencies, found, call);
     },
-    write: (parts, call) => registration(parts, call, taggedSchemaToRegister(parts, call)),
+    write: (dependencies, call) => registration(dependencies, call, taggedSchemaToRegister(dependencies, call)),
   }),
   withBody({
     method: 'POST',
@@ -84,12 +94,12 @@ export const subjectEndpoints: readonly Endpoint[] = [
     summary: 'Registers a version again, with other tags',
     query: parameters('normalize', 'format'),
     body: RETAGGING,
-    isUnrepeatable: () => true,
-    write(parts, call) {
+    isNonIdempotent: () => true,
+    write(dependencies, call) {
       // The caller needs Read, because the response includes the schema.
       checkOperation(call.access, 'Read', call.subject);
-      const schema = retaggedSchema(parts, call, foundVersion(parts.state, call, false).stored);
-      return registration(parts, call, schema);
+      const schema = retaggedSchema(dependencies, call, requireVersion(dependencies.state, call, false).stored);
+      return registration(dependencies, call, schema);
     },
   }),
   {
@@ -97,12 +107,12 @@ export const subjectEndpoints: readonly Endpoint[] = [
     path: '/subjects/:subject/metadata',
     summary: 'Finds the latest version that has some metadata properties',
     query: parameters('key', 'value', 'deleted', ...VIEW),
-    *read(parts, call) {
-      const found = existingVersions(parts.state, call.subject, call.query.deleted).findLast(
+    *read(dependencies, call) {
+      const found = existingVersions(dependencies.state, call.subject, call.query.deleted).findLast(
         ({ stored }) => stored.metadata !== undefined && hasProperties(stored.metadata, call),
       );
       if (found === undefined) throw schemaNotFound();
-      return versionView(parts, yield* parsedForView(parts, found, call), call);
+      return versionView(dependencies, yield* parsedForView(dependencies, found, call), call);
     },
   },
   {
@@ -110,9 +120,9 @@ export const subjectEndpoints: readonly Endpoint[] = [
     path: '/subjects/:subject/versions/:version',
     summary: 'Describes a version',
     query: parameters('deleted', 'findTags', ...VIEW),
-    *read(parts, call) {
-      const found = yield* parsedForView(parts, foundVersion(parts.state, call), call);
-      return { ...versionView(parts, found, call), ...tagsView(parts, found, call) };
+    *read(dependencies, call) {
+      const found = yield* parsedForView(dependencies, requireVersion(dependencies.state, call), call);
+      return { ...versionView(dependencies, found, call), ...tagsView(dependencies, found, call) };
     },
   },
   {
@@ -120,7 +130,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
     path: '/subjects/:subject/versions/:version',
     summary: 'Deletes a version',
     query: parameters('permanent'),
-    isUnrepeatable: ({ version }) => parseVersion(version) === 'latest',
+    isNonIdempotent: ({ version }) => parseVersion(version) === 'latest',
     write: ({ state }, call) => deleteVersion(state, call.subject, call.version, call.query.permanent),
   },
   {
@@ -128,9 +138,9 @@ export const subjectEndpoints: readonly Endpoint[] = [
     path: '/subjects/:subject/versions/:version/schema',
     summary: 'Returns the schema of a version',
     query: parameters('deleted', 'format'),
-    *read(parts, call) {
-      const { subject, stored } = yield* parsedForView(parts, foundVersion(parts.state, call), call);
-      return new RawText(schemaText(parts, contextOf(subject), stored, call.query.format));
+    *read(dependencies, call) {
+      const { subject, stored } = yield* parsedForView(dependencies, requireVersion(dependencies.state, call), call);
+      return new RawText(schemaText(dependencies, contextOf(subject), stored, call.query.format));
     },
   },
   {
@@ -139,7 +149,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
     summary: 'Lists the IDs of the schemas that reference a version',
     query: parameters('deleted', ...PAGE),
     read: ({ state }, call) => {
-      const { subject, version } = foundVersion(state, call, true);
+      const { subject, version } = requireVersion(state, call, true);
       const users = state.referencesTo(subject, version, call.query.deleted);
       const ids = new Set(users.filter((user) => call.access('Read', user.subject)).map(({ stored }) => stored.id));
       return call.page([...ids].sort((a, b) => a - b));
@@ -147,13 +157,18 @@ export const subjectEndpoints: readonly Endpoint[] = [
   },
 ];
 
-function* registration(parts: RegistryParts, call: ApiCall, schema: NewSchema): Steps<RegistryDecision> {
-  const { records, result } = yield* register(parts, call.subject, schema, isNormalizing(parts.state, call));
-  return { records, result: registeredView(parts, result, call) };
+function* registration(dependencies: RegistryDependencies, call: ApiCall, schema: NewSchema): Steps<RegistryDecision> {
+  const { records, result } = yield* register(
+    dependencies,
+    call.subject,
+    schema,
+    isNormalizing(dependencies.state, call),
+  );
+  return { records, result: registeredView(dependencies, result, call) };
 }
 
 /** Finds the requested version in any searched context. Errors: RestError 42202; 40401 or 40402 for the request's own subject if no context has it. */
-function foundVersion(state: RegistryState, call: ApiCall, withDeleted = call.query.deleted): SubjectVersion {
+function requireVersion(state: RegistryState, call: ApiCall, withDeleted = call.query.deleted): SubjectVersion {
   let failure: unknown;
   for (const subject of searchedSubjects(state, call, call.subject))
     try {
@@ -165,15 +180,15 @@ function foundVersion(state: RegistryState, call: ApiCall, withDeleted = call.qu
 }
 
 /** Finds the version that has the schema in the request's body. Errors: RestError 42201, 40401, 40403. */
-function* foundSchema(parts: RegistryParts, call: ApiCall<SchemaBody>): Steps<SubjectVersion> {
-  const { state } = parts;
+function* requireSchema(dependencies: RegistryDependencies, call: ApiCall<SchemaBody>): Steps<SubjectVersion> {
+  const { state } = dependencies;
   const options = { normalize: isNormalizing(state, call), withDeleted: call.query.deleted };
   let invalid: RestError | undefined;
   for (const subject of call.body.schema ? searchedSubjects(state, call, call.subject) : [])
     try {
       // The schema is parsed again for each context, so yield in between.
       if (subject !== call.subject) yield;
-      const found = yield* findSchema(parts, subject, schemaIn(state, call, subject), options);
+      const found = yield* findSchema(dependencies, subject, parseRequestSchema(state, call, subject), options);
       if (found !== undefined) return found;
     } catch (error) {
       // The schema's references may exist in only some of the contexts, so continue with the next context.

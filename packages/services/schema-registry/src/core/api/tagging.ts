@@ -5,7 +5,7 @@ import { changedRules, withVersionProperty } from '../data-contract.ts';
 import { contextOf } from '../qualified-subject.ts';
 import type { NewSchema } from '../registration.ts';
 import type { SchemaContent } from '../registry-record.ts';
-import type { RegistryParts } from '../schema-lookup.ts';
+import type { RegistryDependencies } from '../schema-lookup.ts';
 import { asRestError } from '../schema-parser.ts';
 import type { ApiCall } from './api-call.ts';
 import type { Registration, Retagging } from './bodies.ts';
@@ -15,8 +15,8 @@ import { checkReferencedSubjects, schemaToRegister } from './selection.ts';
  * Returns the schema to register, with `schemaTagsToAdd` and `schemaTagsToRemove` applied. `propagateSchemaTags` then adds the tags of the latest version.
  * Errors: the same as for `schemaToRegister`; RestError 42201 for a path that the schema does not have.
  */
-export function taggedSchemaToRegister(parts: RegistryParts, call: ApiCall<Registration>): NewSchema {
-  const { state, parser } = parts;
+export function taggedSchemaToRegister(dependencies: RegistryDependencies, call: ApiCall<Registration>): NewSchema {
+  const { state, parser } = dependencies;
   const { subject, body } = call;
   const given = schemaToRegister(state, call);
   const previous = body.propagateSchemaTags && state.latestSchema(subject);
@@ -24,16 +24,20 @@ export function taggedSchemaToRegister(parts: RegistryParts, call: ApiCall<Regis
   const changes = [...changesOf(body.schemaTagsToAdd, body.schemaTagsToRemove), ...changesOf(kept)];
   if (changes.length === 0) return given;
   const version = versionOr(given.version, state.nextVersion(subject));
-  return { ...given, schema: textAfter(changes, parts, subject, given), version };
+  return { ...given, schema: textAfter(changes, dependencies, subject, given), version };
 }
 
 /** Applies a request to `/tags` to `source`, and returns the schema to register. Errors: RestError 400, 40301, 42201. */
-export function retaggedSchema(parts: RegistryParts, call: ApiCall<Retagging>, source: SchemaContent): NewSchema {
-  const { state } = parts;
+export function retaggedSchema(
+  dependencies: RegistryDependencies,
+  call: ApiCall<Retagging>,
+  source: SchemaContent,
+): NewSchema {
+  const { state } = dependencies;
   const { subject, body } = call;
   const { schemaType, references } = source;
   checkReferencedSubjects(call, subject, source);
-  const schema = textAfter(changesOf(body.tagsToAdd, body.tagsToRemove), parts, subject, source);
+  const schema = textAfter(changesOf(body.tagsToAdd, body.tagsToRemove), dependencies, subject, source);
   const version = versionOr(body.newVersion, state.nextVersion(subject));
   const metadata = body.metadata ?? source.metadata;
   const { rulesToMerge: merged, rulesToRemove: removed } = body;
@@ -53,6 +57,11 @@ function changesOf(added: readonly SchemaTags[] = [], removed: readonly SchemaTa
   ];
 }
 
-function textAfter(changes: TagChange[], { parser }: RegistryParts, subject: string, content: SchemaContent): string {
+function textAfter(
+  changes: TagChange[],
+  { parser }: RegistryDependencies,
+  subject: string,
+  content: SchemaContent,
+): string {
   return asRestError(content, () => withTags(parser.parse(contextOf(subject), content), changes));
 }

@@ -13,9 +13,14 @@ import { findRegistered, type NewSchema, register } from '../registration.ts';
 import type { RegistryDecision } from '../registry-decision.ts';
 import type { RegistryRecord } from '../registry-record.ts';
 import { invalidAssociation, RestError } from '../rest-error.ts';
-import type { RegistryParts } from '../schema-lookup.ts';
+import type { RegistryDependencies } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
-import { type AssociationCall, associationsIn, type RequestedAssociation, resourceIn } from './association-request.ts';
+import {
+  type AssociationCall,
+  parseAssociations,
+  parseResource,
+  type RequestedAssociation,
+} from './association-request.ts';
 import { REGISTRATION, type Registration } from './bodies.ts';
 import { contentView } from './schema-view.ts';
 import { checkOperation } from './subject-access.ts';
@@ -30,14 +35,19 @@ interface Change {
 }
 
 /** Creates or updates the associations of a resource. With `isCreate`, changing an existing association is an error. The response lists the new and changed associations. Errors: RestError. */
-export function* associate(parts: RegistryParts, call: AssociationCall, isCreate: boolean): Steps<RegistryDecision> {
-  const resource = resourceIn(call);
+export function* associate(
+  dependencies: RegistryDependencies,
+  call: AssociationCall,
+  isCreate: boolean,
+): Steps<RegistryDecision> {
+  const resource = parseResource(call);
   if (!isCreate && resource.resourceId !== call.pathPart('resourceId')) {
     const detail = 'Resource ID in the path parameter does not match the resource ID in the request body';
     throw invalidAssociation('resourceId', detail);
   }
   const changes: Change[] = [];
-  for (const wish of associationsIn(call)) changes.push(yield* changeFor(parts, call, resource, wish, isCreate));
+  for (const requested of parseAssociations(call))
+    changes.push(yield* changeFor(dependencies, call, resource, requested, isCreate));
   const [first, second] = changes.filter(({ schema }) => schema !== undefined);
   if (second !== undefined && first?.association.subject === second.association.subject)
     throw invalidAssociation('schema', 'cannot be provided twice for one subject');
@@ -46,7 +56,7 @@ export function* associate(parts: RegistryParts, call: AssociationCall, isCreate
   const associations: object[] = [];
   for (const change of changes) {
     const { subject, associationType, lifecycle, frozen } = change.association;
-    const schema = yield* addSchema(parts, change, records);
+    const schema = yield* addSchema(dependencies, change, records);
     if (change.isNew) associations.push({ subject, associationType, lifecycle, frozen, schema });
   }
   for (const { association, isNew } of changes)
@@ -57,19 +67,19 @@ export function* associate(parts: RegistryParts, call: AssociationCall, isCreate
 }
 
 function* changeFor(
-  parts: RegistryParts,
+  dependencies: RegistryDependencies,
   call: ApiCall,
   resource: Resource,
-  wish: RequestedAssociation,
+  requested: RequestedAssociation,
   isCreate: boolean,
 ): Steps<Change> {
-  const { state } = parts;
+  const { state } = dependencies;
   const present = state.associations.with('resourceId', resource.resourceId);
-  const old = present.find(({ associationType }) => associationType === wish.associationType);
+  const old = present.find(({ associationType }) => associationType === requested.associationType);
   // Check access first, because the errors of `changedAssociation` reveal the name of the subject.
   if (old !== undefined && !isCreate) checkOperation(call.access, 'Write', old.subject);
   const association =
-    old === undefined || isCreate ? newAssociation(resource, wish, isCreate) : changedAssociation(old, wish);
+    old === undefined || isCreate ? newAssociation(resource, requested, isCreate) : changedAssociation(old, requested);
   const { subject, resourceName, associationType, lifecycle, frozen } = association;
   checkOperation(call.access, 'Write', subject);
   // A new association needs Write on the topic's default subject. Otherwise the owner of any subject could direct every topic's serializers to that subject.
@@ -77,9 +87,11 @@ function* changeFor(
     checkOperation(call.access, 'Write', `${named.resourceName}-${associationType}`);
   checkChangeable(state, association);
 
-  const schema = wish.schema && schemaFor(parts, call.about(subject, { body: REGISTRATION }, wish.schema));
-  const normalize = wish.normalize || state.config(subject).normalize === true;
-  const isRegistered = schema === undefined || (yield* findRegistered(parts, subject, schema, normalize)) !== undefined;
+  const schema =
+    requested.schema && schemaFor(dependencies, call.about(subject, { body: REGISTRATION }, requested.schema));
+  const normalize = requested.normalize || state.config(subject).normalize === true;
+  const isRegistered =
+    schema === undefined || (yield* findRegistered(dependencies, subject, schema, normalize)) !== undefined;
   const isNew = old?.subject !== subject || old.lifecycle !== lifecycle || old.frozen !== frozen;
   if (old !== undefined && isCreate && (isNew || !isRegistered))
     throw new RestError(
@@ -100,19 +112,23 @@ function* changeFor(
   return { association, isNew, schema, normalize };
 }
 
-function schemaFor(parts: RegistryParts, registration: ApiCall<Registration>): NewSchema {
+function schemaFor(dependencies: RegistryDependencies, registration: ApiCall<Registration>): NewSchema {
   // The caller needs Read, because the response includes the schema.
   checkOperation(registration.access, 'Read', registration.subject);
-  const schema = taggedSchemaToRegister(parts, registration);
+  const schema = taggedSchemaToRegister(dependencies, registration);
   if (schema.id !== undefined) throw invalidAssociation('schema', 'cannot be imported with an association');
   return schema;
 }
 
 /** Adds the records that register the schema to `records`, and returns the schema as the response shows it. */
-function* addSchema(parts: RegistryParts, change: Change, records: RegistryRecord[]): Steps<object | undefined> {
+function* addSchema(
+  dependencies: RegistryDependencies,
+  change: Change,
+  records: RegistryRecord[],
+): Steps<object | undefined> {
   if (change.schema === undefined) return undefined;
   const { subject } = change.association;
-  const { records: own, result } = yield* register(parts, subject, change.schema, change.normalize, records);
+  const { records: own, result } = yield* register(dependencies, subject, change.schema, change.normalize, records);
   for (const record of own) records.push(record);
   const { id, version, guid, content } = result;
   return { subject, id, version, guid, ...contentView(content) };
