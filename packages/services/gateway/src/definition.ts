@@ -10,9 +10,9 @@ export const gatewayService: ServiceDefinition = {
     summary: 'serve a Kafka cluster over HTTP',
     description: [
       "Serves the API of Confluent's REST Proxy: any program that can send an HTTP request can write and read records, and administer the " +
-        'cluster. Start it on several machines to serve more clients; a consumer belongs to the machine that has created it.',
+        'cluster. Start it on several hosts to serve more clients; a consumer belongs to the node that has created it.',
       'By default, every client that reaches the address has the permissions of the gateway. Set authentication.method in the file to ask clients for ' +
-        'passwords, tokens or certificates, and confluent.rest.auth.propagate.method to log in to Kafka with them.',
+        'passwords, tokens or certificates, and confluent.rest.auth.propagate.method to authenticate to Kafka with them.',
       "The property file of Confluent's REST Proxy works as it is. Variables such as KAFKA_REST_BOOTSTRAP_SERVERS override the file, as in " +
         "Confluent's container image. Options override both.",
     ],

@@ -1,4 +1,4 @@
-/** No route of the gateway uses its own logins, at Kafka or at the registry, for a caller without rights. */
+/** No route of the gateway uses its own credentials, at Kafka or at the registry, for a caller without permissions. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -115,7 +115,7 @@ async function state(): Promise<unknown> {
   };
 }
 
-test('no route changes anything or calls the registry for a caller without rights', async () => {
+test('no route changes anything or calls the registry for a caller without permissions', async () => {
   const description = await (await send('stranger', 'GET', '/openapi.json', [{}])).json();
   const { paths } = description as { paths: Record<string, object> };
   const params: Record<string, string> = { cluster: clusterId, topic: 'orders', partition: '0', broker: '1' };

@@ -83,7 +83,7 @@ test('acts with delegation tokens in the names of callers whose credentials Kafk
   const write = (caller: Caller) => clients.of(caller).producer().send({ topic: 'orders', value: 'x' });
   await write(knownByName('alice'));
   await assert.rejects(write(knownByName('bob')), { code: 'TOPIC_AUTHORIZATION_FAILED' });
-  // A caller with a password logs in with that password.
+  // A caller with a password authenticates with that password.
   await write(callerOf('alice'));
   assert.deepEqual([await tokensOf('alice'), await tokensOf('bob')], [1, 1]);
 
@@ -116,7 +116,7 @@ test('a caller can write once the gateway may create tokens for it', async () =>
   await clients.close();
 });
 
-/** Starts a gateway that logs in to Kafka with the password of each caller. */
+/** Starts a gateway that authenticates to Kafka with the password of each caller. */
 async function startGateway(t: TestContext, logger: Logger, more: Record<string, string> = {}): Promise<GatewayServer> {
   const directory = await mkdtemp(join(tmpdir(), 'gateway-'));
   t.after(() => rm(directory, { recursive: true }));
@@ -161,7 +161,7 @@ test('requests reach Kafka with the password of their sender', async (t) => {
   assert.equal((await fetch(`${gateway.url}/readyz`)).status, 200);
 });
 
-test('does not start if it is to log in for callers whom it does not know', async (t) => {
+test('does not start if it is to authenticate for callers whom it does not know', async (t) => {
   await assert.rejects(startGateway(t, silentLogger, { 'authentication.method': 'NONE' }), { code: 'CONFIG' });
 });
 

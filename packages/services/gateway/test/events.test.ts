@@ -64,8 +64,8 @@ test('writes the body of a request as one record, and returns its place', async 
   assert.equal((await post('/v1/topics/none/batch', '[]', JSON_TYPE)).status, 400);
   assert.equal((await post('/v1/topics/orders/records?partition=1', 'x')).status, 404);
   assert.equal((await post('/v1/topics/fresh/records?partition=0', 'x')).status, 200);
-  const foreign = { origin: 'https://elsewhere.example', 'content-type': 'text/plain' };
-  assert.equal((await post('/v1/topics/orders/records', 'x', foreign)).status, 415);
+  const crossOrigin = { origin: 'https://elsewhere.example', 'content-type': 'text/plain' };
+  assert.equal((await post('/v1/topics/orders/records', 'x', crossOrigin)).status, 415);
 });
 
 test('streams records, and resumes all partitions after the last event', async () => {

@@ -61,7 +61,7 @@ test('requests reach Kafka with the token of their sender', async () => {
   assert.deepEqual([await write('alice'), await write('bob')], [200, 403]);
 });
 
-test('a consumer instance logs in with the next token once its first one has expired', async () => {
+test('a consumer instance authenticates with the next token once its first one has expired', async () => {
   await broker.produce('orders', { value: 'tea' });
   const [expired, next] = [tokenOf('alice', -60), tokenOf('alice')];
   const instance = '/consumers/readers/instances/one';

@@ -1,4 +1,4 @@
-/** No route of the registry changes or reveals anything for a caller without rights, and no restriction is ignored. */
+/** No route of the registry changes or reveals anything for a caller without permissions, and no restriction is ignored. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger, systemClock } from '@skarab/base';
@@ -21,7 +21,7 @@ function filledRegistry(): MemoryRegistry {
   return registry;
 }
 
-test('no route changes or shows anything for a caller without rights', () => {
+test('no route changes or shows anything for a caller without permissions', () => {
   const { records } = filledRegistry();
   const { guid } = new MemoryRegistry(records).call('GET /subjects/orders-value/versions/1') as { guid: string };
   const params: Record<string, string> = { ...resource, subject: 'orders-value', context: '.staging', guid };
@@ -36,7 +36,7 @@ test('no route changes or shows anything for a caller without rights', () => {
     admin.call(request, body);
     if (admin.records.length > records.length) changes++;
   }
-  assert.ok(changes >= 10, `the same requests make only ${changes} changes for a caller with rights`);
+  assert.ok(changes >= 10, `the same requests make only ${changes} changes for a caller with permissions`);
 });
 
 test('lists only the contexts in which the caller may read', () => {

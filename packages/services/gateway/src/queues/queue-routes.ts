@@ -19,10 +19,10 @@ import { DEFAULT_SECONDS, MAX_RECORDS, MAX_SECONDS } from '../share-groups/queue
 import { isReceipt, type Queues } from '../share-groups/queues.ts';
 
 const ACTIONS: readonly (readonly [name: string, action: LeaseAction, summary: string])[] = [
-  ['acknowledge', 'accept', 'Ends the work on acquired records'],
-  ['release', 'release', 'Has acquired records delivered again'],
-  ['reject', 'reject', 'Has acquired records never delivered again'],
-  ['renew', 'renew', 'Extends the time for acquired records'],
+  ['acknowledge', 'accept', 'Acknowledges acquired records'],
+  ['release', 'release', 'Releases acquired records for redelivery'],
+  ['reject', 'reject', 'Rejects acquired records, so that they are not redelivered'],
+  ['renew', 'renew', 'Extends the lock on acquired records'],
 ];
 
 function seconds(note: string, fallback: number, max: number) {

@@ -137,6 +137,6 @@ function gatewayLogic(options: GatewayOptions, service: ServiceContext): Service
 function checkCallersAreKnown({ passwordMechanism, passesTokens, tokenMechanism, http }: GatewayOptions): void {
   const actsForCallers = passwordMechanism !== undefined || passesTokens === true || tokenMechanism !== undefined;
   if (!actsForCallers || http?.authentication?.allowsAnonymous === false) return;
-  const text = 'the gateway can log in to Kafka for its callers only if it knows them: set authentication.method';
+  const text = 'the gateway can authenticate to Kafka for its callers only if it knows them: set authentication.method';
   throw new ConfigError('authentication.method', null, text, text);
 }

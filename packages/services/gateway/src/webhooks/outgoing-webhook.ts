@@ -57,7 +57,7 @@ export class OutgoingWebhookSender {
     this.#counters = {
       delivered: count('deliveries', 'Records that the endpoint has accepted'),
       failed: count('failures', 'Failed attempts to deliver a record'),
-      deadLettered: count('dead_letters', 'Records that went to the dead-letter topic'),
+      deadLettered: count('dead_letters', 'Records that were sent to the dead letter queue'),
     };
     this.#running = this.#run();
   }
@@ -164,7 +164,7 @@ export class OutgoingWebhookSender {
     const headers = [...record.headers.map((header) => [header.key, header.value] as const), ...own];
     await this.#deadLetters.send({ topic, key, value, timestamp, headers });
     this.#counters.deadLettered.add();
-    logger.error({ webhook: name, topic, reason }, 'record written to the dead letters');
+    logger.error({ webhook: name, topic, reason }, 'record written to the dead letter queue');
   }
 
   #pause(delayMs: number): Promise<void> {
