@@ -22,12 +22,12 @@ echo "${SKARAB_METRICS_ADDR##*:}" >/tmp/readiness.port
 /opt/kafka/bin/kafka-storage.sh format --ignore-formatted --config "$config" \
   --cluster-id="$(cat "$mounted/cluster.id")" --release-version="$(cat "$mounted/metadata.version")"
 
-# When the metadata log is assigned to another volume of JBOD, it moves there with the node's votes. After a crash, these steps can be repeated.
+# When the metadata log is assigned to another JBOD volume, it moves there with the node's votes. After a crash, these steps can be repeated.
 wanted=$(property metadata.log.dir)
 for found in /var/lib/kafka/data*/"kafka-log$(property node.id)"; do
   if [ -z "$wanted" ] || [ ! -d "$found/__cluster_metadata-0" ] || [ "$found" -ef "$wanted" ]; then continue; fi
   rm -rf "$wanted.new" "$found.old"
-  # A volume that was away for a time may have a stale log.
+  # A volume that was detached for a while may have a stale copy of the metadata log.
   if [ "$found/__cluster_metadata-0/quorum-state" -nt "$wanted/__cluster_metadata-0/quorum-state" ]; then
     echo "Moving the metadata log from $found to $wanted"
     cp -a "$found/__cluster_metadata-0" "$wanted.new"

@@ -1,6 +1,6 @@
 /**
  * Measures how a node starts: `npm run build && node measure-start.ts [VERSIONS]`, on Linux. By default, its topic has 100,000 schema versions of 850 B. Prints
- * the time from the start of the process to its first response, and its processor time and memory by then, for an empty topic and for the full one.
+ * the time from the start of the process to its first response, and its CPU time and memory by then, for an empty topic and for the full one.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -32,7 +32,7 @@ async function measure(bootstrapServers: string, topic: string): Promise<void> {
   await (await fetch(`${url}/schemas/types`)).arrayBuffer();
   const ms = Math.round(performance.now() - startMs);
   const { cpuMs, megabytes } = usageOf(node.pid!);
-  console.log(`${topic}: ${ms} ms, ${cpuMs} ms of processor time, ${megabytes} MB`);
+  console.log(`${topic}: ${ms} ms, ${cpuMs} ms of CPU time, ${megabytes} MB`);
   node.kill();
   await once(node, 'exit');
 }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 
 const TICKS_PER_SECOND = 100;
 
-/** Returns the processor time of a process so far, and its resident memory, on Linux. */
+/** Returns the CPU time of a process so far, and its resident memory, on Linux. */
 export function usageOf(pid: number): { readonly cpuMs: number; readonly megabytes: number } {
   const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ').slice(11, 13);
   const [, kilobytes] = /VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))!;

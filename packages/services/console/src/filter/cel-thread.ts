@@ -1,4 +1,4 @@
-/** The thread that evaluates filters. */
+/** The entry point of the worker thread that evaluates CEL filters on records. */
 import { Buffer } from 'node:buffer';
 import { workerData } from 'node:worker_threads';
 import { serveCalls } from '@skarab/threads/calls';

@@ -19,7 +19,7 @@ export const hasStatus = (error: unknown, status: number): boolean =>
 export const WATCH_SECONDS = 45;
 
 export interface Selection {
-  /** Undefined for all namespaces. */
+  /** The namespace to select objects from, or `undefined` to select from all namespaces. */
   readonly namespace: string | undefined;
   /** Selects only the objects that have this label, with any value. */
   readonly label?: string | undefined;

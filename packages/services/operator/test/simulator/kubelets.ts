@@ -86,7 +86,7 @@ export class Kubelets {
     );
     const volume = pvc?.metadata.uid ?? uid!;
     const directoryId = getOrInsert(this.#volumes, volume, () => {
-      const own = initialVoters.find((founder) => founder.id === id)?.directoryId;
+      const own = initialVoters.find((voter) => voter.id === id)?.directoryId;
       if ([...this.#volumes.values()].includes(own!))
         this.#kafka.harms.push(`node ${id} votes again with an empty log`);
       if (own !== undefined && !isSame(initialVoters, this.#kafka.voters) && this.#kafka.partitions.length > 0 && pvc)

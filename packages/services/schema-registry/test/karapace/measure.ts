@@ -1,6 +1,6 @@
 /**
  * Measures registries one after the other: `node measure.ts URL[,PID]…`. Prints requests per second and the 99th percentile of their duration. Given the ID of
- * the registry's process, on Linux, it also prints the processor time and memory.
+ * the registry's process, on Linux, it also prints the CPU time and memory.
  */
 import { usageOf } from '../process-usage.ts';
 
@@ -41,5 +41,5 @@ for (let round = 0; round < ROUNDS; round++)
     await measure(`${url} lookups`, LOOKUPS, (i) => fetch(`${url}/schemas/ids/${(i % 200) + 20}`));
     if (pid === undefined) continue;
     const { cpuMs, megabytes } = usageOf(Number(pid));
-    console.log(`${url}: ${cpuMs - startCpuMs} ms of processor time, ${megabytes} MB`);
+    console.log(`${url}: ${cpuMs - startCpuMs} ms of CPU time, ${megabytes} MB`);
   }

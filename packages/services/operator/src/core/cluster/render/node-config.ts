@@ -1,4 +1,4 @@
-/** The configuration file of a node. */
+/** Renders the `server.properties` of a Kafka node. */
 import type { Texts } from '../../objects.ts';
 import { isBroker, isController, type NodeState } from '../cluster-state.ts';
 import {

@@ -1,4 +1,4 @@
-/** The pod of a node. */
+/** Renders the Pod manifest of a Kafka node. */
 import { POD } from '../../kinds.ts';
 import type { Manifest, Texts } from '../../objects.ts';
 import { buildMetadata, CONTAINER_SECURITY, POD_SECURITY, podFieldsOf } from '../../templates.ts';

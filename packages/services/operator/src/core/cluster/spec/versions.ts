@@ -13,7 +13,7 @@ const NAMES = Object.entries(RELEASES).flatMap(([release, length]) =>
 
 export const metadataVersionOf = (level: number): string | undefined => NAMES[level - FIRST_LEVEL];
 
-/** Returns the level of `metadata.version` that the resource asks for. Errors: Refusal. */
+/** Returns the level of `metadata.version` that the resource asks for. Errors: InvalidResourceError. */
 export function resolveMetadataLevel(
   { version = KAFKA_VERSION, metadataVersion }: KafkaSection,
   warnings: Notice[],
