@@ -29,7 +29,7 @@ test('the source resumes after the last event whose offset was stored', async (t
 });
 // #endregion
 
-test('the source asks for a retry while the feed is away', async (t) => {
+test('the source asks for a retry while the feed is unavailable', async (t) => {
   t.mock.method(globalThis, 'fetch', async () => new Response(null, { status: 503 }));
   await using run = await SourceRun.start(feedSource, properties);
   await assert.rejects(run.take(1), RetriableError);

@@ -136,16 +136,16 @@ test('keeps a join by foreign key equal to a join of two maps, on four partition
   const inner = left.join(right, (x, y) => `${x}+${y}`, { name: 'inner', foreignKey, value: text }).store;
   const outer = left.leftJoin(right, (x, y) => `${x}+${y}`, { name: 'left', foreignKey, value: text }).store;
   await using driver = new TestDriver(app, { partitions: 4 });
-  const [random, lefts, rights] = [seededRandom(3), new Map<string, string>(), new Map<string, string>()];
+  const [random, leftRows, rightRows] = [seededRandom(3), new Map<string, string>(), new Map<string, string>()];
   for (let count = 0; count < 400; count++) {
     const [input, map, key] =
-      random.int(3) === 0 ? [b, rights, 'abcde'[random.int(5)]!] : [a, lefts, `k${random.int(12)}`];
+      random.int(3) === 0 ? [b, rightRows, 'abcde'[random.int(5)]!] : [a, leftRows, `k${random.int(12)}`];
     const value = random.int(5) === 0 ? null : `${'abcde-'[random.int(6)]}${random.int(2)}`;
     await driver.send(input, { key, value });
     if (value === null) map.delete(key);
     else map.set(key, value);
     if (count % 97 === 0) await driver.restart();
-    const joined = [...lefts].map(([id, x]) => [id, `${x}+${rights.get(x[0]!) ?? null}`] as const);
+    const joined = [...leftRows].map(([id, x]) => [id, `${x}+${rightRows.get(x[0]!) ?? null}`] as const);
     assert.deepEqual(new Map(driver.query(outer).entries()), new Map(joined));
     assert.deepEqual(
       new Map(driver.query(inner).entries()),

@@ -51,10 +51,10 @@ async function survive(sink: MemorySink, seed: number, count: number): Promise<v
   const random = seededRandom(seed);
   const late: (() => unknown)[] = [];
   sink.store.onPut = (_, apply) => {
-    const fate = random.int(8);
-    if (fate === 0) apply();
-    if (fate === 1) late.push(apply);
-    if (fate <= 2) throw new ObjectStoreError('UNAVAILABLE', 'no response');
+    const outcome = random.int(8);
+    if (outcome === 0) apply();
+    if (outcome === 1) late.push(apply);
+    if (outcome <= 2) throw new ObjectStoreError('UNAVAILABLE', 'no response');
     return apply();
   };
   const runs: SinkRun[] = [await sink.start()];

@@ -258,17 +258,17 @@ test("forwards changes over HTTP with the caller's credentials, and accepts only
 
 /** Returns the properties of an https listener that requires a certificate, and the options of a client that has it. */
 function mutualTls() {
-  const authority = new CertificateAuthority('authority');
-  const { key, cert } = authority.issue('worker', ['localhost']);
+  const ca = new CertificateAuthority('ca');
+  const { key, cert } = ca.issue('worker', ['localhost']);
   const properties = {
     'listeners.https.ssl.keystore.type': 'PEM',
     'listeners.https.ssl.keystore.key': key,
     'listeners.https.ssl.keystore.certificate.chain': cert,
     'listeners.https.ssl.truststore.type': 'PEM',
-    'listeners.https.ssl.truststore.certificates': authority.cert,
+    'listeners.https.ssl.truststore.certificates': ca.cert,
     'listeners.https.ssl.client.auth': 'required',
   };
-  return { properties, client: { key, cert, ca: authority.cert } };
+  return { properties, client: { key, cert, ca: ca.cert } };
 }
 
 test('workers reach each other over TLS, with the certificates of their listeners', async () => {

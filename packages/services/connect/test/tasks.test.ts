@@ -251,7 +251,7 @@ test('commits the offset of a bad record only when the dead letter queue has it'
 });
 
 test('restarts a failed task if asked, shows it as FAILED meanwhile, and respects a pause and a permanent error', async (t) => {
-  let [starts, error]: [number, Error | undefined] = [0, new Error('the database is away')];
+  let [starts, error]: [number, Error | undefined] = [0, new Error('the database is unavailable')];
   const { start } = scriptedSource([]);
   const fragile = scriptedSource([], {
     start: (context) => (++starts && error === undefined ? start(context) : Promise.reject(error)),
@@ -260,7 +260,7 @@ test('restarts a failed task if asked, shows it as FAILED meanwhile, and respect
   const { herder } = await workers.start();
   await herder.put('s', { ...SOURCE, 'task.restart.enable': 'true' });
   await until(() => starts > 3 && statesOf(herder, 's') === 'RUNNING FAILED');
-  assert.match(herder.status('s').tasks[0]!.trace!, /the database is away/);
+  assert.match(herder.status('s').tasks[0]!.trace!, /the database is unavailable/);
   await herder.setTarget('s', 'PAUSED');
   await until(() => statesOf(herder, 's') === 'PAUSED PAUSED');
   [starts, error] = [0, undefined];

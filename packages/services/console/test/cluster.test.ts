@@ -83,7 +83,7 @@ test('a group is behind in records and in time, a marker is no lag, and a reset 
   await visitor.until<CheckResult>('health/groups', (result) =>
     assert.match(textsOf(result), /^The group slow has no members, and is 6\d minutes behind[^\n]*$/),
   );
-  await visitor.until<MetricsSample>('pulse', ({ topics, groups, samples }) =>
+  await visitor.until<MetricsSample>('activity', ({ topics, groups, samples }) =>
     assert.deepEqual([topics, groups, samples.at(-1)!.lag], [2, 2, 7]),
   );
   assert.deepEqual(
@@ -242,7 +242,7 @@ test('a page sends few requests to Kafka, however many topics and groups there a
     'topics/n1',
     'groups?limit=5',
     'groups/n1',
-    'pulse',
+    'activity',
     'health/partitions',
     'health/groups',
     'health/transactions',

@@ -387,7 +387,7 @@ test('with OAUTHBEARER, the broker gets the newest token of the user, the charts
   );
   await visitor.search('orders');
   assert.match(await visitor.outcome('GET', 'topics/visible/records'), /^403/);
-  const firstSample = async () => (await visitor.get<MetricsSample>('pulse')).samples[0];
+  const firstSample = async () => (await visitor.get<MetricsSample>('activity')).samples[0];
   assert.deepEqual(await firstSample(), await firstSample());
   const { cookie } = visitor;
   const { location } = await visitor.call<Logout>('DELETE', '/api/session');

@@ -184,7 +184,7 @@ test('the identity survives the resources, and the volume of another cluster is 
   await world.untilReady();
   assert.equal(world.find(KAFKA, 'c')!.status?.clusterId, clusterId);
   const { metadata } = world.find(PVC, 'data-c-a-0')!;
-  const annotations = { ...metadata.annotations, 'skarab.io/ledger': JSON.stringify({ clusterId: 'other' }) };
+  const annotations = { ...metadata.annotations, 'skarab.io/cluster-state': JSON.stringify({ clusterId: 'other' }) };
   world.put(PVC, 'data-c-a-3', {}, { labels: metadata.labels, annotations });
   world.applyPool('a', { replicas: 4 });
   await world.untilState(/data-c-a-3 belongs to the cluster other/);

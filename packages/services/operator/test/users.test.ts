@@ -35,7 +35,7 @@ const putSecret = (
 ) =>
   api.put({ apiVersion: 'v1', kind: 'Secret', metadata: { namespace, name, ...metadata }, data: secretData(values) });
 
-async function rightsOf({ admin }: Tenants, user: string) {
+async function permissionsOf({ admin }: Tenants, user: string) {
   const acls = await admin.describeAcls({ principal: `User:${user}` });
   return {
     acls: acls
@@ -69,7 +69,7 @@ test('a user gets a password, ACLs and quotas, loses what is no longer listed, a
     secretText(view.find(SECRET, 'ann'), 'sasl.jaas.config')!,
     new RegExp(`username="ann" password="${password}";$`),
   );
-  await becomes(() => rightsOf(view, 'ann'), {
+  await becomes(() => permissionsOf(view, 'ann'), {
     acls: [
       'ALLOW DESCRIBE_CONFIGS CLUSTER LITERAL kafka-cluster',
       'ALLOW READ TOPIC PREFIXED a',
@@ -80,7 +80,7 @@ test('a user gets a password, ACLs and quotas, loses what is no longer listed, a
   });
   view.put(USER, 'ann', { authorization: { acls: [READ] }, quotas: { requestPercentage: null } });
   await view.reaches(USER, 'ann');
-  await becomes(() => rightsOf(view, 'ann'), {
+  await becomes(() => permissionsOf(view, 'ann'), {
     acls: ['ALLOW READ TOPIC PREFIXED a'],
     quotas: { producer_byte_rate: 1000 },
     hasPassword: true,
@@ -90,7 +90,7 @@ test('a user gets a password, ACLs and quotas, loses what is no longer listed, a
   view.api.remove(view.find(USER, 'ann')!);
   await view.start();
   await until(() => view.find(SECRET, 'ann') === undefined, 'the Secret has gone');
-  await becomes(() => rightsOf(view, 'ann'), NOTHING);
+  await becomes(() => permissionsOf(view, 'ann'), NOTHING);
 });
 
 test('each reconciliation sets the same credential, so that no authentication in flight fails', async (t) => {
@@ -115,8 +115,8 @@ test('a change of the authentication removes all permissions from the former pri
   view.put(USER, 'bob', { authentication: { type: 'tls-external' } });
   const { status } = await view.reaches(USER, 'bob');
   assert.deepEqual([status?.username, status?.secret, view.find(SECRET, 'bob')], ['CN=bob', undefined, undefined]);
-  await becomes(() => rightsOf(view, 'bob'), NOTHING);
-  await becomes(async () => (await rightsOf(view, 'CN=bob')).acls.length, 1);
+  await becomes(() => permissionsOf(view, 'bob'), NOTHING);
+  await becomes(async () => (await permissionsOf(view, 'CN=bob')).acls.length, 1);
 });
 
 test('a certificate stays until the CA changes, a renewal is forced, or it is about to expire', async (t) => {
@@ -172,7 +172,7 @@ test("a user named like the CA's Secret or another owner's is NotReady, and the 
     const { name } = secret.metadata;
     view.put(USER, name, { authentication: SCRAM });
     await view.reaches(USER, name, /ObjectNotOwned/);
-    await becomes(() => rightsOf(view, name), NOTHING);
+    await becomes(() => permissionsOf(view, name), NOTHING);
     view.put(USER, name, { authentication: null });
     await view.reaches(USER, name);
     await view.remove(USER, name);

@@ -24,18 +24,18 @@ const prefixed = (prefix: string, properties: Properties): Properties =>
   Object.fromEntries(Object.entries(properties).map(([name, value]) => [`${prefix}${name}`, value]));
 
 function mutualTls(user: string): Login {
-  const authority = new CertificateAuthority(`authority of ${user}`);
+  const ca = new CertificateAuthority(`CA of ${user}`);
   const storesOf = ({ key, cert }: { key: string; cert: string }): Properties => ({
     'ssl.keystore.type': 'PEM',
     'ssl.keystore.key': key,
     'ssl.keystore.certificate.chain': cert,
     'ssl.truststore.type': 'PEM',
-    'ssl.truststore.certificates': authority.cert,
+    'ssl.truststore.certificates': ca.cert,
   });
-  const identity = authority.issue(user, []);
+  const identity = ca.issue(user, []);
   return {
     protocol: 'SSL',
-    broker: { ...storesOf(authority.issue('broker', ['localhost'])), 'ssl.client.auth': 'required' },
+    broker: { ...storesOf(ca.issue('broker', ['localhost'])), 'ssl.client.auth': 'required' },
     client: storesOf(identity),
     secret: identity.key.split('\n')[2]!,
   };

@@ -57,7 +57,7 @@ test('does not start with a restriction that would have no effect', () => {
     'resource.extention.class': 'io.confluent.SecurityExtension',
     'schema.compatability.level': 'FULL',
     'Authentication.Method': 'BASIC',
-    'subject.acess.file': 'rights',
+    'subject.acess.file': 'acls',
     'ssl.client.authentification': 'REQUIRED',
     'sasl.oauthbearer.expected.audiences': 'registry',
   })) {

@@ -23,15 +23,15 @@ const fileWith = (name: string, content: string): string => {
   writeFileSync(path, content);
   return path;
 };
-const authority = new CertificateAuthority('authority');
-const nodeIdentity = authority.issue('node', ['localhost']);
+const ca = new CertificateAuthority('ca');
+const nodeIdentity = ca.issue('node', ['localhost']);
 const properties = {
   listeners: 'https://localhost:8081',
   'host.name': 'localhost',
   'ssl.keystore.type': 'PEM',
   'ssl.keystore.location': fileWith('node.pem', nodeIdentity.key + nodeIdentity.cert),
   'ssl.truststore.type': 'PEM',
-  'ssl.truststore.location': fileWith('authority.pem', authority.cert),
+  'ssl.truststore.location': fileWith('ca.pem', ca.cert),
   'ssl.client.authentication': 'REQUIRED',
   'ssl.principal.mapping.rules': 'RULE:^CN=(.*)$/$1/',
   'subject.access.file': fileWith('access', 'node = *:*\nalice = Write:alice-*'),
@@ -44,7 +44,7 @@ async function startNode(more: Record<string, string>): Promise<SchemaRegistrySe
 }
 
 async function register(url: string, subject: string, identity: Identity): Promise<[number | undefined, string]> {
-  const tls: RequestOptions = { ca: authority.cert, ...identity, agent: false };
+  const tls: RequestOptions = { ca: ca.cert, ...identity, agent: false };
   const headers = { 'content-type': 'application/json' };
   const request = httpsRequest(`${url}/subjects/${subject}/versions`, { method: 'POST', headers, ...tls });
   request.end(JSON.stringify({ schema: '"int"' }));
@@ -59,7 +59,7 @@ test('the leader acts for the client of a follower, and not for the follower', a
   await using stranger = await startNode({ 'leader.eligibility': 'false' });
   const otherSecret = { 'inter.instance.secret': 'not the secret of the leader', 'leader.eligibility': 'false' };
   await using outdated = await startNode(otherSecret);
-  const alice = authority.issue('alice');
+  const alice = ca.issue('alice');
   assert.equal((await register(follower.url, 'alice-a', alice))[0], 200);
   for (const { url } of [leader, follower, stranger]) assert.equal((await register(url, 'b', alice))[0], 403);
   const unauthorized = '{"error_code":401,"message":"Unauthorized"}';

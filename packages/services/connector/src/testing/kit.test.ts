@@ -108,12 +108,14 @@ test("validation lists all invalid settings, and calls the connector's check onl
   const sink = defineSink({
     className: 'Checked',
     settings: { url: setting.string('The address.'), size: setting.int('The size.', { default: 1, min: 1 }) },
-    validate: ({ settings }) => [{ setting: 'url', message: `${settings.url} is away` }],
+    validate: ({ settings }) => [{ setting: 'url', message: `${settings.url} is unavailable` }],
     start: () => ({ put() {} }),
   });
   assert.deepEqual(
     (await validateConnector(sink, { size: '0' })).map((problem) => problem.setting),
     ['url', 'size'],
   );
-  assert.deepEqual(await validateConnector(sink, { url: 'here' }), [{ setting: 'url', message: 'here is away' }]);
+  assert.deepEqual(await validateConnector(sink, { url: 'here' }), [
+    { setting: 'url', message: 'here is unavailable' },
+  ]);
 });

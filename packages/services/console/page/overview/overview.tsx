@@ -9,7 +9,7 @@ import { Chart } from './chart.tsx';
 import { Health } from './health.tsx';
 
 export function Overview() {
-  const metrics = useLoaded<MetricsSample>(urlOf(['pulse']), 2000);
+  const metrics = useLoaded<MetricsSample>(urlOf(['activity']), 2000);
   const { data } = metrics;
   return (
     <>

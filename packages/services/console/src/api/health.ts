@@ -17,7 +17,7 @@ export interface CheckResult {
   readonly problems: readonly Problem[];
 }
 
-/** The response of `GET C/pulse`, which the overview polls every few seconds. Each request takes a new sample unless the last one is still fresh. */
+/** The response of `GET C/activity`, which the overview polls every few seconds. Each request takes a new sample unless the last one is still fresh. */
 export interface MetricsSample {
   readonly topics: number;
   readonly partitions: number;

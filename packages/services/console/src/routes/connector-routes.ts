@@ -11,7 +11,7 @@ import { ConsoleError } from '../host/console-error.ts';
 import { segment } from '../host/rest-service.ts';
 import { type Api, PAGE_QUERY, type RequestContext, typed } from './api.ts';
 
-type Texts = Readonly<Record<string, string>>;
+type StringMap = Readonly<Record<string, string>>;
 
 interface State {
   readonly state: string;
@@ -99,10 +99,10 @@ export async function listConnectors(context: RequestContext): Promise<Connector
 const fetchDefinitions = (context: RequestContext, plugin = '') =>
   call<Definition[]>(context, 'GET', `/connector-plugins/${segment(plugin)}/config`);
 const fetchConfig = (context: RequestContext, name: string) =>
-  call<Texts>(context, 'GET', `/connectors/${segment(name)}/config`);
+  call<StringMap>(context, 'GET', `/connectors/${segment(name)}/config`);
 
 /** Redacts the secrets in a connector configuration, because a JVM worker returns passwords in plain text. */
-async function withoutSecrets(context: RequestContext, config: Texts): Promise<Texts> {
+async function withoutSecrets(context: RequestContext, config: StringMap): Promise<StringMap> {
   const definitions = await fetchDefinitions(context, config['connector.class']).catch(() => undefined);
   const isSecret = (name: string, value: string): boolean =>
     mayBeSecret(name, value) ||
@@ -116,12 +116,12 @@ async function withoutSecrets(context: RequestContext, config: Texts): Promise<T
   );
 }
 
-async function withSecrets(context: RequestContext, name: string, config: Texts): Promise<Texts> {
+async function withSecrets(context: RequestContext, name: string, config: StringMap): Promise<StringMap> {
   if (!Object.values(config).includes(HIDDEN)) return config;
   const current = await fetchConfig(context, name);
   if (config['connector.class'] !== current['connector.class'])
     throw new ConsoleError(400, 'Hidden settings cannot be passed to another plugin.', 'Enter their values again.');
-  const restored: Texts = Object.fromEntries(
+  const restored: StringMap = Object.fromEntries(
     Object.entries(config).map(([key, value]) => [key, value === HIDDEN ? (current[key] ?? value) : value]),
   );
   const moved = Object.keys({ ...current, ...restored }).find(
@@ -132,7 +132,7 @@ async function withSecrets(context: RequestContext, name: string, config: Texts)
   return restored;
 }
 
-async function validateConfig(context: RequestContext, config: Texts): Promise<PluginSetting[]> {
+async function validateConfig(context: RequestContext, config: StringMap): Promise<PluginSetting[]> {
   const path = `/connector-plugins/${segment(config['connector.class'] ?? '')}/config/validate`;
   const whole = await withSecrets(context, config['name'] ?? '', config);
   const { configs } = await call<Validation>(context, 'PUT', path, whole);

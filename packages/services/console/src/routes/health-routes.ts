@@ -72,10 +72,15 @@ export function healthRoutes({ route, dependencies }: Api): Route[] {
     ...Object.entries(checks).map(([name, check]) =>
       route(`GET /health/${name}`, `Checks the ${name}`, { returns: typed<CheckResult>() }, check),
     ),
-    route('GET /pulse', 'Samples the throughput and the lag', { returns: typed<MetricsSample>() }, async ({ view }) => {
-      const [all, { groups, samples }] = await Promise.all([allTopics(view), measureLag(view)]);
-      const topics = all.filter(({ isInternal }) => !isInternal);
-      return { topics: topics.length, partitions: partitionCountOf(topics), groups: groups.length, samples };
-    }),
+    route(
+      'GET /activity',
+      'Samples the throughput and the lag',
+      { returns: typed<MetricsSample>() },
+      async ({ view }) => {
+        const [all, { groups, samples }] = await Promise.all([allTopics(view), measureLag(view)]);
+        const topics = all.filter(({ isInternal }) => !isInternal);
+        return { topics: topics.length, partitions: partitionCountOf(topics), groups: groups.length, samples };
+      },
+    ),
   ];
 }

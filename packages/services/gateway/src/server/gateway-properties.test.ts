@@ -74,16 +74,16 @@ test('names the upper limit of an integer that is too large', () => {
 });
 
 test('reaches a schema registry that has a private issuer and requires certificates', async (t) => {
-  const authority = new CertificateAuthority('authority');
-  const tls = { ...authority.issue('registry', ['127.0.0.1']), ca: authority.cert, requestCert: true };
+  const ca = new CertificateAuthority('ca');
+  const tls = { ...ca.issue('registry', ['127.0.0.1']), ca: ca.cert, requestCert: true };
   const server = createServer(tls, (_, response) => response.end('["orders-value"]'));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close().closeAllConnections());
-  const { key, cert } = authority.issue('gateway');
+  const { key, cert } = ca.issue('gateway');
   const properties = {
     'schema.registry.url': `https://127.0.0.1:${(server.address() as AddressInfo).port}`,
     'schema.registry.ssl.truststore.type': 'PEM',
-    'schema.registry.ssl.truststore.certificates': authority.cert,
+    'schema.registry.ssl.truststore.certificates': ca.cert,
     'schema.registry.ssl.keystore.type': 'PEM',
     'schema.registry.ssl.keystore.key': key,
     'schema.registry.ssl.keystore.certificate.chain': cert,

@@ -109,8 +109,8 @@ function gatewayLogic(options: GatewayOptions, service: ServiceContext): Service
     baseUrl: ({ headers }) => {
       const { scheme, host, port } = service.address();
       const own = `${host.includes(':') ? `[${host}]` : host}:${port}`;
-      const authority = options.advertisedHost ? own : (headers.host ?? headers[':authority']);
-      return options.advertisedUrl ?? (authority === undefined ? service.url() : `${scheme}://${authority}`);
+      const hostAndPort = options.advertisedHost ? own : (headers.host ?? headers[':authority']);
+      return options.advertisedUrl ?? (hostAndPort === undefined ? service.url() : `${scheme}://${hostAndPort}`);
     },
   };
   const features = startFeatures(context, { restProxy, webhooks });

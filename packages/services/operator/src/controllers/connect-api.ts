@@ -9,13 +9,13 @@ import {
 } from '../core/connect/connector.ts';
 import type { AutoRestart } from '../core/connect/resources.ts';
 import { CONFIG_MAP } from '../core/kinds.ts';
-import type { KubeObject, Texts } from '../core/objects.ts';
+import type { KubeObject, StringMap } from '../core/objects.ts';
 import type { ReconcileContext } from '../host/controller.ts';
 
 const STATE_CALLS = { RUNNING: 'resume', PAUSED: 'pause', STOPPED: 'stop' };
 const MAX_REMEMBERED = 10_000;
 /** The connector configuration that each operator instance has last sent, keyed by connector URL. Workers mask secrets in their responses, so a configuration with secrets is sent again if it has no entry here. */
-const written = new WeakMap<object, Map<string, Texts>>();
+const written = new WeakMap<object, Map<string, StringMap>>();
 
 export interface ConnectorResult {
   readonly status: ConnectorStatus | undefined;
@@ -28,7 +28,7 @@ const pathOf = (name: string): string => `/connectors/${encodeURIComponent(name)
 export class ConnectApi {
   readonly #url: string;
   readonly #context: ReconcileContext;
-  readonly #written: Map<string, Texts>;
+  readonly #written: Map<string, StringMap>;
 
   constructor(url: string, context: ReconcileContext) {
     this.#url = url;
@@ -118,7 +118,7 @@ export class ConnectApi {
   async #configure(connector: Connector): Promise<boolean> {
     const { name, config, state } = connector;
     const key = this.#url + pathOf(name);
-    const shown = await this.#call<Texts>('GET', `${pathOf(name)}/config`);
+    const shown = await this.#call<StringMap>('GET', `${pathOf(name)}/config`);
     if (shown !== undefined && hasConfig(connector, shown, this.#written.get(key))) return false;
     if (shown === undefined) await this.#call('POST', '/connectors', { name, config, initial_state: state });
     else await this.#call('PUT', `${pathOf(name)}/config`, config);

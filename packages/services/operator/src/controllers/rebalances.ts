@@ -3,7 +3,7 @@ import type { ExecutionStatus } from '@skarab/rebalancer/engine';
 import { KAFKA } from '../core/cluster/resources.ts';
 import { InvalidResourceError, type Notice, notReady } from '../core/conditions.ts';
 import { CONFIG_MAP } from '../core/kinds.ts';
-import { isAnnotated, type Texts } from '../core/objects.ts';
+import { isAnnotated, type StringMap } from '../core/objects.ts';
 import { COMMAND, decideRebalance, type State, stateOf } from '../core/rebalance/decide.ts';
 import { progressReport, proposalReport } from '../core/rebalance/reports.ts';
 import { buildRebalanceRequest, limitsOf } from '../core/rebalance/request.ts';
@@ -152,7 +152,7 @@ function reportProgress(
   return writeReport(resource, { ...data, ...progressReport(execution) }, context);
 }
 
-function writeReport(resource: RebalanceResource, data: Texts, { objects }: ReconcileContext): Promise<unknown> {
+function writeReport(resource: RebalanceResource, data: StringMap, { objects }: ReconcileContext): Promise<unknown> {
   return objects.apply(
     CONFIG_MAP,
     { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: resource.metadata.name }, data },

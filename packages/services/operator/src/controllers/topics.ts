@@ -4,7 +4,7 @@ import type { Admin, TopicDescription } from '@skarab/client';
 import { KAFKA } from '../core/cluster/resources.ts';
 import { InvalidResourceError, READY, warning } from '../core/conditions.ts';
 import { toConfigStrings } from '../core/config-values.ts';
-import type { Texts } from '../core/objects.ts';
+import type { StringMap } from '../core/objects.ts';
 import {
   checkTopicOwnership,
   configChange,
@@ -125,7 +125,7 @@ export async function readTopic(
 async function alter(
   admin: Admin,
   { name, configs, factors }: ExistingTopic,
-  wanted: Texts,
+  wanted: StringMap,
   partitions = 0,
 ): Promise<void> {
   const change = configChange(wanted, configs);

@@ -5,7 +5,7 @@ import type { KafkaResource } from '../core/cluster/resources.ts';
 import { buildCaPolicy, DAY_MS } from '../core/cluster/spec/cluster-spec.ts';
 import { InvalidResourceError } from '../core/conditions.ts';
 import { SECRET } from '../core/kinds.ts';
-import { type DataObject, isAnnotated, type Texts } from '../core/objects.ts';
+import { type DataObject, isAnnotated, type StringMap } from '../core/objects.ts';
 import { ownerOf } from '../core/ownership.ts';
 import { secretData, secretText } from '../core/secrets.ts';
 import { buildMetadata } from '../core/templates.ts';
@@ -48,7 +48,7 @@ async function passwordData(
   existing: DataObject | undefined,
   kafka: KafkaResource,
   context: ReconcileContext,
-): Promise<Texts> {
+): Promise<StringMap> {
   const given = spec?.authentication?.password;
   const password =
     given === undefined
@@ -81,7 +81,7 @@ async function certificateData(
   kafka: KafkaResource,
   signer: Signer,
   { pki, clock }: ReconcileContext,
-): Promise<Texts> {
+): Promise<StringMap> {
   const { name } = user.metadata;
   if (name.length > MAX_NAME_LENGTH)
     throw new InvalidResourceError(`A user with a certificate needs a name of at most ${MAX_NAME_LENGTH} characters.`);

@@ -1,4 +1,4 @@
-import type { Texts } from './objects.ts';
+import type { StringMap } from './objects.ts';
 
 /** The operator's own settings that affect the objects that it creates. */
 export interface Installation {
@@ -9,7 +9,7 @@ export interface Installation {
   readonly imagePullSecrets: readonly string[];
   /** The operator's namespace and pod labels. The generated NetworkPolicies use them to admit the operator. */
   readonly namespace: string;
-  readonly podLabels: Texts;
+  readonly podLabels: StringMap;
   /** The DNS domain of the Kubernetes cluster, such as `cluster.local`. */
   readonly dnsDomain: string;
   /** Whether the platform assigns each pod's user ID, as OpenShift does. The pods then get no default security context. */

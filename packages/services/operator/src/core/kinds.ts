@@ -1,5 +1,5 @@
 /** The built-in Kubernetes kinds that the operator uses, with only the fields that it reads. */
-import { type Condition, type DataObject, defineKind, type KubeObject, type Texts } from './objects.ts';
+import { type Condition, type DataObject, defineKind, type KubeObject, type StringMap } from './objects.ts';
 
 interface ContainerState {
   readonly running?: object;
@@ -22,7 +22,7 @@ export interface Pod extends KubeObject {
 }
 
 export interface Pvc extends KubeObject {
-  readonly spec?: { readonly storageClassName?: string; readonly resources?: { readonly requests?: Texts } };
+  readonly spec?: { readonly storageClassName?: string; readonly resources?: { readonly requests?: StringMap } };
   readonly status?: { readonly phase?: string; readonly conditions?: readonly Condition[] };
 }
 

@@ -1,6 +1,6 @@
 /** The types and helpers that all Kubernetes objects share. */
 
-export type Texts = Readonly<Record<string, string>>;
+export type StringMap = Readonly<Record<string, string>>;
 
 export interface OwnerReference {
   readonly apiVersion: string;
@@ -18,8 +18,8 @@ export interface ObjectMeta {
   readonly generation?: number;
   readonly creationTimestamp?: string;
   readonly deletionTimestamp?: string;
-  readonly labels?: Texts;
-  readonly annotations?: Texts;
+  readonly labels?: StringMap;
+  readonly annotations?: StringMap;
   readonly finalizers?: readonly string[];
   readonly ownerReferences?: readonly OwnerReference[];
 }
@@ -35,7 +35,7 @@ export type Manifest = KubeObject & Readonly<Record<string, unknown>>;
 
 /** A ConfigMap or a Secret. The values of a Secret are Base64-encoded. */
 export interface DataObject extends KubeObject {
-  readonly data?: Texts;
+  readonly data?: StringMap;
 }
 
 export interface Condition {

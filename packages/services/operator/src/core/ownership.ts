@@ -9,7 +9,7 @@ import {
   labelOf,
   type Manifest,
   type OwnerReference,
-  type Texts,
+  type StringMap,
 } from './objects.ts';
 
 /** Names the cluster to which a pool, topic or user belongs. Every object that the operator creates has it too, and the operator's watches select on it. */
@@ -104,7 +104,7 @@ export function isUpToDate(existing: KubeObject, wanted: KubeObject): boolean {
 /** Returns the update for an existing object: the desired state, plus the labels, annotations and finalizers that others have added. */
 export function mergeUpdate(existing: KubeObject, wanted: KubeObject): Manifest {
   const ours = new Set(annotationOf(existing, KEYS)?.split(','));
-  const others = (texts: Texts = {}): Texts =>
+  const others = (texts: StringMap = {}): StringMap =>
     Object.fromEntries(Object.entries(texts).filter(([key]) => !ours.has(key)));
   const metadata = {
     ...existing.metadata,

@@ -1,10 +1,10 @@
 /** Strimzi's `template` sections, which customize pods and other generated objects. All kinds that run pods share them. */
 import { InvalidResourceError } from './conditions.ts';
 import { type FieldSupportMap, supported } from './field-support.ts';
-import type { ObjectMeta, Texts } from './objects.ts';
+import type { ObjectMeta, StringMap } from './objects.ts';
 
 export interface MetadataTemplate {
-  readonly metadata?: { readonly labels?: Texts | undefined; readonly annotations?: Texts | undefined };
+  readonly metadata?: { readonly labels?: StringMap | undefined; readonly annotations?: StringMap | undefined };
 }
 
 type Named = { readonly name: string } & Readonly<Record<string, unknown>>;
@@ -71,10 +71,10 @@ export const podFieldsOf = (template: PodTemplate = {}): object =>
 /** Builds object metadata with the labels and annotations of the templates. `labels` override those of a template, because selectors depend on them. */
 export function buildMetadata(
   name: string,
-  labels: Texts,
+  labels: StringMap,
   ...templates: readonly (MetadataTemplate | undefined)[]
 ): ObjectMeta {
-  const all = (part: 'labels' | 'annotations'): Texts =>
+  const all = (part: 'labels' | 'annotations'): StringMap =>
     Object.assign({}, ...templates.map((one) => one?.metadata?.[part]));
   return { name, labels: { ...all('labels'), ...labels }, annotations: all('annotations') };
 }

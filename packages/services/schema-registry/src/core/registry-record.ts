@@ -20,12 +20,12 @@ export const COMPATIBILITY_POLICIES = ['STRICT', 'LENIENT'] as const;
 export type CompatibilityPolicy = (typeof COMPATIBILITY_POLICIES)[number];
 
 type Lists = Readonly<Record<string, readonly string[]>>;
-type Texts = Readonly<Record<string, string>>;
+type StringMap = Readonly<Record<string, string>>;
 
 export interface Metadata {
   /** The tags for each path in the schema. */
   readonly tags?: Lists | undefined;
-  readonly properties?: Texts | undefined;
+  readonly properties?: StringMap | undefined;
   /** The names of the properties that are sensitive. */
   readonly sensitive?: readonly string[] | undefined;
 }
@@ -37,7 +37,7 @@ export interface Rule {
   readonly mode?: string | undefined;
   readonly type?: string | undefined;
   readonly tags?: readonly string[] | undefined;
-  readonly params?: Texts | undefined;
+  readonly params?: StringMap | undefined;
   readonly expr?: string | undefined;
   readonly onSuccess?: string | undefined;
   readonly onFailure?: string | undefined;

@@ -28,7 +28,7 @@ export interface CertificateAuthority {
 }
 
 /** The key under which the CA's state Secret holds this value as JSON. */
-export const CA_STATE_KEY = 'authority.json';
+export const CA_STATE_KEY = 'ca-state.json';
 
 /** Returns the CA certificates that peers must trust, as concatenated PEM. The current one comes first. */
 export const trustBundleOf = ({ current, next, old }: CertificateAuthority): string =>

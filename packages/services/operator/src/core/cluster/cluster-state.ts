@@ -39,8 +39,8 @@ export interface ClusterState {
 }
 
 /** The ConfigMap key and the PVC annotation that hold the cluster state as JSON. */
-export const CLUSTER_STATE_KEY = 'ledger.json';
-export const CLUSTER_STATE_ANNOTATION = 'skarab.io/ledger';
+export const CLUSTER_STATE_KEY = 'cluster-state.json';
+export const CLUSTER_STATE_ANNOTATION = 'skarab.io/cluster-state';
 
 export const isBroker = ({ roles }: { readonly roles: readonly Role[] }): boolean => roles.includes('broker');
 export const isController = ({ roles }: { readonly roles: readonly Role[] }): boolean => roles.includes('controller');

@@ -1,5 +1,5 @@
 /** The names, ports and paths of a cluster. They are Strimzi's, because clients, dashboards and volumes depend on them. */
-import type { Texts } from '../objects.ts';
+import type { StringMap } from '../objects.ts';
 import { CLUSTER_LABEL } from '../ownership.ts';
 import type { Listener } from './resources.ts';
 
@@ -42,7 +42,7 @@ export class Names {
   readonly brokers: string;
   readonly clusterState: string;
   /** The labels that all pods of the cluster have. */
-  readonly selector: Texts;
+  readonly selector: StringMap;
 
   constructor(namespace: string, cluster: string) {
     this.cluster = cluster;
@@ -50,7 +50,7 @@ export class Names {
     this.component = `${cluster}-kafka`;
     this.bootstrap = `${this.component}-bootstrap`;
     this.brokers = `${this.component}-brokers`;
-    this.clusterState = `${this.component}-ledger`;
+    this.clusterState = `${this.component}-state`;
     this.selector = { [CLUSTER_LABEL]: cluster, 'strimzi.io/kind': 'Kafka', 'strimzi.io/name': this.component };
   }
 
@@ -88,7 +88,7 @@ export class Names {
     return { key, certificate: `${key}-cert`, state: `${key}-state` };
   }
 
-  labels(node?: NodeName): Texts {
+  labels(node?: NodeName): StringMap {
     const common = { ...this.selector, 'strimzi.io/component-type': 'kafka', 'app.kubernetes.io/name': 'kafka' };
     return node === undefined ? common : { ...common, 'strimzi.io/pool-name': node.pool };
   }

@@ -1,6 +1,6 @@
 /** The observed state of a cluster: everything that `decide` knows about Kubernetes and Kafka. */
 import type { KubernetesNode } from '../kinds.ts';
-import type { Kind, KubeObject, Texts } from '../objects.ts';
+import type { Kind, KubeObject, StringMap } from '../objects.ts';
 import type { CertificateAuthority, Signer } from './certificate-authority.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { CaName } from './names.ts';
@@ -33,7 +33,7 @@ export interface BrokerState {
   readonly id: number;
   readonly isFenced: boolean;
   /** The broker's per-broker dynamic configurations; undefined if it does not respond. */
-  readonly config?: Texts | undefined;
+  readonly config?: StringMap | undefined;
   /** The number of replicas in each log directory. It is only read for a broker that is to lose a volume. */
   readonly replicaCounts?: Readonly<Record<string, number>> | undefined;
 }
@@ -43,7 +43,7 @@ export interface KafkaState {
   readonly brokers: readonly BrokerState[];
   readonly partitions: readonly PartitionState[];
   /** The cluster-wide dynamic broker configurations. */
-  readonly config: Texts;
+  readonly config: StringMap;
   readonly defaultQuotas: Readonly<Record<string, number>>;
   readonly metadataLevel: number;
   /** Whether a rebalance or a partition reassignment is in progress. It is only checked where scaling depends on it. */

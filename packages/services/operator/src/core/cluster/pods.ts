@@ -1,7 +1,7 @@
 /** Reads the state of a node from its pod. */
 import { parseProperties } from '@skarab/config';
 import { POD, type Pod } from '../kinds.ts';
-import { annotationOf, labelOf, type Texts } from '../objects.ts';
+import { annotationOf, labelOf, type StringMap } from '../objects.ts';
 import type { NodeName } from './names.ts';
 import { find, type PodView } from './observed.ts';
 import type { Role } from './resources.ts';
@@ -32,7 +32,7 @@ export const awaitsPlacement = (pod: Pod): boolean =>
 export const placementOf = (pod: Pod | undefined): ReadonlyMap<string, string> =>
   parseProperties(annotationOf(pod, PLACEMENT) ?? '');
 
-export const roleLabels = (roles: readonly Role[]): Texts => ({
+export const roleLabels = (roles: readonly Role[]): StringMap => ({
   'strimzi.io/broker-role': String(roles.includes('broker')),
   'strimzi.io/controller-role': String(roles.includes('controller')),
 });

@@ -1,7 +1,7 @@
 /** The types of the Kafka and KafkaNodePool resources, with only the fields that the operator reads. `field-support.ts` lists all fields. */
 import type { ConfigValues } from '../config-values.ts';
 import { STRIMZI_API } from '../kinds.ts';
-import { defineKind, type Resource, type Texts } from '../objects.ts';
+import { defineKind, type Resource, type StringMap } from '../objects.ts';
 import type { ContainerTemplate, MetadataTemplate, PodTemplate, Probe } from '../templates.ts';
 
 export type Role = 'broker' | 'controller';
@@ -12,8 +12,8 @@ export interface Exposure {
   readonly nodePort?: number;
   readonly loadBalancerIP?: string;
   readonly externalIPs?: readonly string[];
-  readonly annotations?: Texts;
-  readonly labels?: Texts;
+  readonly annotations?: StringMap;
+  readonly labels?: StringMap;
 }
 
 export interface IpFamilies {
@@ -40,8 +40,8 @@ export interface ListenerConfiguration extends IpFamilies {
   readonly maxConnectionCreationRate?: number;
   readonly preferredNodePortAddressType?: string;
   readonly publishNotReadyAddresses?: boolean;
-  readonly perBrokerAnnotationsTemplate?: Texts;
-  readonly perBrokerLabelsTemplate?: Texts;
+  readonly perBrokerAnnotationsTemplate?: StringMap;
+  readonly perBrokerLabelsTemplate?: StringMap;
   readonly hostTemplate?: string;
   readonly advertisedHostTemplate?: string;
   readonly advertisedPortTemplate?: string;
@@ -98,7 +98,7 @@ export interface KafkaSection {
   readonly livenessProbe?: Probe;
   readonly readinessProbe?: Probe;
   readonly metricsConfig?: object;
-  readonly logging?: { readonly type: string; readonly loggers?: Texts };
+  readonly logging?: { readonly type: string; readonly loggers?: StringMap };
   readonly template?: ClusterTemplate;
   readonly tieredStorage?: {
     readonly remoteStorageManager?: { readonly className?: string; readonly config?: ConfigValues };
@@ -154,7 +154,7 @@ export interface Storage {
   readonly size?: string;
   readonly sizeLimit?: string;
   readonly class?: string;
-  readonly selector?: Texts;
+  readonly selector?: StringMap;
   readonly volumeAttributesClass?: string;
   readonly deleteClaim?: boolean;
   readonly kraftMetadata?: 'shared';

@@ -1,14 +1,14 @@
 /** Compares a connector with what its worker reports. */
 import { InvalidResourceError, type Notice } from '../conditions.ts';
 import { toConfigStrings } from '../config-values.ts';
-import { formatTimestamp, isSame, type Texts } from '../objects.ts';
+import { formatTimestamp, isSame, type StringMap } from '../objects.ts';
 import type { AutoRestart, ConnectorSpec } from './resources.ts';
 
 export interface Connector {
   readonly name: string;
   readonly spec: ConnectorSpec;
   /** The connector configuration in the form that the Kafka Connect REST API expects. */
-  readonly config: Texts;
+  readonly config: StringMap;
   readonly state: 'RUNNING' | 'PAUSED' | 'STOPPED';
 }
 
@@ -40,7 +40,7 @@ export function buildConnector(name: string, spec: ConnectorSpec = {}): Connecto
 }
 
 /** Whether the configuration that the worker has `shown` is the desired one. The worker masks secrets, so those are taken from `written`, the configuration that this operator has last sent. */
-export function hasConfig({ config }: Connector, shown: Texts, written: Texts | undefined): boolean {
+export function hasConfig({ config }: Connector, shown: StringMap, written: StringMap | undefined): boolean {
   const unmasked = Object.entries(shown).map(([name, value]) => [name, value === MASK ? written?.[name] : value]);
   return Object.keys(shown).length === Object.keys(config).length && isSame(Object.fromEntries(unmasked), config);
 }

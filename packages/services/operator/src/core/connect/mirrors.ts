@@ -1,7 +1,7 @@
 /** Builds the workers and connectors of a KafkaMirrorMaker2. The connectors have the same names as with Strimzi, so that they continue from the existing offsets. */
 import { InvalidResourceError, type Notice } from '../conditions.ts';
 import { toConfigStrings } from '../config-values.ts';
-import { digestOf, type Texts } from '../objects.ts';
+import { digestOf, type StringMap } from '../objects.ts';
 import { buildSecurityConfig, prefixed, type Secrets } from '../workload/client.ts';
 import { CONFIG_PATH, MAIN_FILE, type Workload } from '../workload/render.ts';
 import type { ClientSpec } from '../workload/spec.ts';
@@ -44,7 +44,7 @@ export function buildMirrorMaker(
     clusters.map((cluster) => [fileOf(cluster.alias), buildSecurityConfig(cluster, secrets)]),
   );
   // Connector configurations are stored in a Kafka topic, so they get config provider placeholders instead of keys and passwords.
-  const clientOf = (cluster: (typeof clusters)[number], found: Notice[]): Texts => {
+  const clientOf = (cluster: (typeof clusters)[number], found: Notice[]): StringMap => {
     const file = fileOf(cluster.alias);
     const security = Object.entries(files[file]!).map(([name, value]) => [
       name,
@@ -98,7 +98,7 @@ export function buildMirrorMaker(
   return { workload, connectors };
 }
 
-function patternsOf(mirror: Mirror): Texts {
+function patternsOf(mirror: Mirror): StringMap {
   const patterns = {
     topics: mirror.topicsPattern,
     'topics.exclude': mirror.topicsExcludePattern,

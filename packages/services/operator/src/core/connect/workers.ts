@@ -2,7 +2,7 @@
 import { KAFKA_VERSION } from '../cluster/spec/versions.ts';
 import { InvalidResourceError, type Notice } from '../conditions.ts';
 import { toConfigStrings } from '../config-values.ts';
-import { isAnnotated, type KubeObject, type Texts } from '../objects.ts';
+import { isAnnotated, type KubeObject, type StringMap } from '../objects.ts';
 import { buildSecurityConfig, prefixed, type Secrets } from '../workload/client.ts';
 import { allowedHostsConfig, type Component, MAIN_FILE, type Workload } from '../workload/render.ts';
 import type { Build, ConnectResource, GroupSpec, WorkersSpec } from './resources.ts';
@@ -22,7 +22,7 @@ const BUILT_IN =
   /^(confluentinc-)?(debezium-connector-(postgres|jdbc)|kafka-connect-(jdbc|s3|(avro|protobuf|json-schema)-converter)|postgresql|connect-(file|mirror|transforms|json))($|-\d|\.)/;
 
 /** Returns the user's configurations without those that the operator manages itself, and adds a warning that names the dropped ones. */
-export function allowedConfig({ config }: Pick<GroupSpec, 'config'>, warnings: Notice[]): Texts {
+export function allowedConfig({ config }: Pick<GroupSpec, 'config'>, warnings: Notice[]): StringMap {
   const entries = Object.entries(toConfigStrings(config));
   const reserved = entries.map(([name]) => name).filter((name) => RESERVED.test(name) && !TUNABLE.test(name));
   // Strimzi silently drops these too. They are rejected here, because the user would believe that the REST API requires authentication.
@@ -41,7 +41,7 @@ export function allowedConfig({ config }: Pick<GroupSpec, 'config'>, warnings: N
   return Object.fromEntries(entries.filter(([name]) => !reserved.includes(name)));
 }
 
-export const rackOf = ({ rack }: WorkersSpec): Texts =>
+export const rackOf = ({ rack }: WorkersSpec): StringMap =>
   rack?.envVarName ? { 'consumer.client.rack': `\${strimzienv:${rack.envVarName}}` } : {};
 
 /** Builds the worker configuration. Errors: those of `buildSecurityConfig`. */
@@ -51,7 +51,7 @@ export function workerProperties(
   secrets: Secrets,
   warnings: Notice[],
   paths = MOUNTS,
-): Texts {
+): StringMap {
   if (spec.version !== undefined && spec.version !== KAFKA_VERSION)
     warnings.push({
       reason: 'KafkaVersion',
@@ -88,7 +88,7 @@ export function workerProperties(
 }
 
 /** Checks the plugins in `spec.build`, and returns the worker properties that they need. Errors: InvalidResourceError if a plugin is not built in. */
-function buildProperties(build: Build | undefined): Texts {
+function buildProperties(build: Build | undefined): StringMap {
   const artifacts = (build?.plugins ?? []).flatMap(({ name, artifacts: parts }) =>
     parts.map(({ artifact, url = '' }) => {
       const file = artifact ?? url.split('?')[0]!.split('/').at(-1)!;

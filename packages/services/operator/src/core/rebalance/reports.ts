@@ -1,10 +1,10 @@
 /** Builds the entries of a KafkaRebalance's ConfigMap, in Strimzi's format. */
 import type { ExecutionStatus, Proposal } from '@skarab/rebalancer/engine';
-import type { Texts } from '../objects.ts';
+import type { StringMap } from '../objects.ts';
 
 const MIB = 1 << 20;
 
-export function proposalReport({ brokers, warnings }: Proposal): Texts {
+export function proposalReport({ brokers, warnings }: Proposal): StringMap {
   const loads = brokers.map(({ id, before, after }) => {
     const pair = (field: keyof typeof before, unit = 1) => {
       const [from, to] = [before[field] / unit, after[field] / unit];
@@ -29,7 +29,7 @@ export function proposalReport({ brokers, warnings }: Proposal): Texts {
   };
 }
 
-export function progressReport({ state, leftMs, progress }: ExecutionStatus): Texts {
+export function progressReport({ state, leftMs, progress }: ExecutionStatus): StringMap {
   const share = state === 'succeeded' ? 1 : progress.copiedBytes / Math.max(1, progress.bytes);
   return {
     estimatedTimeToCompletionInMinutes: String(Math.ceil(leftMs / 60_000)),

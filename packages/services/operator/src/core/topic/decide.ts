@@ -1,6 +1,6 @@
 /** Compares a KafkaTopic with its topic. */
 import { InvalidResourceError } from '../conditions.ts';
-import { labelOf, type Texts } from '../objects.ts';
+import { labelOf, type StringMap } from '../objects.ts';
 import { CLUSTER_LABEL } from '../ownership.ts';
 import { isManaged, type TopicResource, topicNameOf } from './resource.ts';
 
@@ -41,7 +41,7 @@ export function checkTopicOwnership(resource: TopicResource, all: readonly Topic
 }
 
 /** Returns the configurations to set and to delete, or undefined if nothing differs. `existing` holds only the topic's own overrides. */
-export function configChange(wanted: Texts, existing: Texts): { set: Texts; delete: string[] } | undefined {
+export function configChange(wanted: StringMap, existing: StringMap): { set: StringMap; delete: string[] } | undefined {
   const set = Object.entries(wanted).filter(([name, value]) => !isThrottle(name) && existing[name] !== value);
   const stale = Object.keys(existing).filter((name) => !isThrottle(name) && !Object.hasOwn(wanted, name));
   return set.length + stale.length === 0 ? undefined : { set: Object.fromEntries(set), delete: stale };

@@ -1,5 +1,5 @@
 /** Converts an existing topic into a KafkaTopic that can be applied without changing the topic. */
-import { digestOf, type Texts } from '../objects.ts';
+import { digestOf, type StringMap } from '../objects.ts';
 import { CLUSTER_LABEL } from '../ownership.ts';
 import { isThrottle } from './decide.ts';
 import { TOPIC, type TopicResource } from './resource.ts';
@@ -8,7 +8,7 @@ export interface ExistingTopic {
   readonly name: string;
   /** The number of replicas of each partition. */
   readonly factors: readonly number[];
-  readonly configs: Texts;
+  readonly configs: StringMap;
 }
 
 const OBJECT_NAME = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;

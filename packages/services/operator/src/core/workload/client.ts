@@ -1,7 +1,7 @@
 /** Builds the TLS and SASL client properties with which a service's pods connect to Kafka. */
 import { InvalidResourceError } from '../conditions.ts';
 import { toConfigStrings } from '../config-values.ts';
-import type { DataObject, Texts } from '../objects.ts';
+import type { DataObject, StringMap } from '../objects.ts';
 import { secretText } from '../secrets.ts';
 import type { ClientSpec } from './spec.ts';
 
@@ -23,7 +23,7 @@ export function secretNamesOf({ tls, authentication }: ClientSpec): string[] {
   return sources.flatMap((source) => source?.secretName ?? []);
 }
 
-export const prefixed = (prefix: string, properties: Texts): Texts =>
+export const prefixed = (prefix: string, properties: StringMap): StringMap =>
   Object.fromEntries(Object.entries(properties).map(([name, value]) => [prefix + name, value]));
 
 function read(secrets: Secrets, name: string, key: string): string {
@@ -44,7 +44,7 @@ function matches(pattern: string, key: string): boolean {
 }
 
 /** Returns `security.protocol`, `ssl.*` and `sasl.*`, with passwords and keys in plain text. Errors: InvalidResourceError; Error if a Secret is missing. */
-export function buildSecurityConfig(spec: ClientSpec, secrets: Secrets): Texts {
+export function buildSecurityConfig(spec: ClientSpec, secrets: Secrets): StringMap {
   const trusted = (spec.tls?.trustedCertificates ?? []).flatMap(({ secretName, certificate, pattern }) => {
     const wanted = certificate ?? pattern;
     if (wanted === undefined)
@@ -64,7 +64,7 @@ export function buildSecurityConfig(spec: ClientSpec, secrets: Secrets): Texts {
 export const quoted = (text: string): string =>
   `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}"`;
 
-function buildAuthenticationConfig({ tls, authentication }: ClientSpec, secrets: Secrets): Texts {
+function buildAuthenticationConfig({ tls, authentication }: ClientSpec, secrets: Secrets): StringMap {
   if (authentication === undefined) return {};
   const { type, certificateAndKey: pair, username, passwordSecret, config } = authentication;
   if (type === 'custom') return customAuthenticationConfig(toConfigStrings(config));
@@ -84,7 +84,7 @@ function buildAuthenticationConfig({ tls, authentication }: ClientSpec, secrets:
   };
 }
 
-function customAuthenticationConfig(given: Texts): Texts {
+function customAuthenticationConfig(given: StringMap): StringMap {
   const config =
     given[HANDLER] === STRIMZI_OAUTH_HANDLER
       ? { ...given, ...oauthClientConfig(given['sasl.jaas.config'] ?? '') }
@@ -98,7 +98,7 @@ function customAuthenticationConfig(given: Texts): Texts {
   return config;
 }
 
-function oauthClientConfig(jaas: string): Texts {
+function oauthClientConfig(jaas: string): StringMap {
   const options = new Map(
     [...jaas.matchAll(/([\w.]+)\s*=\s*(?:"([^"]*)"|([^\s;]+))/g)].map(([, key, text, bare]) => [key!, text ?? bare!]),
   );

@@ -5,7 +5,7 @@ import { JWKS_URL } from '../cluster/spec/authentication.ts';
 import { InvalidResourceError, type Notice } from '../conditions.ts';
 import type { Installation } from '../installation.ts';
 import { DISRUPTION_BUDGET, NETWORK_POLICY, SERVICE, SERVICE_ACCOUNT } from '../kinds.ts';
-import type { KubeObject, Texts } from '../objects.ts';
+import type { KubeObject, StringMap } from '../objects.ts';
 import { CLUSTER_LABEL } from '../ownership.ts';
 import { secretData } from '../secrets.ts';
 import { buildMetadata, CONTAINER_SECURITY, checkMounts, POD_SECURITY, podFieldsOf } from '../templates.ts';
@@ -31,7 +31,7 @@ export interface Workload extends Component {
   readonly resource: KubeObject;
   readonly spec: WorkloadSpec;
   /** The properties files to mount, by file name. The service is started with `MAIN_FILE`. */
-  readonly files: Readonly<Record<string, Texts>>;
+  readonly files: Readonly<Record<string, StringMap>>;
   /** The NetworkPolicy peers that may reach the REST API besides the service's own pods and the operator. If undefined, no policy is created. */
   readonly peers: readonly object[] | undefined;
   readonly https?: boolean | undefined;
@@ -44,24 +44,24 @@ export const urlOf = (resource: KubeObject, component: Component, https = false)
   `${https ? 'https' : 'http'}://${nameOf(resource, component)}-api.${resource.metadata.namespace}.svc:${component.port}`;
 
 /** Returns the `allowed.hosts` setting with the Service names that lack `.svc`. A service without authentication would otherwise reject them in the Host header. */
-export function allowedHostsConfig(resource: KubeObject, component: Component): Texts {
+export function allowedHostsConfig(resource: KubeObject, component: Component): StringMap {
   const [name, { namespace }] = [nameOf(resource, component), resource.metadata];
   return { 'allowed.hosts': `${name}-api.${namespace},${name}.${namespace},*.${name},*.${name}.${namespace}` };
 }
 
-export const selectorOf = ({ resource, ...component }: Workload): Texts => ({
+export const selectorOf = ({ resource, ...component }: Workload): StringMap => ({
   [CLUSTER_LABEL]: resource.metadata.name,
   'strimzi.io/kind': resource.kind,
   'strimzi.io/name': nameOf(resource, component),
 });
 
-export const labelsOf = (workload: Workload): Texts => ({
+export const labelsOf = (workload: Workload): StringMap => ({
   ...selectorOf(workload),
   'strimzi.io/component-type': workload.type,
   'app.kubernetes.io/name': workload.type,
 });
 
-export const renderFiles = ({ files }: Workload): Texts =>
+export const renderFiles = ({ files }: Workload): StringMap =>
   secretData(
     Object.fromEntries(
       Object.entries(files).map(([name, file]) => [name, formatProperties(new Map(Object.entries(file).sort()))]),
@@ -165,7 +165,7 @@ function podSpec(workload: Workload, installation: Installation): object {
   };
 }
 
-const LOG_LEVELS: Texts = {
+const LOG_LEVELS: StringMap = {
   TRACE: 'debug',
   DEBUG: 'debug',
   WARN: 'warn',

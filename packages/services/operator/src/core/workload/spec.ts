@@ -2,7 +2,7 @@
 import type { IpFamilies } from '../cluster/resources.ts';
 import type { ConfigValues } from '../config-values.ts';
 import { type FieldSupportMap, ignored, nestedIn, rejected, supported } from '../field-support.ts';
-import { defineKind, type KubeObject, type Texts } from '../objects.ts';
+import { defineKind, type KubeObject, type StringMap } from '../objects.ts';
 import {
   type ContainerTemplate,
   type MetadataTemplate,
@@ -38,7 +38,7 @@ export interface WorkloadSpec {
   readonly resources?: object;
   readonly livenessProbe?: Probe;
   readonly readinessProbe?: Probe;
-  readonly logging?: { readonly loggers?: Texts };
+  readonly logging?: { readonly loggers?: StringMap };
   readonly template?: {
     readonly pod?: PodTemplate;
     readonly container?: ContainerTemplate;

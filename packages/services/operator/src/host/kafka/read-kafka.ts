@@ -4,7 +4,7 @@ import type { ClusterState } from '../../core/cluster/cluster-state.ts';
 import { removedVolumes } from '../../core/cluster/decide/scale-down.ts';
 import type { BrokerState, KafkaState, PartitionState, QuorumState } from '../../core/cluster/observed.ts';
 import type { ClusterSpec } from '../../core/cluster/spec/cluster-spec.ts';
-import type { Texts } from '../../core/objects.ts';
+import type { StringMap } from '../../core/objects.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 
 export const READ_TIMEOUT_MS = 3000;
@@ -92,7 +92,7 @@ async function isExecuting(connection: ClusterConnection): Promise<boolean> {
 /** The `origin.reason` that marks the automatic rebalances after a scale-up or before a scale-down. */
 export const SCALING = 'scaling';
 
-function valuesOf({ configs }: DescribedResource, wanted: string): Texts {
+function valuesOf({ configs }: DescribedResource, wanted: string): StringMap {
   return Object.fromEntries(
     configs.filter(({ source }) => source === wanted).map(({ name, value }) => [name, value ?? '']),
   );

@@ -57,11 +57,13 @@ export class Action {
     const model = this.#model;
     if (model.has(replica, ReplicaFlag.PINNED)) return false;
     const partition = model.partitionOf[replica]!;
-    const there = model.replicaOn(partition, broker);
+    const targetReplica = model.replicaOn(partition, broker);
     const { canLead, canReceive, state } = model.brokers[broker]!;
     if (this.movementType === 'leader')
-      return canLead && !model.has(there, ReplicaFlag.PINNED | ReplicaFlag.MUST_LEAVE | ReplicaFlag.OUT_OF_SYNC);
-    if (there !== NONE || !canReceive) return false;
+      return (
+        canLead && !model.has(targetReplica, ReplicaFlag.PINNED | ReplicaFlag.MUST_LEAVE | ReplicaFlag.OUT_OF_SYNC)
+      );
+    if (targetReplica !== NONE || !canReceive) return false;
     const { replicas, isr, offline } = model.partitions[partition]!;
     if (offline.includes(state.id)) return false;
     if (!model.isLeader(replica) || model.has(replica, ReplicaFlag.MUST_LEAVE)) return true;

@@ -13,7 +13,7 @@
  * The operator cannot see what clients have loaded. So the old key of the clients CA stays trusted for `renewalDays` (30 by default), or until it expires.
  */
 import { SECRET } from '../../kinds.ts';
-import { annotationOf, isAnnotated, type ObjectMeta, type Texts } from '../../objects.ts';
+import { annotationOf, isAnnotated, type ObjectMeta, type StringMap } from '../../objects.ts';
 import { isUpToDate, withOwnership } from '../../ownership.ts';
 import { secretData, secretText } from '../../secrets.ts';
 import { buildMetadata, type MetadataTemplate } from '../../templates.ts';
@@ -34,7 +34,7 @@ function secretMetadata(
   { spec }: ClusterView,
   which: CaName,
   name: string,
-  annotations: Texts = {},
+  annotations: StringMap = {},
   template?: MetadataTemplate,
 ): ObjectMeta {
   const metadata = buildMetadata(name, spec.names.labels(), template, { metadata: { annotations } });

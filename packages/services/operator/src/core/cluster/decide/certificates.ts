@@ -1,6 +1,6 @@
 /** Issues the nodes' TLS certificates. Every change to a node's Secret includes a new certificate, so the serial number that a node presents shows which version of the Secret it has loaded. */
 import { POD, SECRET } from '../../kinds.ts';
-import { annotationOf, type DataObject, digestOf, type ObjectMeta, type Texts } from '../../objects.ts';
+import { annotationOf, type DataObject, digestOf, type ObjectMeta, type StringMap } from '../../objects.ts';
 import { secretText } from '../../secrets.ts';
 import { trustBundleOf } from '../certificate-authority.ts';
 import { isBroker, type NodeState } from '../cluster-state.ts';
@@ -72,7 +72,7 @@ export function* reconcileNodeSecret(view: ClusterView, node: NodeState): Phase 
   const inputs = collectSecretInputs(view, node);
   if (inputs === undefined) return;
   const [name, secret, pod] = [names.pod(node), secretOf(view, node), podOf(view, node)];
-  const metadata = (annotations: Texts) => ({ name, labels: names.labels(node), annotations });
+  const metadata = (annotations: StringMap) => ({ name, labels: names.labels(node), annotations });
   const isExpiring = isRenewalDue(
     view,
     Date.parse(annotationOf(secret, NOT_AFTER) ?? ''),

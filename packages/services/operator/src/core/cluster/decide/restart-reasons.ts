@@ -1,6 +1,6 @@
 /** Determines why a node's pod must be restarted. */
 import { PVC, type Pvc } from '../../kinds.ts';
-import { annotationOf, isAnnotated, type Texts } from '../../objects.ts';
+import { annotationOf, isAnnotated, type StringMap } from '../../objects.ts';
 import type { NodeState } from '../cluster-state.ts';
 import { find, type PodView } from '../observed.ts';
 import { isReady, podOf, STARTED_WITH } from '../pods.ts';
@@ -29,7 +29,7 @@ export function reasonsToRestart(
     node.roles.length === 0
   )
     return [];
-  const started: Texts | null = JSON.parse(annotationOf(pod, STARTED_WITH) ?? 'null');
+  const started: StringMap | null = JSON.parse(annotationOf(pod, STARTED_WITH) ?? 'null');
   if (started === null) return ['Strimzi has started it'];
   const changed = Object.keys(digests).filter((part) => digests[part] !== started[part]);
   const reasons = changed

@@ -2,7 +2,7 @@
 import type { Notice } from '../../conditions.ts';
 import { INSTALLATION_KEY } from '../../installation.ts';
 import { CONFIG_MAP } from '../../kinds.ts';
-import { canonicalJson, type Kind, type KubeObject, type ObjectMeta, type Texts } from '../../objects.ts';
+import { canonicalJson, type Kind, type KubeObject, type ObjectMeta, type StringMap } from '../../objects.ts';
 import { isUpToDate, withOwnership } from '../../ownership.ts';
 import type { CertificateAuthority, Signer } from '../certificate-authority.ts';
 import { CLUSTER_STATE_KEY, type ClusterState } from '../cluster-state.ts';
@@ -37,12 +37,17 @@ export type CertificateAction =
       readonly metadata: ObjectMeta;
       readonly signer: Signer;
       readonly hosts: readonly string[];
-      readonly files: Texts;
+      readonly files: StringMap;
     };
 
 export type KafkaAction =
   /** Without `broker`, it changes the cluster-wide defaults. */
-  | { readonly type: 'configure'; readonly broker?: number; readonly set: Texts; readonly remove: readonly string[] }
+  | {
+      readonly type: 'configure';
+      readonly broker?: number;
+      readonly set: StringMap;
+      readonly remove: readonly string[];
+    }
   | { readonly type: 'quotas'; readonly set: Readonly<Record<string, number>>; readonly remove: readonly string[] }
   | { readonly type: 'addVoter'; readonly id: number; readonly directoryId: string; readonly host: string }
   | { readonly type: 'removeVoter'; readonly id: number; readonly directoryId: string }

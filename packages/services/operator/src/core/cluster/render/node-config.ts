@@ -1,5 +1,5 @@
 /** Renders the `server.properties` of a Kafka node. */
-import type { Texts } from '../../objects.ts';
+import type { StringMap } from '../../objects.ts';
 import { isBroker, isController, type NodeState } from '../cluster-state.ts';
 import {
   CONTROLLER_LISTENER,
@@ -22,7 +22,7 @@ export const listenerKeyFile = (name: string): string => `listener-${name}.pem`;
 const protocolOf = (listener: Listener): string =>
   `${usesSasl(listener) ? 'SASL_' : ''}${listener.tls ? 'SSL' : 'PLAINTEXT'}`;
 
-function tlsConfig(listener: string, keyFile: string, trustFile: string | undefined): Texts {
+function tlsConfig(listener: string, keyFile: string, trustFile: string | undefined): StringMap {
   const prefix = `listener.name.${listener.toLowerCase()}.ssl`;
   const store = (name: string, file: string) => ({
     [`${prefix}.${name}.type`]: 'PEM',
@@ -33,7 +33,7 @@ function tlsConfig(listener: string, keyFile: string, trustFile: string | undefi
 }
 
 /** Returns the node's static configuration, any change of which needs a restart. Returns undefined until Kubernetes has assigned all listener addresses. */
-export function nodeConfig(view: ClusterView, node: NodeState): Texts | undefined {
+export function nodeConfig(view: ClusterView, node: NodeState): StringMap | undefined {
   const { names, kafka, configuration } = view.spec;
   const listeners = isBroker(node) ? kafka.listeners : [];
   const host = names.nodeHost(node);
@@ -84,7 +84,7 @@ export function nodeConfig(view: ClusterView, node: NodeState): Texts | undefine
   return Object.assign(Object.fromEntries(shared), isBroker(node) && brokerConfig(view), ...stores, ...secured, own);
 }
 
-function brokerConfig({ spec }: ClusterView): Texts {
+function brokerConfig({ spec }: ClusterView): StringMap {
   const { rack } = spec.kafka;
   const variable =
     rack?.type === 'environment-variable'
@@ -98,7 +98,7 @@ function brokerConfig({ spec }: ClusterView): Texts {
 }
 
 /** Returns the configuration by which a node finds the quorum. A change needs no restart, because a running node learns about new voters from the metadata log. */
-export function quorumConfig({ spec, clusterState }: ClusterView): Texts {
+export function quorumConfig({ spec, clusterState }: ClusterView): StringMap {
   if (clusterState.voters !== undefined) return { 'controller.quorum.voters': clusterState.voters };
   const controllers = clusterState.nodes
     .filter(isController)

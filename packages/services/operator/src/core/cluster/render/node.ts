@@ -2,7 +2,7 @@
 import { getOrInsert } from '@skarab/base';
 import { formatProperties } from '@skarab/config';
 import { CONFIG_MAP, PVC } from '../../kinds.ts';
-import { canonicalJson, type DataObject, digestOf, type Manifest, type Texts } from '../../objects.ts';
+import { canonicalJson, type DataObject, digestOf, type Manifest, type StringMap } from '../../objects.ts';
 import { buildMetadata } from '../../templates.ts';
 import { CLUSTER_STATE_ANNOTATION, isBroker, isController, type NodeState } from '../cluster-state.ts';
 import type { ClusterView } from '../observed.ts';
@@ -17,14 +17,14 @@ import { type Rendered, rendered } from './rendered.ts';
 export interface NodePodTemplate {
   readonly pod: Manifest;
   /** Digests of the image, the configuration and the pod spec. The pod needs a restart if one differs from the digest that it was created with. */
-  readonly digests: Texts;
+  readonly digests: StringMap;
   /** The Kubernetes node label whose value becomes `broker.rack`. */
   readonly rackLabel?: string | undefined;
   /** The preferred Kubernetes node address type of each node port listener, keyed by its placement property; '' if there is no preference. */
-  readonly addressTypes: Texts;
+  readonly addressTypes: StringMap;
 }
 
-const POD_TEMPLATE_KEY = 'blueprint.json';
+const POD_TEMPLATE_KEY = 'pod-template.json';
 /** Caches the parsed templates, because one decision reads each many times. Cached Kubernetes objects are immutable, so no entry gets stale. */
 const parsed = new WeakMap<DataObject, NodePodTemplate>();
 

@@ -1,6 +1,6 @@
 /** Renders the Pod manifest of a Kafka node. */
 import { POD } from '../../kinds.ts';
-import type { Manifest, Texts } from '../../objects.ts';
+import type { Manifest, StringMap } from '../../objects.ts';
 import { buildMetadata, CONTAINER_SECURITY, POD_SECURITY, podFieldsOf } from '../../templates.ts';
 import { isBroker, type NodeState } from '../cluster-state.ts';
 import { CONTROLLER_PORT, METRICS_PORT, mountPathOf, portName, REPLICATION_PORT } from '../names.ts';
@@ -159,7 +159,7 @@ function renderEnvironment({ spec, clusterState }: ClusterView, node: NodeState,
 }
 
 /** Converts the Log4j 2 keys `rootLogger.level`, `logger.X.name` and `logger.X.level` into the image's environment variables. */
-function logLevels(loggers: Texts = {}): Texts {
+function logLevels(loggers: StringMap = {}): StringMap {
   const levels = Object.entries(loggers).flatMap(([key, level]) => {
     const id = /^logger\.(.+)\.level$/.exec(key)?.[1];
     return id === undefined ? [] : [`${loggers[`logger.${id}.name`] ?? id}=${level}`];

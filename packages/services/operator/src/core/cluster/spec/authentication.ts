@@ -1,7 +1,7 @@
 /** Converts a listener's `authentication` into broker configurations, without the prefix `listener.name.NAME.`. */
 import { InvalidResourceError, type Notice } from '../../conditions.ts';
 import { toConfigStrings } from '../../config-values.ts';
-import type { Texts } from '../../objects.ts';
+import type { StringMap } from '../../objects.ts';
 import type { Listener } from '../resources.ts';
 
 const STRIMZI_VALIDATOR = 'io.strimzi.kafka.oauth.server.JaasServerOauthValidatorCallbackHandler';
@@ -11,7 +11,7 @@ const JAAS = 'oauthbearer.sasl.jaas.config';
 export const JWKS_URL = 'sasl.oauthbearer.jwks.endpoint.url';
 
 /** Maps the JAAS options of Strimzi's OAuth callback handler to the configurations of Kafka's own validator. */
-const OAUTH_OPTIONS: Readonly<Record<string, (value: string) => Texts>> = {
+const OAUTH_OPTIONS: Readonly<Record<string, (value: string) => StringMap>> = {
   'oauth.jwks.endpoint.uri': (url) => ({ [JWKS_URL]: url }),
   'oauth.valid.issuer.uri': (issuer) => ({ 'sasl.oauthbearer.expected.issuer': issuer }),
   'oauth.username.claim': (claim) => ({ 'sasl.oauthbearer.sub.claim.name': claim }),
@@ -27,7 +27,7 @@ export const usesSasl = ({ authentication }: Listener): boolean =>
   authentication?.type === 'scram-sha-512' || (authentication?.type === 'custom' && authentication.sasl === true);
 
 /** Returns the broker configurations for a listener's authentication. Errors: InvalidResourceError. */
-export function authenticationConfig({ name, authentication }: Listener, warnings: Notice[]): Texts {
+export function authenticationConfig({ name, authentication }: Listener, warnings: Notice[]): StringMap {
   if (authentication === undefined) return {};
   if (authentication.type === 'tls') return { 'ssl.client.auth': 'required' };
   if (authentication.type === 'scram-sha-512') {
@@ -55,7 +55,7 @@ export function authenticationConfig({ name, authentication }: Listener, warning
   return config;
 }
 
-function oauthConfig(listener: string, jaas: string, warnings: Notice[]): Texts {
+function oauthConfig(listener: string, jaas: string, warnings: Notice[]): StringMap {
   const options = new Map(
     [...jaas.matchAll(/([\w.]+)\s*=\s*(?:"([^"]*)"|([^\s;]+))/g)].map(([, key, quoted, bare]) => [
       key!,

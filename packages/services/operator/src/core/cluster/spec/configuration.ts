@@ -3,18 +3,18 @@ import { ConfigError } from '@skarab/base';
 import { BrokerConfig, brokerConfigDef, inertReason } from '@skarab/config';
 import { InvalidResourceError, type Notice } from '../../conditions.ts';
 import { toConfigStrings } from '../../config-values.ts';
-import type { Texts } from '../../objects.ts';
+import type { StringMap } from '../../objects.ts';
 import { listenerName, type Names, OPERATOR_NAME, ORGANIZATION } from '../names.ts';
 import type { KafkaSection } from '../resources.ts';
 import { authenticationConfig } from './authentication.ts';
 
 export interface Configuration {
   /** The static configurations. They are written to each node's file, so changing one restarts the nodes. */
-  readonly fixed: Texts;
+  readonly fixed: StringMap;
   /** The configurations that are set as cluster-wide dynamic defaults. They are left out of the files, so that removing one does not uncover an older value. */
-  readonly dynamic: Texts;
+  readonly dynamic: StringMap;
   /** The listener and tiered storage configurations, which only brokers get. */
-  readonly brokerOnly: Texts;
+  readonly brokerOnly: StringMap;
 }
 
 /** The configurations that the operator manages itself. As in Strimzi, setting one in `spec.kafka.config` has no effect and causes a warning. */
@@ -66,7 +66,7 @@ function isDynamic(name: string, value: string): boolean {
 }
 
 /** Validates the configuration with the broker's own parser, so that an invalid value never reaches a node. */
-function check(config: Texts): void {
+function check(config: StringMap): void {
   const node = {
     'process.roles': 'broker',
     'node.id': '1',
@@ -88,7 +88,7 @@ function check(config: Texts): void {
   }
 }
 
-function providers(own: string | undefined): Texts {
+function providers(own: string | undefined): StringMap {
   return {
     'config.providers': `${own ? `${own},` : ''}strimzienv,strimzifile,strimzidir`,
     'config.providers.strimzienv.class': `${PROVIDERS}.EnvVarConfigProvider`,
@@ -99,7 +99,7 @@ function providers(own: string | undefined): Texts {
   };
 }
 
-function authorization({ authorization }: KafkaSection, names: Names): Texts {
+function authorization({ authorization }: KafkaSection, names: Names): StringMap {
   if (authorization === undefined) return {};
   const { type, authorizerClass, superUsers = [] } = authorization;
   if (type === 'custom' && !authorizerClass)
@@ -112,7 +112,7 @@ function authorization({ authorization }: KafkaSection, names: Names): Texts {
   };
 }
 
-function listenerConfigs({ listeners }: KafkaSection, warnings: Notice[]): Texts {
+function listenerConfigs({ listeners }: KafkaSection, warnings: Notice[]): StringMap {
   const entries = listeners.flatMap((listener) => {
     const { maxConnections, maxConnectionCreationRate } = listener.configuration ?? {};
     const limits = { 'max.connections': maxConnections, 'max.connection.creation.rate': maxConnectionCreationRate };
@@ -123,7 +123,7 @@ function listenerConfigs({ listeners }: KafkaSection, warnings: Notice[]): Texts
   return Object.fromEntries(entries);
 }
 
-function tieredStorage({ tieredStorage }: KafkaSection): Texts {
+function tieredStorage({ tieredStorage }: KafkaSection): StringMap {
   if (tieredStorage === undefined) return {};
   const { className = '', config } = tieredStorage.remoteStorageManager ?? {};
   return {

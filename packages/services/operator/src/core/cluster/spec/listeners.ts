@@ -1,6 +1,6 @@
 /** Checks the listeners of a Kafka. */
 import { InvalidResourceError } from '../../conditions.ts';
-import type { Texts } from '../../objects.ts';
+import type { StringMap } from '../../objects.ts';
 import { METRICS_PORT, type Names, type NodeName } from '../names.ts';
 import type { Listener, ListenerConfiguration } from '../resources.ts';
 
@@ -64,7 +64,7 @@ export function brokerExposure(listener: Listener, names: Names, node: NodeName)
   const { configuration: config = {} } = listener;
   const own = config.brokers?.find(({ broker }) => broker === node.id);
   const fill = (template: string | undefined) => template && fillTemplate(template, names, node);
-  const fillAll = (texts: Texts = {}): Texts =>
+  const fillAll = (texts: StringMap = {}): StringMap =>
     Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, fill(text)!]));
   const host = own?.host ?? fill(config.hostTemplate);
   if (host === undefined && (listener.type === 'ingress' || listener.type === 'tlsroute'))
