@@ -11,16 +11,16 @@ export interface TieredReplica {
   readonly topic: string;
   readonly topicId: Uuid;
   readonly index: number;
-  /** A move to another log directory replaces it. */
+  /** The replica's current log. It is replaced when the replica moves to another log directory. */
   readonly log: PartitionLog;
   readonly isLeader: boolean;
   readonly leaderEpoch: number;
   readonly registration: { readonly replicas: readonly number[] };
   /** True for a leader that may have lost its directory, or got it back with old data. It serves nothing until `resumeAfter`. */
   readonly isAwaitingHistory: boolean;
-  /** Replaces that log by one that continues after `history`, or lets it continue at its own end. */
+  /** Brings the replica online with a new log that continues after `history`, or with its existing log if `history` is null. */
   resumeAfter(history: LogHistory | null): Promise<void>;
-  /** Asks the controller for a leader epoch of at least `epoch`. Resolves once it has responded, in whatever way. */
+  /** Asks the controller for a leader epoch of at least `epoch`. Resolves once the controller has responded, even with an error. */
   requestLeaderEpoch(epoch: number): Promise<void>;
   /** Raises the log start offset, if the high watermark and the disk allow it. */
   deleteRecordsBefore(offset: number): unknown;
@@ -52,15 +52,15 @@ export interface ByteQuota {
   isExceeded(nowMs: number): boolean;
 }
 
-/** What all hosts of this package work with. */
+/** The dependencies that all classes in `host/` share. */
 export interface TieringEnvironment {
-  /** Returns the configuration in force. */
+  /** Returns the current broker configuration. */
   readonly config: () => BrokerConfig;
   readonly cluster: TieringCluster;
   readonly store: SegmentStore;
   readonly quotas: { readonly copy: ByteQuota; readonly fetch: ByteQuota };
   readonly counts: TieringCounts;
-  /** The time by which records expire. */
+  /** The current time, as used for retention. */
   readonly nowMs: () => number;
   readonly clock: Clock;
   readonly random: Random;

@@ -17,13 +17,13 @@ import { ErrorCode, type PushTelemetryRequest } from '@skarab/protocol';
 import { compressionTypes } from '@skarab/records';
 import { subscriptionId } from './subscription-id.ts';
 
-/** Interval of clients that match no subscription, and the longest one of those that do. */
+/** The push interval of clients that match no subscription, and the upper limit for all others. */
 const DEFAULT_INTERVAL_MS = 300_000;
 const MAX_INSTANCES = 16_384;
 const MIN_EXPIRY_MS = 60_000;
 const ALL_METRICS = '*';
 
-/** What a client is to push. */
+/** The metrics that a client must push, and how often. */
 export interface InstanceSubscription {
   readonly id: number;
   /** Prefixes of metric names, `['*']` for all metrics, or none. */
@@ -31,7 +31,7 @@ export interface InstanceSubscription {
   readonly intervalMs: number;
 }
 
-/** A client as a subscription's patterns see it. */
+/** The attributes of a client that subscription patterns are matched against. */
 export interface MetricsClient {
   readonly connectionId: string;
   /** Values by attribute, such as `client_id`. Unknown attributes are missing and match no pattern. */
@@ -57,7 +57,7 @@ interface Instance {
 export class ClientMetricsManager {
   readonly #maxBytes: number;
   readonly #subscriptions = new Map<string, Subscription>();
-  /** In the order of their last request. */
+  /** Client instances, ordered by their last request. */
   readonly #instances = new Map<Uuid, Instance>();
   readonly #byConnection = new Map<string, Uuid>();
   #version = 0;
@@ -109,7 +109,7 @@ export class ClientMetricsManager {
 
   #check(request: PushTelemetryRequest, instance: Instance, nowMs: number): ErrorCode {
     if (instance.isTerminating) return ErrorCode.INVALID_REQUEST;
-    // Clients delay their first push by a random part of the interval, so the first one after a subscription is always in time.
+    // Clients delay their first push by a random fraction of the interval, so the first push after a subscription is never too early.
     const isInTime =
       instance.lastGetMs > instance.lastPushMs || nowMs - instance.lastPushMs >= instance.subscription.intervalMs;
     if (isInTime) instance.lastPushMs = nowMs;
@@ -169,7 +169,7 @@ function matcher(patterns: ReadonlyMap<string, string>): Subscription['matches']
       try {
         return value !== undefined && expression.test(value);
       } catch (error) {
-        // A client chooses its attributes. If they are too costly to match, it is not asked for these metrics.
+        // Clients control their attributes. If matching them is too expensive, the subscription does not apply.
         if (error instanceof PatternLimitError) return false;
         throw error;
       }

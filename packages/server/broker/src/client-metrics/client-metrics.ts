@@ -1,7 +1,7 @@
 /**
- * Receives the metrics of clients (KIP-714) and passes them on to an OpenTelemetry collector.
+ * Receives client metrics (KIP-714) and forwards them to an OpenTelemetry collector.
  *
- * A broker has this part only if it knows a collector; otherwise it doesn't advertise the two APIs, and clients send nothing.
+ * A broker creates this component only if a collector is configured. Otherwise it doesn't advertise the two APIs, and clients send nothing.
  */
 import { type Clock, CorruptDataError, type Logger, type Uuid } from '@skarab/base';
 import { ConfigResourceType, clientMetricsSubscription } from '@skarab/config';
@@ -61,7 +61,7 @@ export class ClientMetrics {
     this.#manager.onConnectionClosed(connectionId);
   }
 
-  /** Returns what the client is to push, or an error code. */
+  /** Returns the client's subscription, or an error code. */
   subscription(instanceId: Uuid, context: RequestContext): InstanceSubscription | ErrorCode {
     const result = this.#manager.get(instanceId, clientOf(instanceId, context), context.nowMs);
     if (typeof result === 'number') this.#counts.throttled.add();

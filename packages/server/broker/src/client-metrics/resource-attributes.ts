@@ -23,9 +23,9 @@ const ATTRIBUTE = 1;
 const KEY = 1;
 
 const LENGTH_DELIMITED = 2;
-/** Clients have one resource. Each one grows by the added attributes. */
+/** Limits the distinct resources per push, because attributes are added to each. Real clients have one. */
 const MAX_RESOURCES = 16;
-/** Metrics have far fewer fields on the layers that are read: one in 50 bytes or more. */
+/** Limits how many fields are parsed for a given size. Real metrics have at most one outer field per 50 bytes. */
 const MIN_BYTES_PER_FIELD = 32;
 const ALWAYS_ALLOWED_FIELDS = 1000;
 const EMPTY = new Uint8Array();

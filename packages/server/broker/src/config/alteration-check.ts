@@ -47,7 +47,7 @@ export interface AlterationCheckDependencies {
   readonly alterLoggers?: (resource: ResourceAlteration) => AlterationOutcome;
 }
 
-/** The parts for one request. */
+/** The dependencies for checking one request. */
 export interface AlterationCheck extends AlterationCheckDependencies {
   /** Whether the client may alter the configuration of the cluster. */
   readonly mayAlterCluster: () => boolean;
@@ -117,7 +117,7 @@ function checkBroker(
   { nodeId, broker, stored, mayAlterCluster }: AlterationCheck,
   resource: ResourceAlteration,
 ): AlterationOutcome | undefined {
-  // Trying a configuration reads files, so the controller's authorization would come too late.
+  // Authorize here, because validating a configuration reads files. The controller's authorization would come too late.
   if (!mayAlterCluster()) return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage: null };
   const { resourceName: name } = resource;
   if (name !== '' && !/^[+-]?\d+$/.test(name)) return invalid(`Node id must be an integer, but it is: ${name}`);
@@ -134,7 +134,7 @@ function checkBroker(
   );
 }
 
-/** With `--bootstrap-controller`, no broker has seen the alteration. The controller refuses a client without rights. */
+/** With `--bootstrap-controller`, no broker has validated the alteration. The controller itself rejects an unauthorized client. */
 function checkOnController(deps: AlterationCheck, resource: ResourceAlteration): AlterationOutcome | undefined {
   return deps.mayAlterCluster() ? outcomeOf(validateRestrictionNames(namesSetBy(resource))) : undefined;
 }

@@ -2,7 +2,7 @@
 import type { BrokerConfig } from '@skarab/config';
 import type { LogSettings, MaintenanceIntervals } from '@skarab/log';
 
-/** Durations and limits from this value on mean "never". */
+/** Durations and limits of at least this value mean "never". */
 const NEVER = Number.MAX_SAFE_INTEGER;
 
 /** Returns the broker-wide settings of all logs. */

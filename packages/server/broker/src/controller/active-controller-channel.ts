@@ -32,7 +32,7 @@ interface ActiveControllerChannelOptions {
   readonly logger: Logger;
 }
 
-/** Further requests are rejected. Each connection of a client has at most one pending. */
+/** Requests beyond this number are rejected. Each client connection has at most one pending request. */
 const MAX_PENDING = 10_000;
 
 export class ActiveControllerChannel implements ControllerChannel {

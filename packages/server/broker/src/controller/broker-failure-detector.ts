@@ -68,7 +68,7 @@ export class BrokerFailureDetector {
     }
   }
 
-  /** Returns whether all listeners refuse connections. A single address may mean another machine when seen from here, such as localhost. */
+  /** Returns whether all listeners refuse connections. One is not enough, because an address such as localhost may mean a different machine on the controller. */
   async #refuses({ id }: BrokerIdAndEpoch): Promise<boolean> {
     const listeners = [...(this.#controller.image.cluster.brokers.get(id)?.listeners.values() ?? [])];
     const presences = await Promise.all(

@@ -28,7 +28,7 @@ interface Outcome {
 }
 
 const isDone = ({ errorCode }: Outcome): boolean => errorCode === ErrorCode.NONE;
-/** Returns those requested items whose result, at the same place, is no error. */
+/** Returns the requested items that succeeded. Results are matched to items by index. */
 const done = <Item>(items: readonly Item[], results: readonly Outcome[]): Item[] =>
   items.filter((_, i) => results[i] !== undefined && isDone(results[i]));
 

@@ -54,7 +54,7 @@ class PartitionChanges {
   }
 
   #listFor({ isr, elr, lastKnownElr }: PartitionRegistration, after: PartitionRegistration): string[] {
-    // The state stays until the set of replicas in sync changes.
+    // The recovery state is only reset by the next ISR change.
     const isRecovering = after.leaderRecoveryState === LeaderRecoveryState.RECOVERING;
     if (!isRecovering || isr.includes(after.leader) || elr.includes(after.leader)) return this.moved;
     return lastKnownElr.includes(after.leader) ? this.resumed : this.unclean;
@@ -90,7 +90,7 @@ export class ClusterEvents implements MetadataPublisher {
   readonly #options: ClusterEventsOptions;
   #partitions = new PartitionChanges();
   #timer: Timer | undefined;
-  /** Brokers that have requested their shutdown. A broker without leaders is fenced immediately, so that the metadata do not tell why. */
+  /** Brokers that have requested a controlled shutdown. A broker that leads no partition is fenced immediately, so the metadata alone does not show the reason. */
   readonly #stopping = new Set<number>();
 
   constructor(options: ClusterEventsOptions) {
@@ -110,7 +110,7 @@ export class ClusterEvents implements MetadataPublisher {
   }
 
   onMetadataUpdate({ image, cluster, topics }: MetadataDelta, _image: MetadataImage, { kind }: LoaderManifest): void {
-    // A snapshot contains everything, and not what has just happened.
+    // Snapshots are not logged, because they contain the whole state rather than recent changes.
     if (kind === 'snapshot' || !this.#options.isActive()) return;
     for (const [id, broker] of cluster?.changedBrokers ?? []) this.#onBroker(id, image.cluster.brokers.get(id), broker);
     for (const topic of topics?.changedTopics.values() ?? []) {

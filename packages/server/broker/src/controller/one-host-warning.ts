@@ -16,7 +16,7 @@ interface OneHostWarningOptions {
   readonly logger: Logger;
 }
 
-/** A check reads all partitions, so it covers all changes of this time. */
+/** Changes are collected for this long and then checked together, because a check scans all partitions. */
 const COLLECT_MS = 1000;
 
 export class OneHostWarning implements MetadataPublisher {

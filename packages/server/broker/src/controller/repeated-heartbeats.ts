@@ -1,8 +1,7 @@
 /**
- * Keeps the session of a broker alive while the controller of its own node cannot commit, as when the disk of the metadata hangs.
+ * Keeps a broker's session alive while the controller in the same process cannot commit, for example because the metadata disk hangs.
  *
- * The response to a heartbeat waits for the commit, and a broker has one heartbeat in flight. Other brokers retry after the timeout of their connection,
- * but a call within the process has none.
+ * The response to a heartbeat waits for the commit, and a broker has only one heartbeat in flight. Remote brokers retry after their request timeout, but a call within the process has no timeout.
  */
 import type { Clock } from '@skarab/base';
 import { type AnyControllerCall, type ControllerApi, createControllerApi } from '@skarab/metadata';
@@ -12,7 +11,7 @@ export function withRepeatedHeartbeats(own: ControllerApi, clock: Clock, interva
   const processBrokerHeartbeat: ControllerApi['processBrokerHeartbeat'] = (context, request) => {
     const repeat = (): void => {
       timer = clock.after(intervalMs, repeat);
-      // The first heartbeat reports the errors.
+      // Errors of repeated heartbeats are ignored, because the original heartbeat reports them.
       own.processBrokerHeartbeat(context, request).catch(() => {});
     };
     let timer = clock.after(intervalMs, repeat);

@@ -26,7 +26,7 @@ export interface VisibleChangesDependencies {
   readonly logger: Logger;
 }
 
-/** Longer than a healthy broker needs for thousands of new partitions, and shorter than clients' request timeouts. */
+/** The longest wait for a change to be published. It exceeds what a healthy broker needs for thousands of new partitions, but not the request timeouts of clients. */
 const MAX_WAIT_MS = 10_000;
 
 /**

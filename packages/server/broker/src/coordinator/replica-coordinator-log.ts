@@ -52,7 +52,7 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
     while (isBehind()) {
       if (partition.log.state.isClosed) throw new StateError(`partition ${this.topic}-${index} is closed`);
       await flush(partition.log);
-      // The log is paused for the end of a move to another log directory.
+      // The log is briefly paused while it finishes moving to another log directory.
       if (isBehind()) await sleep(this.#clock, PAUSED_RETRY_MS);
     }
     let offset = partition.log.logStartOffset;

@@ -9,7 +9,7 @@ import type { FrameHandler, PeerConnection, ResponseChunks } from '@skarab/netwo
 import { ErrorCode } from '@skarab/protocol';
 import type { AuthenticationResult, SaslAuthenticator } from '@skarab/security';
 
-/** Where a client has logged in, or tried to. */
+/** The address and listener of a client that has tried to authenticate. */
 export type AuthenticationSource = Pick<PeerConnection, 'remoteAddress' | 'listenerName'>;
 
 /** Called after each authentication with SASL or TLS; `failure` is undefined if it was successful. */

@@ -42,7 +42,7 @@ interface DispatcherOptions {
 export type RequestInterceptor = (handler: AnyApiHandler, context: RequestContext, request: object) => AnyApiHandler;
 
 const HEADER_BYTES = 8;
-/** A larger frame shares its memory with no other, and is rare unless it has records. */
+/** Larger frames are not copied: they have a buffer of their own, and are rare unless they contain records. */
 const MAX_COPIED_FRAME_BYTES = 64 * 1024;
 
 type Respond = (response: ResponseChunks | null) => void;
@@ -144,10 +144,7 @@ export class Dispatcher implements FrameHandler {
     return frame.length < HEADER_BYTES ? undefined : this.#options.apis.get(frame.readInt16BE(0))?.handler;
   }
 
-  /**
-   * Releases the frame and returns a copy if its handler may keep views of it. Otherwise each fetch or heartbeat would turn a whole slab of the pool into
-   * garbage, which only a full collection frees.
-   */
+  /** Returns a copy of the frame, and releases the original, if the handler may keep views of it. Otherwise each fetch or heartbeat would keep a whole slab of the buffer pool from being reused until a full garbage collection. */
   #frameForHandler(frame: Buffer): Buffer {
     if (this.#handlerOf(frame)?.recyclesFrame === true || frame.length > MAX_COPIED_FRAME_BYTES) return frame;
     const copy = Buffer.from(frame);

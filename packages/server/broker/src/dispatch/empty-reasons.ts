@@ -1,11 +1,9 @@
-/**
- * Keeps errors from having an empty text. Java's clients show the text of an error code in place of a null one, but show an empty one as it is.
- */
+/** Replaces empty error messages in responses with null. Java clients show the error code's default message for null, but show an empty message as it is. */
 import { type AnyApi, ApiKey, ErrorCode } from '@skarab/protocol';
 
 type Fields = Record<string, unknown>;
 
-/** APIs whose responses have an empty text by default. The others include those with the most requests, which are not searched. */
+/** The APIs whose error messages default to the empty string. Responses of other APIs, which include the busiest ones, are not scanned. */
 const EMPTY_BY_DEFAULT: ReadonlySet<number> = new Set([
   ApiKey.FIND_COORDINATOR,
   ApiKey.CREATE_TOPICS,
@@ -31,7 +29,7 @@ const EMPTY_BY_DEFAULT: ReadonlySet<number> = new Set([
   ApiKey.REMOVE_RAFT_VOTER,
 ]);
 
-/** Replaces the empty texts of errors in a response by null, and returns the response. */
+/** Replaces the empty error messages in a response with null, and returns the response. */
 export function withoutEmptyReasons(api: AnyApi, response: object): object {
   if (!EMPTY_BY_DEFAULT.has(api.key)) return response;
   /** `path` has the names of the fields that lead to an error code. */

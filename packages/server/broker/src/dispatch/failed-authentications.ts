@@ -1,13 +1,10 @@
-/**
- * Logs clients that fail to log in: the first one immediately, then at most one line in ten seconds, because clients with a wrong password try again
- * all the time.
- */
+/** Logs failed authentications: the first one immediately, then at most one line in ten seconds, because clients with a wrong password retry constantly. */
 import { type Clock, type Logger, listed } from '@skarab/base';
 import type { AuthenticationSource } from './authentication-step.ts';
 
 const INTERVAL_MS = 10_000;
 const MAX_CLIENTS = 1000;
-/** A reason can quote what the client has sent. */
+/** Reasons are truncated, because they can quote what the client has sent. */
 const MAX_REASON_LENGTH = 300;
 
 export class FailedAuthentications {

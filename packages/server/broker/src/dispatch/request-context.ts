@@ -103,10 +103,7 @@ export class RequestContext implements RequestDetails {
     return sasl === undefined ? transport : `SASL_${transport}`;
   }
 
-  /**
-   * True if the client is authorized for `operation` on the named resource. Handlers call it for each partition of a topic; the authorizer decides
-   * once. Errors: `DecisionPending`, upon which the handler runs again. So a handler must authorize before it changes anything.
-   */
+  /** True if the client is authorized for `operation` on the named resource. Handlers may call it for each partition of a topic; the authorizer is asked only once. Errors: `DecisionPending`, after which the handler is run again. So a handler must authorize before it changes anything. */
   isAuthorized(
     operation: AclOperation,
     resourceType: ResourceType,
@@ -133,15 +130,12 @@ export class RequestContext implements RequestDetails {
     return { principal, host, operation, resourceType, resourceName, request: this, audit };
   }
 
-  /** True if decisions may arrive later. */
+  /** True if the authorizer is remote, so that its decisions may be asynchronous. */
   get isRemotelyAuthorized(): boolean {
     return this.#decisions !== undefined;
   }
 
-  /**
-   * Requests the decisions about many resources at once. Returns undefined if all of them are known, as always without a remote authorizer.
-   * Handlers that await the promise can authorize later, when running them again would do harm.
-   */
+  /** Requests authorization decisions for many resources at once. Returns undefined if all are already known, which is always so with a local authorizer. A handler that must not be run twice awaits the promise, and can then authorize without `DecisionPending`. */
   whenDecided(
     operation: AclOperation,
     resourceType: ResourceType,
@@ -158,7 +152,7 @@ export class RequestContext implements RequestDetails {
     return pending.length < 2 ? pending[0] : Promise.all(pending).then(() => {});
   }
 
-  /** As `whenDecided`, for handlers that can run again. Errors: `DecisionPending`. */
+  /** Like `whenDecided`, for handlers that can safely be run again. Errors: `DecisionPending`. */
   needDecisions(...resources: Parameters<RequestContext['whenDecided']>): void {
     const decided = this.whenDecided(...resources);
     if (decided !== undefined) throw new DecisionPending(decided);

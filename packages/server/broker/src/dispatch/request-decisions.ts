@@ -24,7 +24,7 @@ type AnyAction = Omit<Action, 'resourceName'> & { readonly resourceName?: string
 export class RequestDecisions implements Authorizer {
   readonly #remote: Authorizer;
   readonly #known = new Map<string, boolean>();
-  /** Resolve once the decision is known. Handlers may request the same decision many times while they wait. */
+  /** A promise for each pending decision, because a handler may request the same decision many times while it waits. */
   readonly #pending = new Map<string, Promise<void>>();
 
   constructor(remote: Authorizer) {

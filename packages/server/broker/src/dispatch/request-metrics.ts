@@ -69,7 +69,7 @@ export class RequestMetrics {
 
 const nameOf = (apiKey: number): string => apiInfo(apiKey)?.name ?? String(apiKey);
 
-/** Time for which work that is ready waits for the event loop, which `watchEventLoop` measures. It is the same for all requests. */
+/** Returns the event loop delay that `watchEventLoop` measures. It is shared by all requests. */
 export function eventLoopWait(registry: MetricsRegistry): Summary {
   return registry.summary('skarab_event_loop_wait_ms', 'Time for which ready work waits for the event loop.');
 }
@@ -92,10 +92,10 @@ export function requestSeconds(registry: MetricsRegistry, request: string): Hist
   });
 }
 
-/** Responses are sent by the code that completes them. */
+/** An empty summary for the response queue time. There is no such queue: responses are sent as soon as they are complete. */
 const NO_QUEUE = new Summary();
 
-/** The metrics of an API that begin with the first scrape. */
+/** The detailed metrics of an API, which are recorded only after the first scrape. */
 class Details {
   readonly errors: ErrorCounts;
   readonly #registry: MetricsRegistry;

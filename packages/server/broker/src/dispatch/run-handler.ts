@@ -1,8 +1,7 @@
 /**
- * Calls a handler and encodes its response. Everything thrown on the way becomes an error response here, and only here.
+ * Calls a handler and encodes its response. This is the only place where exceptions become error responses.
  *
- * Used by the dispatcher, and for requests in envelopes. A response that cannot be encoded is a failure like any other: a message may repeat a text
- * of the client and so become too long. Source: kafka.server.RequestHandlerHelper.handleError.
+ * Used by the dispatcher, and for requests in envelopes. A response that cannot be encoded is a failure like any other: an error message may quote a string from the client and so become too long. Source: kafka.server.RequestHandlerHelper.handleError.
  */
 
 import { KafkaError, type Logger, stackOf } from '@skarab/base';
@@ -38,7 +37,7 @@ export function runHandler(handled: HandledRequest, onResponse: OnResponse): voi
     try {
       chunks = message === null ? null : encode(withoutEmptyReasons(handler.api, message));
     } catch (error) {
-      // The encoder's error may blame the client, but the request was valid.
+      // Wrap the encoder's error, whose code might blame the client although the request was valid.
       fail(new Error('response cannot be encoded', { cause: error }));
       return;
     }

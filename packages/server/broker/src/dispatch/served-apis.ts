@@ -27,7 +27,7 @@ export class ServedApis {
     this.#unstableVersions = unstableVersions;
   }
 
-  /** Adds all handlers. They may hold this object, as those of ApiVersions and Envelope do. */
+  /** Registers the handlers. This is separate from the constructor, because the ApiVersions and Envelope handlers need this object. */
   register(handlers: readonly AnyApiHandler[]): void {
     for (const handler of [...handlers].sort((a, b) => a.api.key - b.api.key)) {
       const { key, validVersions, latestVersionUnstable, clusterAction } = handler.api;

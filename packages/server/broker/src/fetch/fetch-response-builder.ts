@@ -24,7 +24,7 @@ interface FetchResponseOptions {
   readonly apiVersion: number;
   /** The client's listener; leaders are reported with their address on it. */
   readonly listenerName: string;
-  /** Up to where the client may read. */
+  /** The offset limit up to which the client may read. */
   readonly upperBound: UpperBound;
   readonly metadata: Pick<MetadataCache, 'topicById' | 'endpoint'>;
   /** 0 outside of sessions. */

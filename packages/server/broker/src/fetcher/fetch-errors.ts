@@ -19,7 +19,7 @@ export const STALE_LEADER_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_ID,
 ]);
 
-/** Errors that mean that the follower's user lacks a right. */
+/** Errors that mean that the follower's principal lacks a permission. */
 export const DENIALS: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,

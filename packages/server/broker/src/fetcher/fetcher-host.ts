@@ -105,7 +105,7 @@ export class FetcherHost {
         if (step.kind === 'wait') await this.#wait(step.untilMs);
         else await this.#fetch(step.request, step.untilMs);
       } catch (error) {
-        // A fault must not end the replication of all partitions of this leader.
+        // An unexpected error must not stop the replication of all partitions from this leader.
         logger.error({ error: stackOf(error) }, 'replica fetcher failed, retrying');
         this.#fetcher.onFailure(clock.monotonicMs());
         await sleep(clock, FAULT_BACKOFF_MS);
@@ -140,7 +140,7 @@ export class FetcherHost {
     else for (const each of outOfRange) await this.#reset(each);
   }
 
-  /** Moves a follower to an offset that its leader has. It waits for the leader, but not for remote storage. */
+  /** Moves a follower to an offset that its leader has. The fetcher waits for the leader's responses, but fetches other partitions while remote storage is read. */
   async #reset(outOfRange: OutOfRange): Promise<void> {
     const { channel, nodeId, skipsTiered } = this.#options;
     const { partition, isMoved } = outOfRange;
@@ -169,11 +169,11 @@ export class FetcherHost {
     };
     try {
       const history = await partition.remote!.historyAfter(segment, bounds.startOffset);
-      // The old epochs must be gone for good, or a crash could leave them with the new start.
+      // The old epochs must be durably removed first, or a crash could leave them next to the new log start offset.
       const { startOffset } = bounds;
       const nothing = { logStartOffset: startOffset, endOffset: startOffset, epochs: [], producerSnapshot: null };
       await startDurably(nothing);
-      // Records must not follow before a crash would keep the epochs and the producers.
+      // The leader epochs and the producer state must be durable before any record is appended.
       if (partition.log.isEmpty && partition.log.latestEpoch === null) await startDurably(history);
     } catch (error) {
       this.#onResetFailure(outOfRange, error);

@@ -13,10 +13,9 @@ const EARLIEST_LOCAL_TIMESTAMP = -4;
 const EARLIEST_PENDING_UPLOAD_TIMESTAMP = -6;
 
 /**
- * Returns undefined if the follower can get all that it lacks from the leader's disk. With `skipsTiered`, an empty follower also leaves out what
- * the leader has in both tiers.
+ * Returns undefined if the follower can fetch all missing records from the leader's disk. With `skipsTiered`, an empty follower also skips the records that the leader has both locally and remotely.
  *
- * Errors: `StateError` while no suitable segment is known, and those of the requests.
+ * Errors: `StateError` while no suitable segment is known, and errors of the requests to the leader.
  */
 export async function findRemoteStart(
   partition: Partition,

@@ -48,17 +48,17 @@ interface FollowedPartition {
   staleLeaderErrors: number;
   /** Offsets missing below the leader's high watermark at the last response; undefined before the first. */
   lag: number | undefined;
-  /** False until the log has been cleared of records that may not match the leader's. */
+  /** False until records that may diverge from the leader's have been truncated. */
   isPrepared: boolean;
   /** True while the host waits for remote storage. */
   isSuspended: boolean;
-  /** How often the empty log may still try to start after its leader's remote segments, instead of copying them. */
+  /** The remaining attempts to start the empty log after the leader's remote segments, instead of replicating their records. */
   skipAttempts: number;
 }
 
 /** The next action of the host. */
 export type FetcherStep =
-  /** The leader must respond by `untilMs`, even without records: then partitions that this request omits may be fetched again. */
+  /** The leader must respond by `untilMs`, even without records, because partitions that this request omits become fetchable then. */
   | { readonly kind: 'fetch'; readonly request: SessionRequest; readonly untilMs: number | undefined }
   /** Wait until this time, or until a partition is added if undefined. */
   | { readonly kind: 'wait'; readonly untilMs: number | undefined };
@@ -75,11 +75,11 @@ export interface OutOfRange {
 export interface LeaderBounds {
   readonly startOffset: number;
   readonly endOffset: number;
-  /** The part of it that the follower leaves in remote storage. */
+  /** The epochs and producer state of the records that the follower skips because they are in remote storage. */
   readonly history?: LogHistory;
 }
 
-/** How soon to look again at a log that is being written or synced. If the fetcher only waits for that, the end of it usually wakes it before. */
+/** How often to recheck a log that is being written or synced. An idle fetcher is usually woken earlier, when the write completes. */
 const WRITE_CHECK_MS = 20;
 /**
  * How long the next request waits for the records of a response to be written. A request without their partition may stay at the leader for
@@ -141,7 +141,7 @@ export class ReplicaFetcher {
     if (log.isBeingWritten) return;
     followed.isPrepared = true;
     this.#guarded(key, followed, () => {
-      // A tiered log without epochs has crashed while it started from remote storage, and does that again.
+      // A tiered log without epochs crashed while it was being initialized from remote storage, so that is repeated.
       const startsRemotely = log.localStartOffset > log.logStartOffset && log.localStartOffset === log.stagedEndOffset;
       if (log.latestEpoch === null) this.#truncate(followed, startsRemotely ? log.logStartOffset : log.highWatermark);
       followed.lastFetchedEpoch = log.latestEpoch ?? -1;
@@ -236,7 +236,7 @@ export class ReplicaFetcher {
     return outOfRange;
   }
 
-  /** A leader that still has its first record on disk sends no error that would make an empty follower look for segments. */
+  /** Returns whether an empty follower should try to skip the tiered records. It must ask on its own, because a leader that still has its first record on disk returns no error. */
   #triesToSkip(
     { partition: { log }, fetchOffset, skipAttempts }: FollowedPartition,
     data: FetchResponsePartitionData,
@@ -265,7 +265,7 @@ export class ReplicaFetcher {
       return;
     }
     const { log } = partition;
-    // The log has grown since, so the next response may be another one.
+    // The log has grown since the request, so the bounds may no longer apply. The next fetch decides.
     if (log.isBeingWritten) return;
     followed.skipAttempts = 0;
     this.#guarded(key, followed, () => {
@@ -301,7 +301,7 @@ export class ReplicaFetcher {
     if (followed === undefined || requested === undefined || followed.delayedUntilMs > nowMs) return undefined;
     if (requested.fetchOffset === followed.fetchOffset && requested.currentLeaderEpoch === followed.leaderEpoch)
       return followed;
-    // This session does not send the data again. A new one does.
+    // Start a new fetch session, because the current one would not send this data again.
     this.#session.onFailure();
     return undefined;
   }
@@ -380,7 +380,7 @@ export class ReplicaFetcher {
     } else this.#delay(followed, nowMs, this.#options.backoffMs());
   }
 
-  /** Missing rights are the mistake of an operator, and everything else is part of ordinary changes of leaders. */
+  /** Logs a partition error. Missing permissions are a configuration mistake; all other errors are normal during leader changes. */
   #logRejection(fields: LogFields, errorCode: ErrorCode, nowMs: number): void {
     const { logger } = this.#options;
     if (!DENIALS.has(errorCode)) logger.debug(fields, 'leader rejected a fetch');
@@ -407,10 +407,7 @@ export class ReplicaFetcher {
   }
 }
 
-/**
- * Whether a partition must not be fetched yet: the response may require a truncation. And records that are not written yet, or not synced
- * (flush.messages), must not be counted as replicated.
- */
+/** Whether a partition must not be fetched until its pending writes complete. The response may require a truncation, and records that are not yet written or synced (flush.messages) must not be reported as replicated. */
 function isUnwritten({ partition: { log }, fetchOffset }: FollowedPartition): boolean {
   return log.isBeingWritten || log.logEndOffset < fetchOffset;
 }

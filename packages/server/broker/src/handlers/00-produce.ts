@@ -70,7 +70,7 @@ class ProduceCall {
   readonly #context: RequestContext;
   readonly #request: ProduceRequest;
   readonly #appends: ProduceAppends;
-  /** Resolves when threads have validated their batches; undefined if they have none. */
+  /** Resolves when worker threads have validated this request's batches; undefined if none were sent to threads. */
   #inspected: Promise<unknown> | undefined;
 
   constructor(deps: ProduceDependencies, locks: ConnectionLocks, context: RequestContext, request: ProduceRequest) {
@@ -92,7 +92,7 @@ class ProduceCall {
     return this.#appends.hasDelayed ? this.#runLocked() : this.#acknowledge();
   }
 
-  /** `begin` is undefined if the appends have begun. An error code from it fails the whole request. */
+  /** Runs the request while holding the connection's lock. `begin` starts the appends, unless they have already started. If it returns an error code, the whole request fails. */
   async #runLocked(begin?: () => Promise<ErrorCode>): Promise<ProduceResponse | null> {
     const release = await this.#locks.acquire(this.#context.connection);
     try {
@@ -107,7 +107,7 @@ class ProduceCall {
     }
   }
 
-  /** A remote authorizer decides before the first append, because a request must not append twice, nor after a later one. */
+  /** Waits for all decisions of a remote authorizer before the first append. Running the handler again could append twice, or after a later request. */
   #whenTopicsDecided(): Promise<void> | undefined {
     if (!this.#context.isRemotelyAuthorized) return undefined;
     const usesIds = this.#context.apiVersion >= TOPIC_IDS_VERSION;

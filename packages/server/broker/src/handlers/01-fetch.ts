@@ -61,7 +61,7 @@ interface FetchDependencies {
   readonly remoteWaitMs: () => number;
 }
 
-/** What the partitions before one have left for it. */
+/** The limits that remain for a partition after the earlier partitions of the request have been read. */
 interface ReadLimits {
   readonly budget: number;
   readonly minOneMessage: boolean;
@@ -75,11 +75,11 @@ const READ_COMMITTED = 1;
 const RACK_VERSION = 11;
 /** Partitions that are read before the request yields to the event loop. */
 const PARTITIONS_PER_SLICE = 500;
-/** Partitions with records in one response. More would occupy the event loop of the follower that appends them for too long. */
+/** The maximum number of partitions with records in one response. Appending more would block the follower's event loop for too long. */
 const MAX_PARTITIONS_WITH_RECORDS = 500;
-/** Small reads at the start of a response are copied, up to about this size. The rest costs no memory while a slow client receives it. */
+/** Small reads at the start of a response are copied into memory, up to about this size. The rest is sent from the files, so a slow client costs no memory. */
 const MAX_COPIED_BYTES = 128 * 1024;
-/** One fetch asks remote storage for about this much, so that several fit into the memory for remote records. */
+/** One fetch reads at most about this much from remote storage, so that several fetches fit into the memory budget for remote reads. */
 const MAX_REMOTE_BYTES = 16 << 20;
 
 /** Walk: fetch 4 — resolves the session and reads each partition under a shared byte budget; responds or parks the request. */
@@ -147,7 +147,7 @@ class FetchCall implements FetchWatcher {
   }
 
   run(): FetchResponse | Promise<FetchResponse> {
-    // The request has changed its session, so it must not run again.
+    // The fetch session has already been updated, so the handler must not be run again for a pending authorization.
     const decided = this.#context.isRemotelyAuthorized ? this.#whenDecided() : undefined;
     return decided === undefined ? this.#run() : decided.then(() => this.#run());
   }
@@ -187,7 +187,7 @@ class FetchCall implements FetchWatcher {
       bytes += sizeOf(result);
       const isError = result.errorCode !== ErrorCode.NONE && !isRejected(result);
       if (isError || result.diverging !== undefined || result.preferredReadReplica >= 0) mustRespond = true;
-      // No append can add to remote records.
+      // Respond as soon as remote records are available, because waiting for appends cannot add to them.
       if (result.remote === 'read' && sizeOf(result) > 0) mustRespond = true;
       waitsForRemote ||= typeof result.remote === 'object';
     }
@@ -211,7 +211,7 @@ class FetchCall implements FetchWatcher {
     this.#remoteWait?.cancel();
   }
 
-  /** An append gives nothing to a reader of remote records. It would get an empty response for each one. */
+  /** Stops watching the partitions that are read from remote storage. Otherwise each append would complete the fetch with an empty response. */
   #unwatchRemote(results: readonly PartitionReadResult[]): void {
     let index = 0;
     for (const { topic, partition } of this.#fetch.partitions)

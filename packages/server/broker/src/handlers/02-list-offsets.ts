@@ -61,7 +61,7 @@ interface ListOffsetsDependencies {
   readonly remoteTimeoutMs: () => number;
 }
 
-/** What searches the two tiers for one request. */
+/** The objects that search local and remote storage for one request. */
 interface Searchers {
   readonly inspector: BatchInspector;
   readonly remote: RemoteSearches;

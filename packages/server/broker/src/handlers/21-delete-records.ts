@@ -61,7 +61,7 @@ export function deleteRecordsHandler({
         whenAllDeleted(pending, request.timeoutMs, purgatory),
         ...deletions.map(({ partition }) => logs.persistLogStart(partition.log.topicPartition)),
       ]).then(() => {
-        // The partition is notified of a failed directory only later.
+        // Check the log directory itself, because a partition is notified of its failure only later.
         for (const { partition, result } of deletions)
           if (!logs.isOnline(partition.log.logDir))
             Object.assign(result, { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, lowWatermark: -1n });

@@ -51,7 +51,7 @@ function withEachOnce(marker: WritableTxnMarker): WritableTxnMarker {
 
 async function write(markers: TransactionMarkers, marker: WritableTxnMarker): Promise<WritableTxnMarkerResult> {
   const { producerId, producerEpoch, coordinatorEpoch, transactionResult, transactionVersion } = marker;
-  // Such an ID was never assigned. Kafka returns this error for IDs that it cannot write.
+  // A producer ID outside this range was never assigned. Kafka returns the same error for IDs that it cannot write.
   if (producerId < 0n || producerId > MAX_PRODUCER_ID) return resultOf(marker, () => ErrorCode.UNKNOWN_SERVER_ERROR);
   const end = {
     producerId: Number(producerId),

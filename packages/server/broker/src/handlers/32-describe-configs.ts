@@ -47,7 +47,7 @@ export interface DescribeConfigsDependencies {
   readonly clock: Pick<Clock, 'monotonicMs' | 'soon'>;
 }
 
-/** A few bytes of a request become kilobytes of its response. */
+/** Limits the resources per request, because a few bytes of request become kilobytes of response. */
 const MAX_RESOURCES = 20_000;
 const SLICE_MS = 4;
 
@@ -85,7 +85,7 @@ export function describeConfigsHandler(deps: DescribeConfigsDependencies): Handl
       return newDescribeConfigsResponse({ results });
     },
     failure: ({ resources }, errorCode) => {
-      // Writing a message for each of hundreds of thousands of resources would block the event loop.
+      // Oversized requests get no error messages, because encoding hundreds of thousands of them would block the event loop.
       const errorMessage = resources.length > MAX_RESOURCES ? null : defaultErrorMessage(errorCode);
       return newDescribeConfigsResponse({
         results: resources.map(({ resourceType, resourceName }) =>
@@ -96,7 +96,7 @@ export function describeConfigsHandler(deps: DescribeConfigsDependencies): Handl
   };
 }
 
-/** Loads the texts on first use: they take memory, and few clients request them. */
+/** Loads the configuration documentation on first use: it takes memory, and few clients request it. */
 const loadDocumentation = async () => (await import('@skarab/config/documentation')).documentationOf;
 
 /** Describes resources in time slices, since thousands of topics take long. */

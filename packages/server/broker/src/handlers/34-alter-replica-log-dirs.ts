@@ -72,7 +72,7 @@ function move(
   if (isCordoned(path)) return ErrorCode.INVALID_REPLICA_ASSIGNMENT;
   const partition = replicas.get(topic, index);
   if (partition === undefined) {
-    // A replica that is about to arrive is then copied once, and never fills another directory.
+    // Remember the directory for a replica that this broker is about to get, so that it is created there and need not be moved.
     logs.directories.prefer({ topic, partition: index }, path);
     const isKnown = metadata.topic(topic)?.partitions[index] !== undefined;
     return isKnown ? ErrorCode.REPLICA_NOT_AVAILABLE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;

@@ -83,7 +83,7 @@ function describe(
   return result;
 }
 
-/** The metrics of topics already need these counters, so requests pay nothing for them. */
+/** Returns a partition's traffic counters as a tagged field. The topic metrics maintain them anyway, so they add no overhead. */
 function loadOf(log: PartitionLog, replicas: ReplicaSet): Partial<DescribeLogDirsPartition> {
   const traffic = replicas.get(log.topicPartition.topic, log.topicPartition.partition)?.traffic;
   if (traffic === undefined || log.isFuture || traffic.bytesIn + traffic.bytesOut === 0) return {};

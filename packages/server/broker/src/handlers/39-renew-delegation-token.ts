@@ -1,7 +1,7 @@
 /**
- * RenewDelegationToken (39), versions 1-2: extends the life of a token, at most to its maximum (KIP-48). The controller handles it.
+ * RenewDelegationToken (39), versions 1-2: extends a token's expiry time, at most to its maximum lifetime (KIP-48). The controller handles it.
  *
- * v2 flexible. As in Kafka, clients that have not authenticated or have used a token for it are rejected.
+ * v2 flexible. As in Kafka, clients that are unauthenticated or have authenticated with a token are rejected.
  *
  * The client must be the owner or a renewer of the token.
  */

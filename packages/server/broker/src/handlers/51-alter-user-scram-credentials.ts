@@ -1,7 +1,7 @@
 /**
  * AlterUserScramCredentials (51), version 0: sets and removes SCRAM credentials of users (KIP-554, KIP-900). The controller handles it.
  *
- * Clients send salted hashes, never passwords. They cannot authenticate with these credentials yet.
+ * Clients send salted hashes, never passwords.
  */
 import type { ControllerApi } from '@skarab/metadata';
 import { defaultErrorMessage, newAlterUserScramCredentialsResponse } from '@skarab/protocol';

@@ -18,7 +18,7 @@ export function brokerHeartbeatHandler(
     api: brokerHeartbeatApi,
     handle: async (context, request) => {
       const response = await call(context, request);
-      // The end of a connection is evidence about a broker only if the broker is authorized and registered in this epoch.
+      // Track the connection only after an accepted heartbeat. Otherwise any peer could make a broker look failed by disconnecting.
       if (response.errorCode === ErrorCode.NONE)
         connections.onHeartbeat(context.connection, request.brokerId, Number(request.brokerEpoch));
       return response;

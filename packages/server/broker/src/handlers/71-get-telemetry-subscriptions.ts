@@ -9,7 +9,7 @@ import { compressionTypes } from '@skarab/records';
 import type { ClientMetrics } from '../client-metrics/client-metrics.ts';
 import type { HandlerOf } from '../dispatch/api-handler.ts';
 
-/** Clients use the first one that they support. */
+/** In order of preference: clients use the first codec that they support. */
 const ACCEPTED_COMPRESSION_TYPES = (['zstd', 'lz4', 'gzip', 'snappy'] as const).map((type) =>
   compressionTypes.indexOf(type),
 );

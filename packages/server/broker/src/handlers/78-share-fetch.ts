@@ -58,7 +58,7 @@ export function shareFetchHandler(consumers: ShareConsumers, quotas: ClientQuota
         hasAcknowledgements: parseAcknowledgements(consumers, request).some(({ batches }) => batches.length > 0),
       });
       if (typeof fetch === 'number') return refuseSession(consumers, fetch, maxWaitMs);
-      // The session has changed, so the request must not run again.
+      // The share session has already been updated, so await the authorization here instead of running the handler again.
       await context.whenDecided('READ', 'TOPIC', () =>
         [...partitions, ...fetch.session.partitions].flatMap(({ topic }) => topic ?? []),
       );

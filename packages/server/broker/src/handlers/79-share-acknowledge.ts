@@ -31,7 +31,7 @@ export function shareAcknowledgeHandler(consumers: ShareConsumers): HandlerOf<ty
       if (errorCode !== ErrorCode.NONE || groupId === null || memberId === null) return failed(errorCode);
       const session = consumers.sessions.onAcknowledge(groupId, memberId, shareSessionEpoch);
       if (typeof session === 'number') return failed(session);
-      // The session has changed, so the request must not run again.
+      // The share session has already been updated, so await the authorization here instead of running the handler again.
       await context.whenDecided('READ', 'TOPIC', () =>
         request.topics.flatMap(({ topicId }) => consumers.topicIdPartition(topicId, 0).topic ?? []),
       );

@@ -1,6 +1,4 @@
-/**
- * A set of topic partitions, from a request. Keys of name and number would copy the name for each partition, and a client can choose a long one.
- */
+/** A set of topic partitions from a request. It is nested by topic, because flat keys would copy the topic name, which a client can make long, for each partition. */
 export class PartitionNames {
   readonly #byTopic = new Map<string, Set<number>>();
 

@@ -48,11 +48,11 @@ const EXPLANATIONS = new Map<number, string>([
 const RETRY_MS = 50;
 /** Heartbeat interval while the broker waits to be unfenced or to shut down. */
 const URGENT_INTERVAL_MS = 10;
-/** The same after a failed heartbeat. */
+/** Replaces `URGENT_INTERVAL_MS` after a failed heartbeat. */
 const URGENT_RETRY_MS = 100;
 /** Interval of the quorum checks during a controlled shutdown. */
 const QUORUM_CHECK_INTERVAL_MS = 250;
-/** Longer than a restart of the voters takes. */
+/** How long the quorum must be unavailable before a controlled shutdown gives up. It is longer than a restart of the voters. */
 const QUORUM_LOST_MS = 1500;
 
 export class BrokerLifecycle {

@@ -16,7 +16,7 @@ import {
 interface BrokerIdentity {
   readonly config: BrokerConfig;
   readonly clusterId: string;
-  /** A new one for each run of the process. */
+  /** Identifies this run of the process. It is new after every restart. */
   readonly incarnationId: Uuid;
   /** The advertised listeners, with the ports actually bound. */
   readonly listeners: readonly RegisteredEndpoint[];

@@ -16,7 +16,7 @@ export interface NodeEndpoint {
 }
 
 export class MetadataCache {
-  /** The image by which the broker acts. Clients see it later, when its replicas exist. */
+  /** The latest image, which the broker itself acts on. Clients see it later, once its replicas exist. */
   newestImage: MetadataImage = EMPTY_IMAGE;
   #image: MetadataImage = EMPTY_IMAGE;
 

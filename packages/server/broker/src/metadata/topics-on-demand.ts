@@ -28,9 +28,9 @@ interface TopicsOnDemandDependencies {
   readonly clock: Clock;
 }
 
-/** Shorter than the request timeouts of clients. */
+/** The longest wait for a topic to be created. It is shorter than the request timeouts of clients. */
 const MAX_WAIT_MS = 10_000;
-/** By the key type of a FindCoordinator request. */
+/** The internal topics, indexed by the key type of a FindCoordinator request. */
 const COORDINATOR_TOPICS = [CONSUMER_OFFSETS_TOPIC, TRANSACTION_STATE_TOPIC, SHARE_GROUP_STATE_TOPIC];
 
 /** Returns the names of the user topics that a request refers to, by API key. */
@@ -43,7 +43,7 @@ const REQUESTED_TOPICS: Readonly<Record<number, (request: object) => readonly (s
   [ApiKey.SHARE_GROUP_HEARTBEAT]: (request) => (request as ShareGroupHeartbeatRequest).subscribedTopicNames,
 };
 
-/** Returns the same handlers, except that they find the topics that their requests need. */
+/** Wraps the handlers, so that the topics that a request needs are created before it is handled. */
 export function withTopicsOnDemand(
   handlers: readonly AnyApiHandler[],
   deps: TopicsOnDemandDependencies,

@@ -1,8 +1,7 @@
 /**
- * By how much the groups of this broker lag behind their partitions, in records and in time.
+ * Computes the lag, in records and in time, of the groups that this broker coordinates.
  *
- * Looks up the ends of the partitions before each scrape, at their leaders if necessary, and remembers them, as nothing else tells how old an offset
- * is. So it takes no memory or time unless metrics are scraped.
+ * The end offsets of the partitions are looked up before each scrape, from their leaders if necessary. Their history is kept to estimate the age of an offset. Nothing is computed or stored unless metrics are scraped.
  */
 import { type Clock, nextTurn, withDeadline } from '@skarab/base';
 import type { CommittedOffset, TopicPartition } from '@skarab/coordinator';
@@ -32,7 +31,7 @@ interface End {
 
 export class ConsumerLag {
   readonly #options: ConsumerLagOptions;
-  /** By topic and partition; only those with consumers. */
+  /** The end offsets by topic and partition, only for partitions that have consumers. */
   #ends = new Map<string, End>();
 
   constructor(options: ConsumerLagOptions) {

@@ -6,14 +6,14 @@
  */
 import type { MetricName } from '@skarab/telemetry';
 
-/** A meter, whose name ends in PerSec. All of them serve its count. */
+/** Returns the names of a JMX meter, whose name ends in PerSec. Under each name, the value is the meter's count. */
 export const meterName = (bean: string, name: string): MetricName => [
   `kafka_${bean}_${name}_total`,
   `kafka_${bean}_${name}persec`,
   `kafka_${bean}_${name}persec_total`,
 ];
 
-/** A value whose name ends in Percent. */
+/** Returns the names of a JMX gauge whose name ends in Percent. */
 export const percentName = (bean: string, name: string): MetricName => [
   `kafka_${bean}_${name}_percent`,
   `kafka_${bean}_${name}percent`,

@@ -1,8 +1,7 @@
 /**
- * Remembers when the end of a partition had which offset, to tell how old the next record of a consumer is.
+ * Records the end offset of a partition over time, to estimate the age of a consumer's next record.
  *
- * Keeps at most ten samples, because there may be thousands of partitions. When these are full, every second one is dropped, so the oldest are the
- * farthest apart. Offsets between two samples are interpolated, and earlier ones are extrapolated at the average rate. Shape: state, times as arguments.
+ * Keeps at most ten samples, because there may be thousands of partitions. At that limit, every second sample is dropped, so the oldest are the farthest apart. Offsets between two samples are interpolated, and earlier ones are extrapolated at the average rate. Shape: state, times as arguments.
  */
 const MAX_SAMPLES = 10;
 

@@ -100,7 +100,7 @@ export function isUnderReplicated({ isLeader, registration }: Partition): boolea
   return isLeader && registration.isr.length < registration.replicas.length;
 }
 
-/** Returns by how many the in-sync replicas exceed `min.insync.replicas`; not a number unless this broker is the leader. */
+/** Returns the ISR size minus `min.insync.replicas`; NaN unless this broker is the leader. */
 export function sparesOf({ isLeader, registration, minInsyncReplicas }: Partition): number {
   if (!isLeader) return Number.NaN;
   return registration.isr.length - Math.min(minInsyncReplicas, registration.replicas.length);

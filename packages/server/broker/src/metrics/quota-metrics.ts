@@ -1,6 +1,4 @@
-/**
- * What clients use of their quotas. Kafka's names: kafka.server:type=Produce, Fetch, Request, ControllerMutation.
- */
+/** Metrics of client quota usage. Kafka's names: kafka.server:type=Produce, Fetch, Request, ControllerMutation. */
 import type { MutationUsage } from '@skarab/metadata';
 import type { Labels, MetricsRegistry } from '@skarab/telemetry';
 import type { QuotaUsage } from '../quota/client-quota-manager.ts';
@@ -21,7 +19,7 @@ export function addQuotaMetrics(metrics: MetricsRegistry, quotas: ClientQuotas):
   }
 }
 
-/** On controllers. Only the active one charges clients. */
+/** Adds the metrics of controller mutation quotas. Only the active controller charges clients. */
 export function addMutationMetrics(metrics: MetricsRegistry, usage: () => Iterable<MutationUsage>): void {
   const gauge = (name: string, help: string, read: (one: MutationUsage) => number): void =>
     addQuotaMetric(metrics, `controllermutation_${name}`, help, usage, read);
@@ -50,7 +48,7 @@ function addQuotaMetric<Usage extends Pick<QuotaUsage, 'user' | 'clientId'>>(
   );
 }
 
-/** A quota that is shared by all users, or by all client IDs, has no such label. */
+/** Returns the `user` and client ID labels. A label is omitted if the quota is shared by all users, or by all client IDs. */
 function labelsOf({ user, clientId }: Pick<QuotaUsage, 'user' | 'clientId'>): Labels {
   return { ...(user !== null && { user }), ...(clientId !== null && { client_id: clientId }) };
 }

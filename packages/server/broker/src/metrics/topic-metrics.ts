@@ -4,7 +4,7 @@ import type { ReplicaSet } from '../replica/replica-set.ts';
 import type { TrafficCount } from '../replica/traffic.ts';
 import { meterName } from './kafka-names.ts';
 
-/** A deleted topic loses its series; the series without a topic keeps its counts. */
+/** Adds the per-topic and total metrics. A deleted topic's series disappear, but its counts remain in the totals. */
 export function addTopicMetrics(metrics: MetricsRegistry, replicas: ReplicaSet): void {
   const counted = (name: string, help: string, field: TrafficCount): void => {
     function* series(): Generator<CollectedSeries> {

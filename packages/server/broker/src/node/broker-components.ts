@@ -1,10 +1,10 @@
 /**
- * Creates the parts of a broker in stages. Each stage takes the finished parts of those before it and adds its own.
+ * Creates the components of a broker in stages. Each stage takes the components of the earlier stages and adds its own.
  *
  * ```
  *  metadata and logs ─► replicas, lifecycle ─► coordinators ─► APIs, listeners
  * ```
- * So no part refers to one that does not exist yet. A part that needs another one belongs into the same or a later stage.
+ * So no component refers to one that does not exist yet. A component that needs another one belongs in the same or a later stage.
  */
 
 import type { Uuid } from '@skarab/base';
@@ -37,7 +37,7 @@ export interface BrokerComponents extends CoordinatorDependencies, BrokerApis {
 
 const FRAME_POOL_BYTES = 8 << 20;
 
-/** Loads the logs and creates all parts, but binds no port yet. Errors: `ConfigError`, `StateError`, `StorageError`. */
+/** Loads the logs and creates all components, but binds no port yet. Errors: `ConfigError`, `StateError`, `StorageError`. */
 export async function createBrokerComponents(options: BrokerOptions): Promise<BrokerComponents> {
   return withListeners(options, withCoordinators(options, await withReplicas(options, await openBrokerLogs(options))));
 }

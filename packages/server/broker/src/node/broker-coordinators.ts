@@ -65,7 +65,7 @@ interface CoordinatorDependencies {
 
 const TRANSACTION_VERSION_FEATURE = 'transaction.version';
 const SHARE_VERSION_FEATURE = 'share.version';
-/** Short, because callers have a backoff between requests as well. */
+/** The reconnect backoff is short, because callers also back off between requests. */
 const RECONNECT = { initialMs: 50, maxMs: 50 };
 /** One request per group of a batch, for each of the five kinds of requests. */
 const SHARE_STATE_REQUESTS_IN_FLIGHT = 5 * MAX_BATCH_ITEMS;

@@ -40,7 +40,7 @@ export interface BrokerLogs {
   readonly logs: LogManager;
   /** Returns the configuration in force for a topic. */
   readonly topicConfig: (topic: string) => TopicConfig;
-  /** True if a log is missing that the controller counts on. The last shutdown then does not count as clean. */
+  /** True if a log is missing that the controller expects this broker to have. The last shutdown then does not count as clean. */
   readonly hasLostLogs: boolean;
   readonly shortened: readonly ShortenedReplica[];
 }
@@ -99,7 +99,7 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
   return { metadata, logs, topicConfig, hasLostLogs, shortened };
 }
 
-/** Without tiered storage, the remote records of a topic would seem lost. Errors: `ConfigError`. */
+/** Rejects a start without tiered storage if this broker has replicas of a tiered topic, whose remote records would appear lost. Errors: `ConfigError`. */
 function checkNoneIsTiered(image: MetadataImage, nodeId: number): void {
   for (const { name, partitions } of image.topics.byId.values()) {
     if (!isTiered(image, name) || !partitions.some(({ replicas }) => replicas.includes(nodeId))) continue;

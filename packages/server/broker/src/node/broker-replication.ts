@@ -189,7 +189,7 @@ export class BrokerReplication implements LogListener {
     const purpose = {
       clientId: `broker-${current.nodeId}-fetcher-${fetcherId}`,
       maxInFlight: MAX_IN_FLIGHT,
-      // Not needed, because fetchers wait for replica.fetch.backoff.ms after a failure.
+      // No reconnect backoff is needed, because fetchers wait for replica.fetch.backoff.ms after a failure.
       reconnect: { initialMs: 0, maxMs: 0 },
       requestTimeoutMs,
       frameMemory,

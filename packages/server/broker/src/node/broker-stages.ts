@@ -1,4 +1,4 @@
-/** The options of a broker, and the parts that exist after each stage of its start. */
+/** The options of a broker, and the components that exist after each stage of its start. */
 
 import type { Clock } from '@skarab/base';
 import type { ControllerApi, MetadataImage, MetadataPublisher } from '@skarab/metadata';
@@ -29,7 +29,7 @@ export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'd
   /** Subscribes to committed metadata. The first update contains the whole image. */
   readonly subscribe: (publisher: MetadataPublisher) => void;
   readonly unsubscribe: (publisher: MetadataPublisher) => void;
-  /** Default: only those in `config`. */
+  /** The JAAS login contexts. Default: only those in `config`. */
   readonly logins?: LoginContexts;
   /** Returns the level of kraft.version, which is stored in the raft log instead of the metadata image. */
   readonly kraftVersion: () => number;
@@ -39,7 +39,7 @@ export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'd
   readonly clientMetricsUrl?: URL;
   /** See `KafkaNodeOptions`. */
   readonly traces?: TraceSettings | undefined;
-  /** The time of records, groups, transactions and delayed requests, which tests can advance. Default: `clock`. */
+  /** The clock for records, groups, transactions and delayed requests. Tests can advance it separately. Default: `clock`. */
   readonly dataClock?: Clock;
   /** Called when all log directories or the metadata log directory have failed. */
   readonly onFatal: (error: unknown) => void;

@@ -3,7 +3,7 @@ import { ApiError, type CreatableTopic, ErrorCode, newCreatableTopic, newCreateT
 
 const TIMEOUT_MS = 30_000;
 
-/** Creates a topic without authorization, unless it exists. Throws `ApiError` if the controller refuses. */
+/** Creates a topic without authorization, unless it exists. Throws `ApiError` if the controller rejects it. */
 export async function createOwnTopic(
   controller: ControllerApi,
   fields: Partial<CreatableTopic>,

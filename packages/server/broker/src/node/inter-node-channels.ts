@@ -27,7 +27,7 @@ type ChannelPurpose = Pick<
   readonly receiveBufferBytes?: number | undefined;
 };
 
-/** Channels reconnect several times a second. */
+/** Rejections by a node are logged at most this often, because channels reconnect several times a second. */
 const REJECTION_LOG_INTERVAL_MS = 10_000;
 /** `replica.fetch.response.max.bytes` is no hard limit, because a single batch may be larger. */
 const MAX_RESPONSE_BYTES = 0x7fffffff;
@@ -35,10 +35,10 @@ const MAX_RESPONSE_BYTES = 0x7fffffff;
 export class InterNodeChannels {
   readonly #options: InterNodeChannelsOptions;
   readonly #sasl: SaslClient | undefined;
-  /** By node: the time before which its rejections are not logged again. */
+  /** For each node, the time before which its rejections are not logged again. */
   readonly #quietUntilMs = new Map<string, number>();
 
-  /** `peers` are the nodes at the other end. Errors: `ConfigError` if this node cannot log in to their listeners. */
+  /** `peers` are the nodes at the other end. Errors: `ConfigError` if this node cannot authenticate to their listeners. */
   constructor(peers: Peers, options: InterNodeChannelsOptions) {
     this.#options = options;
     this.#sasl = interNodeSasl(peers, { ...options, config: options.config() });

@@ -1,10 +1,10 @@
 /**
- * One node: the controller's role, the broker's, or both, over one storage. The composition root.
+ * One Kafka node, with the controller role, the broker role, or both. This is the composition root.
  *
  * ```
  *  identify the log directories ─► metadata and quorum (node-quorum.ts) ─► broker (broker-components.ts)
  * ```
- * Each stage takes the finished parts of those before it. Source: kafka.server.KafkaRaftServer, SharedServer.
+ * Each stage takes the components of the earlier stages. Source: kafka.server.KafkaRaftServer, SharedServer.
  */
 import {
   type Clock,
@@ -42,19 +42,19 @@ export interface KafkaNodeOptions {
   readonly configProviders?: ConfigProviderFactory;
   /** Java's system properties that take effect here, such as `java.security.auth.login.config`. */
   readonly systemProperties?: ReadonlyMap<string, string>;
-  /** How many cores the node may keep busy. From four on, it has threads for TLS and compression. Default: 1. */
+  /** How many cores the node may use. With four or more, TLS and compression run in worker threads. Default: 1. */
   readonly cores?: number;
   /** Default: the file system. */
   readonly storage?: Storage;
   /** Replaces the configured store of tiered storage, for tests. */
   readonly objectStore?: NodeEnvironment['objectStore'];
   readonly clock?: Clock;
-  /** The time of records, groups, transactions and delayed requests, which tests can advance. Default: `clock`. */
+  /** The clock for records, groups, transactions and delayed requests. Tests can advance it separately. Default: `clock`. */
   readonly dataClock?: Clock;
   readonly random?: Random;
   /** Connects to other nodes. Default: TCP. */
   readonly dialer?: Dialer;
-  /** Resolves the node's own names, for its readiness. Default: that of the machine. */
+  /** Resolves the node's advertised host names for the readiness check. Default: the machine's resolver. */
   readonly nameService?: NameService;
   /** Creates the listeners. Default: TCP. */
   readonly listen?: (options: ListenerOptions) => ServerListener;
@@ -65,7 +65,7 @@ export interface KafkaNodeOptions {
    * accept them.
    */
   readonly clientMetricsUrl?: URL;
-  /** Where the broker sends its part of clients' traces. Default: it does not look for traces. */
+  /** Where the broker exports its spans of client traces. Default: tracing is off. */
   readonly traces?: TraceSettings | undefined;
   /** Aborts the start. */
   readonly signal?: AbortSignal;
@@ -220,12 +220,12 @@ async function startComponents(
     broker = await startBroker(environment, quorum, lifetime, options);
   }
   lifetime.reasonNotReady = nodeReadiness(environment, quorum.metadata, broker, options.nameService);
-  // This starts the lookups, so that the first probe finds their results.
+  // Start the DNS lookups now, so that the first readiness probe finds their results.
   if (options.observability !== undefined) lifetime.reasonNotReady();
   return { metadata: quorum.metadata, broker };
 }
 
-/** With one directory, small writes stay on the event loop, which is faster. With several, none may wait for the disk of another. */
+/** Opens the storage. With one directory, small writes are synchronous, which is faster. With several, all writes are asynchronous, so that a slow disk cannot block the others. */
 function openStorage({ processRoles, logDirs, metadataLogDir }: BrokerConfig, lifetime: NodeLifecycle): Storage {
   const directories = [...new Set([metadataLogDir, ...logDirs])];
   if (directories.length === 1 || !processRoles.has('broker')) return new DiskStorage();
@@ -234,7 +234,7 @@ function openStorage({ processRoles, logDirs, metadataLogDir }: BrokerConfig, li
   return storage;
 }
 
-/** Keeps other processes from the metadata log, even while this node finds out that it cannot start. Errors: `StateError`. */
+/** Locks the metadata log directory against other processes, even during a start that later fails. Errors: `StateError`. */
 function lockMetadata({ storage, config }: NodeEnvironment, lifetime: NodeLifecycle): () => void {
   const { metadataLogDir } = config.current;
   const release = storage.lock(metadataLogDir, LOCK_FILE);

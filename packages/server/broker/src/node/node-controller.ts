@@ -1,5 +1,5 @@
 /**
- * Gives the parts of a node access to the active controller, on this node or another one.
+ * Gives the components of a node access to the active controller, on this node or another one.
  *
  * If the leadership moves during a request, the request is sent again to the new active controller.
  * Source: kafka.server.NodeToControllerChannelManager, ForwardingManager.
@@ -30,7 +30,7 @@ interface ChannelSettings {
 }
 
 const RETRY_BACKOFF_MS = 50;
-/** How often one request may follow the leadership to another node. */
+/** How many times one request is attempted while the quorum leadership moves between nodes. */
 const MAX_ATTEMPTS = 10;
 const RECONNECT = { initialMs: 50, maxMs: 1000 };
 

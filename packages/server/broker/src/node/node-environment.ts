@@ -1,6 +1,4 @@
-/**
- * What every part of a node works with.
- */
+/** The dependencies that all components of a node share. */
 import type { Clock, LevelledLogger, Random } from '@skarab/base';
 import type { DynamicBrokerConfig } from '@skarab/config';
 import type { Dialer } from '@skarab/connections';
@@ -19,11 +17,11 @@ export interface NodeEnvironment extends NodeIdentity {
   readonly storage: Storage;
   /** Replaces the configured store of tiered storage, for tests. */
   readonly objectStore?: ObjectStore | undefined;
-  /** Opens connections without TLS, which show whether other nodes are running. */
+  /** Opens plain TCP connections, which are used to probe whether other nodes are running. */
   readonly dialer: Dialer;
-  /** Secures listeners, and connections that carry requests. */
+  /** Provides TLS for listeners and for request connections to other nodes. */
   readonly tls: NodeTls;
-  /** undefined on a small machine. */
+  /** The worker threads for TLS and compression; undefined on a machine with few cores. */
   readonly threads?: NodeThreads | undefined;
   /** Creates the listeners; those of TCP unless given. */
   readonly listen?: (options: ListenerOptions) => ServerListener;

@@ -56,7 +56,7 @@ export async function identifyDirectories(
   const { storage } = environment;
   const found = new Map<string, MetaProperties>();
   const failedDirectories = new Map<string, StorageError>();
-  // The launcher of a host formats the directories of further nodes by itself, also if they are only missing.
+  // The launcher formats the directories of a host's additional nodes whenever they are missing, so there a fresh format does not prove that the node is new.
   let isNewNode = !config.metadataLogDir.endsWith(`/${FURTHER_NODES_DIRECTORY}/${config.nodeId}`);
 
   for (const directory of new Set([config.metadataLogDir, ...config.logDirs])) {
@@ -108,7 +108,7 @@ function checkDirectory(storage: Storage, directory: string, properties: MetaPro
   if (directoryId !== null && isReservedDirectory(directoryId))
     throw new StateError(`Invalid reserved directory ID ${directoryId} found in ${directory}`);
 
-  // After a change in the order of log.dirs, the node would start with an empty metadata log.
+  // Detect a reordered log.dirs, with which the node would start with an empty metadata log.
   const metadataLog = raftLogDirectory(directory);
   if (directory !== config.metadataLogDir && storage.status(metadataLog) !== null) {
     throw new StateError(
@@ -127,7 +127,7 @@ function checkAgainst(
       throw new StateError(
         `Invalid cluster.id in: ${directory}/${META_PROPERTIES}. Expected ${other.clusterId}, but read ${clusterId}`,
       );
-    // Two paths of one disk would make every log look like its own duplicate.
+    // If two paths lead to the same directory, every log would look like a duplicate of itself.
     if (directoryId !== null && directoryId === other.directoryId)
       throw new StateError(
         `Duplicate directory ID Optional[${directoryId}] found. It was the ID of ${path}, but also of ${directory}`,
@@ -135,10 +135,7 @@ function checkAgainst(
   }
 }
 
-/**
- * Recognizes a controller that has partitions, but has lost its metadata log. The only voter would start a cluster without
- * topics, users and ACLs, and quarantine all its logs. One of several could help to elect a voter that lags.
- */
+/** Detects a controller that has partition logs but has lost its metadata log. As the only voter, it would start a cluster without topics, users and ACLs, and quarantine all its logs. As one of several, it could help to elect a voter that lags behind. */
 async function checkMetadataLog(storage: Storage, directories: readonly string[], config: BrokerConfig): Promise<void> {
   const { quorumVoters, processRoles, metadataLogDir } = config;
   const metadataLog = raftLogDirectory(metadataLogDir);
@@ -168,7 +165,7 @@ function hasMetadataLog(storage: Storage, directory: string): boolean {
   return storage.status(metadataLog) !== null && storage.list(metadataLog).some(({ name }) => name.endsWith('.log'));
 }
 
-/** Versions before KIP-858 format without an ID. The failure of such a directory could not be reported to the controller. */
+/** Gives a directory an ID if it was formatted before KIP-858. Without one, its failure could not be reported to the controller. */
 async function assignId(
   { storage, clock, random }: IdentityEnvironment,
   directory: string,

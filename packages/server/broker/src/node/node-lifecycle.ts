@@ -1,6 +1,4 @@
-/**
- * The lifetime of a node: a start that leaves nothing running when it fails, and an end that undoes it, last step first.
- */
+/** Starts and stops a node. A failed start leaves nothing running, and a stop undoes the steps of the start in reverse order. */
 import { type Clock, keepingAlive, type Logger, StateError, systemClock } from '@skarab/base';
 
 export interface StartLimits {
@@ -33,12 +31,12 @@ export class NodeLifecycle {
     return this.#keepingAlive(async () => {
       const starting = begin();
       try {
-        // One part may fail while others wait for it.
+        // Also wait for `ended`, because one component may fail while others are waiting for it.
         await this.#within(limits, Promise.race([starting, this.ended]));
         return await starting;
       } catch (error) {
         await this.#unwind();
-        // Parts that were still starting are stopped when their start has ended, even if it failed.
+        // Components that were still starting are stopped once their start has finished or failed.
         starting.finally(() => this.#unwind()).catch(() => {});
         throw error;
       }
@@ -89,7 +87,7 @@ export class NodeLifecycle {
     }
   }
 
-  /** Other clocks do not depend on the process's event loop. */
+  /** Keeps the process from exiting while `action` runs. Only the system clock needs that, because other clocks do not depend on the event loop. */
   #keepingAlive<Result>(action: () => Promise<Result>): Promise<Result> {
     return this.#clock === systemClock ? keepingAlive(action) : action();
   }

@@ -55,7 +55,7 @@ interface NodeListenersOptions {
 
 /** Time for pending requests of a listener that is removed from the configuration. */
 const REMOVAL_GRACE_MS = 500;
-/** The numbers of the protocols in registrations. */
+/** The IDs of the security protocols, as used in broker and controller registrations. */
 const PROTOCOL_IDS: Readonly<Record<SecurityProtocol, number>> = {
   PLAINTEXT: 0,
   SSL: 1,
@@ -68,7 +68,7 @@ export class NodeListeners {
   readonly #handler: FrameHandler;
   readonly #onAuthenticated: OnAuthenticated;
   #listeners: ServerListener[];
-  /** By listener. One that is removed and added again continues its metrics. */
+  /** The network metrics by listener name. A listener that is removed and added again keeps its metrics. */
   readonly #probes = new Map<string, NetworkProbe>();
   #state: 'bound' | 'open' | 'stopping' = 'bound';
   /** Changes of the listeners run one after the other. */

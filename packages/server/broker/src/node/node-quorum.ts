@@ -1,6 +1,4 @@
-/**
- * The first stage of a node's start: its replica of the metadata log, as a voter or an observer of the quorum, and the way to the active controller.
- */
+/** The first stage of a node's start: creates its replica of the metadata log, as a voter or an observer of the quorum, and its route to the active controller. */
 import type { Dialer } from '@skarab/connections';
 import type { BrokerIdAndEpoch, ControllerApi, MetadataNode } from '@skarab/metadata';
 import { BrokerFailureDetector } from '../controller/broker-failure-detector.ts';
@@ -74,7 +72,7 @@ export async function joinQuorum(environment: NodeEnvironment, lifetime: NodeLif
     const initialCheck = new InitialHeartbeatCheck(nodeId, metadata, onSuspected, clock);
     lifetime.onStop(() => initialCheck.stop());
     metadata.install(initialCheck);
-    // Other voters need responses before there is a leader.
+    // Open the listeners now, because other voters need responses to elect a leader.
     controllerServer.open(metadata, own, onSuspected);
   }
   await metadata.start(controller.api);
@@ -93,7 +91,7 @@ async function bindController(
   return server;
 }
 
-/** Adds the metrics and the log of the controller role. Returns the controller with its operations timed and logged. */
+/** Adds the metrics and logging of the controller role. Returns the controller with its operations timed and logged. */
 function watchController(
   { config, metrics, clock, logger }: NodeEnvironment,
   metadata: MetadataNode,
@@ -140,7 +138,7 @@ function linksToControllers(
   });
 }
 
-/** Returns a function that logs, but not all the time, that a controller refuses the requests of this node. */
+/** Returns a rate-limited function that logs that a controller has denied this node's requests. */
 function denialLog({ clock, logger }: NodeEnvironment): (nodeId: number) => void {
   const raftLogger = logger.child({ component: 'raft' });
   let nextMs = Number.NEGATIVE_INFINITY;

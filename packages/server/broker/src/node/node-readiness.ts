@@ -1,6 +1,4 @@
-/**
- * Connects the conditions of readiness to the parts of a started node.
- */
+/** Connects the readiness checks to the components of a started node. */
 import type { LocalReplica, MetadataNode } from '@skarab/metadata';
 import { AdvertisedNameCheck, type NameService, systemNameService } from '../readiness/advertised-name-check.ts';
 import { rejoining } from '../readiness/rejoining.ts';
@@ -35,7 +33,7 @@ export function nodeReadiness(
   return () => broker?.reasonNotReady ?? reasonToWait();
 }
 
-/** A replica that has lost its records cannot take over either. */
+/** Presents a replica that has lost its records as lagging, because it cannot take over as the leader either. */
 function asLagging({ topic, partition, registration }: LocalReplica) {
   return { topic, index: partition, registration, isOffline: false, log: { logEndOffset: 0 } };
 }

@@ -1,7 +1,7 @@
 /**
- * The threads that take TLS and compression from the event loop of a broker: `num.network.threads` and `num.io.threads`.
+ * The worker threads that offload TLS and compression from a broker's event loop: `num.network.threads` and `num.io.threads`.
  *
- * Kafka's own properties files set both, to 3 and 8, whatever the machine. So they are upper limits here, and a small machine has no threads at all.
+ * Kafka's sample properties files set them to 3 and 8 regardless of the machine. So they are upper limits here, and a machine with few cores has no threads at all.
  */
 import type { Clock, Logger, StateError } from '@skarab/base';
 import type { DynamicBrokerConfig } from '@skarab/config';
@@ -37,7 +37,7 @@ export class NodeThreads {
     addThreadMetrics(metrics, () => [...this.#network.running, ...this.inspectors.running]);
   }
 
-  /** Returns the acceptor of a listener with TLS. That of a controller has no threads, because its requests are few and small. */
+  /** Returns the acceptor of a TLS listener. Controller listeners use no threads, because their requests are few and small. */
   acceptor(listener: string, settings: TlsSettings): Acceptor {
     const { config, logger } = this.#options;
     if (!config.current.listeners.broker.some((each) => each.listener === listener)) return new TlsAcceptor(settings);

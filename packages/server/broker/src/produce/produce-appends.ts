@@ -40,7 +40,7 @@ const WITHOUT_LOG_START: ReadonlySet<number> = new Set([
 /** The only client that can write to internal topics. */
 const ADMIN_CLIENT_ID = '__admin_client';
 
-/** The key of a topic in the response: its ID, if the request uses IDs. */
+/** Returns the key of a topic in the response: its ID if the request uses IDs, otherwise its name. */
 const topicOf = ({ name, topicId }: TopicProduceResponse): string => (topicId === ZERO_UUID ? name : topicId);
 
 /** The ID is zero if the request names topics by name. */
@@ -66,9 +66,9 @@ export class ProduceAppends {
   /** Results of the verification of transactional batches, by partition. */
   #verdicts: ReadonlyMap<string, ProduceVerdict> | undefined;
   readonly #delayed: Delayed[] = [];
-  /** What threads have found out, by the records of the request. */
+  /** The validation results from worker threads, keyed by the records of each partition in the request. */
   #inspections: Map<unknown, Inspection | null> | undefined;
-  /** Only a request for several partitions reads the clock. */
+  /** Created lazily, so that requests for a single partition do not read the clock. */
   #slice: TimeSlice | undefined;
 
   constructor(deps: AppendDependencies, context: RequestContext, request: ProduceRequest) {
@@ -83,10 +83,7 @@ export class ProduceAppends {
     return this.#delayed.length > 0;
   }
 
-  /**
-   * Has threads validate the compressed batches that the client may append here. Returns undefined if no thread has taken one. Otherwise `begin` must wait
-   * for the promise.
-   */
+  /** Sends the compressed batches that the client may append to worker threads for validation. Returns undefined if no thread has taken one. Otherwise `begin` must wait for the promise. */
   inspectAhead(): Promise<unknown> | undefined {
     const { replicas, inspector } = this.#deps;
     const context = this.#context;
@@ -233,7 +230,7 @@ export class ProduceAppends {
 /** Returns why the client cannot write to a topic, or NONE. `name` is empty for an unknown topic ID. */
 export function checkTopicAccess(context: RequestContext, name: string, audit: Audit = 'always'): ErrorCode {
   if (context.apiVersion >= TOPIC_IDS_VERSION && name === '') return ErrorCode.UNKNOWN_TOPIC_ID;
-  // The topic was created since the decisions were requested. Running again would append other batches twice.
+  // The topic was created after the authorization decisions were requested. Return a retriable error, because running the handler again would append the other batches twice.
   if (context.isRemotelyAuthorized && context.whenDecided('WRITE', 'TOPIC', () => [name]) !== undefined)
     return ErrorCode.UNKNOWN_TOPIC_ID;
   if (!context.isAuthorized('WRITE', 'TOPIC', name, audit)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;

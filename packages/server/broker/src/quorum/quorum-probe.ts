@@ -17,7 +17,7 @@ interface QuorumProbeOptions {
   readonly clock: Clock;
 }
 
-/** Much longer than a connection takes to be accepted or refused on a working network. */
+/** The probe timeout. It is much longer than a working network needs to accept or refuse a connection. */
 const CONNECT_TIMEOUT_MS = 500;
 
 export class QuorumProbe {

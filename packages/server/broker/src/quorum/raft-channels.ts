@@ -22,7 +22,7 @@ export class RaftChannels implements RaftTransport {
   readonly #traffic: ChannelTraffic;
   /** Called for nodes that refuse connections: their processes have probably ended. May be set after construction. */
   onRefused: (nodeId: number) => void = () => {};
-  /** Called when a node responds that this one has no right to its requests. May be set after construction. */
+  /** Called when a node responds that this node is not authorized to send raft requests. May be set after construction. */
   onForbidden: (nodeId: number) => void = () => {};
   /** By node ID; bootstrap servers have negative IDs. */
   readonly #peers = new Map<number, Peer>();

@@ -1,6 +1,4 @@
-/**
- * Limits that are configured by address or host name, in the form in which connections have their addresses.
- */
+/** Converts limits that are configured by address or host name to the canonical addresses that connections report. */
 import { isIP } from 'node:net';
 import { canonicalAddress } from '@skarab/security';
 

@@ -39,7 +39,7 @@ const MAX_THROTTLE_MS = 2 ** 31 - 1;
 
 export class ClientQuotaManager {
   readonly #options: ClientQuotaManagerOptions;
-  /** By quota: the clients that share one share its rate. */
+  /** The measured rates by quota. Clients that share a quota also share its rate. */
   readonly #rates: RateTable<MeasuredRate>;
   #image: ClientQuotasImage | undefined;
   #limits: ClientQuotaLimits | undefined;

@@ -1,9 +1,7 @@
 /**
- * Decides whether other nodes and clients can be expected to find a started node under its host names.
+ * Decides whether other nodes and clients can be expected to reach a started node under its advertised host names.
  *
- * A restarted pod has a new address, while DNS caches keep the old one, or "no such name", for 30 s. A node cannot see the caches of others, and
- * its own lookups may not even reach DNS: a pod has its own name in /etc/hosts. So a node remembers where its names led, and outwaits the caches
- * if that has changed.
+ * A restarted pod has a new address, while DNS caches keep the old one, or "no such name", for 30 s. A node cannot see the caches of others, and its own lookups may not even reach DNS: a pod has its own name in /etc/hosts. So a node stores what its names resolved to. If that has changed after a restart, it waits until the caches have expired.
  * Shape: host without timers. Each call of `reasonToWait` starts a round of lookups, unless one is in flight.
  */
 import { Buffer } from 'node:buffer';
@@ -13,7 +11,7 @@ import type { Clock, Logger } from '@skarab/base';
 import { type AddressLookup, lookUpAddresses } from '@skarab/connections';
 import type { Storage } from '@skarab/storage';
 
-/** What a machine knows about names and addresses. */
+/** The machine's name resolution and network addresses. */
 export interface NameService {
   readonly lookUp: AddressLookup;
   /** Returns the IP addresses of this machine. */
@@ -28,9 +26,9 @@ export const systemNameService: NameService = {
 interface AdvertisedNameCheckOptions {
   /** The hosts that this node advertises. */
   readonly hosts: readonly string[];
-  /** True if the cluster has no topics yet. Its nodes have had no other addresses that matter. */
+  /** True if the cluster has no topics yet. Stale DNS entries do not matter then. */
   readonly isNewCluster: boolean;
-  /** Where the places of the names are kept for the next start. */
+  /** The directory in which the resolved addresses are stored for the next start. */
   readonly directory: string;
   readonly storage: Storage;
   readonly nameService: NameService;
@@ -38,21 +36,21 @@ interface AdvertisedNameCheckOptions {
   readonly logger: Logger;
 }
 
-/** Has one line for each name: the name, a space, and its place. */
+/** The file has one line for each name: the name, a space, and its resolution. */
 const FILE = 'advertised-addresses';
-/** The place of a name is the list of this machine's addresses that it resolves to, or one of these two. */
+/** The resolution of a name is the list of this machine's addresses that it resolves to, or one of these two markers. */
 const ELSEWHERE = 'elsewhere';
 const NOWHERE = 'nowhere';
 /** Kubernetes caches names for 30 s, and takes a moment to publish the address of a pod. */
 const CACHES_EXPIRED_MS = 35_000;
-/** A name that does not lead to this machine by then belongs to a load balancer or NAT, or only resolves for clients. */
+/** A name that does not resolve to this machine within this time belongs to a load balancer or NAT, or resolves only for clients. */
 const GIVE_UP_MS = 60_000;
 
 export class AdvertisedNameCheck {
   readonly #options: AdvertisedNameCheckOptions;
   readonly #names: readonly string[];
   readonly #startedAtMs: number;
-  /** By name: its place when this node last became ready, and its place according to the last lookup. */
+  /** The resolution of each name when this node last became ready, and according to the latest lookup. */
   readonly #before: ReadonlyMap<string, string>;
   readonly #now = new Map<string, string>();
   #isLookingUp = false;

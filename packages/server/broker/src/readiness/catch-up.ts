@@ -37,7 +37,7 @@ export class CatchUp {
     return `the broker is catching up: it is not yet in the ISR of ${first.topic}-${first.index}${others}`;
   }
 
-  /** A replica without a leader cannot catch up, and no write depends on one that a reassignment is still adding. */
+  /** Whether readiness waits for a replica. One without a leader cannot catch up, and no write depends on one that a reassignment is still adding. */
   #isLagging({ isOffline, registration: { leader, isr, addingReplicas } }: LocalReplica): boolean {
     return !isOffline && leader >= 0 && !isr.includes(this.#nodeId) && !addingReplicas.includes(this.#nodeId);
   }

@@ -42,7 +42,7 @@ interface Move {
 }
 
 const CHUNK_BYTES = 1 << 20;
-/** Half of what may wait for a disk before its producers get errors. */
+/** The largest chunk. It is half of the write backlog at which a disk's producers get errors. */
 const MAX_CHUNK_BYTES = 8 << 20;
 /** Interval of checks whether the controller has accepted the new directory. */
 const ASSIGNMENT_WAIT_MS = 10;
@@ -51,7 +51,7 @@ export class DirectoryMover {
   readonly #options: DirectoryMoverOptions;
   readonly #queue = new Set<Move>();
   readonly #running = new Set<Move>();
-  /** The operations on logs that have not ended. */
+  /** The log operations that are still running. */
   readonly #operations = new Set<Promise<unknown>>();
   #isStopped = false;
 
@@ -169,7 +169,7 @@ export class DirectoryMover {
     }
     if (!this.#isCurrent(move)) return false;
     await this.#track(logs.moves.catchUp(topicPartition));
-    // Even a mover that was stopped meanwhile must go on, because this ends the pause of the log.
+    // Continue even if the mover was stopped meanwhile, because `maybeReplace` ends the pause of the log.
     if (logs.getFuture(topicPartition) !== future || partition.isOffline) return false;
     const log = logs.moves.maybeReplace(topicPartition);
     if (log === null) return false;
@@ -208,7 +208,7 @@ export class DirectoryMover {
   }
 }
 
-/** A cancelled move must have reverted its assignment before the next one of its replica reports another. */
+/** Whether a move must wait for a running one: both are between the same directories, or of the same replica. A cancelled move must revert its directory assignment before the next one reports another. */
 function mustWaitFor({ partition, future }: Move, running: Move): boolean {
   if (partition.topic === running.partition.topic && partition.index === running.partition.index) return true;
   return future.logDir === running.future.logDir && partition.log.logDir === running.partition.log.logDir;

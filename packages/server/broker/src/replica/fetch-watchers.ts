@@ -18,7 +18,7 @@ interface UnreplicatedWrite {
   readonly bytes: number;
 }
 
-/** Further writes are added to the last entry. */
+/** The maximum number of tracked writes. Further writes are merged into the last entry. */
 const MAX_WRITES = 1024;
 
 export class FetchWatchers {

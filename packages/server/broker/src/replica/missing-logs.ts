@@ -1,10 +1,7 @@
 /**
- * Recognizes replicas whose log is missing or has been cut, so that a broker does not take what is left for the whole log.
+ * Detects replicas whose log is missing or truncated, so that a broker does not mistake the remainder for the whole log.
  *
- * Suppose that a broker has `orders-0` on its second disk, and starts while that disk is not mounted. A start script
- * formats the mount point, or the operator removes it from `log.dirs`. The metadata still names the ID of the old
- * directory. If another replica has the records, an empty log is right: it catches up. Otherwise it would become the
- * leader at offset 0, and hand out the offsets of the missing records again.
+ * Suppose that a broker has `orders-0` on its second disk, and starts while that disk is not mounted. A start script formats the mount point, or the operator removes it from `log.dirs`. The metadata still names the ID of the old directory. If another replica has the records, an empty log is right: it catches up. Otherwise it would become the leader at offset 0, and assign the offsets of the missing records again.
  */
 import type { Uuid } from '@skarab/base';
 import type { LogManager } from '@skarab/log';
@@ -67,10 +64,7 @@ function isLastCopy({ isr, elr }: PartitionRegistration, nodeId: number): boolea
   return [...isr, ...elr].every((id) => id === nodeId);
 }
 
-/**
- * True if a replica has lost records, and would be elected although other replicas may have more of them. The loss is
- * known from this start, or from an earlier one that has reported it. A sole replica has nothing to wait for.
- */
+/** True if a replica has lost records, and would be elected although other replicas may have more of them. The loss was detected at this start or reported by an earlier one. False for a sole replica, which has no other replica to wait for. */
 export function isDamagedLastCopy(replica: LocalReplica, logs: Logs, nodeId: number, isShortened: boolean): boolean {
   const { replicas, directories } = replica.registration;
   if (replicas.length === 1 || !isLastCopy(replica.registration, nodeId)) return false;

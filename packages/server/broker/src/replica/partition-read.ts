@@ -32,7 +32,7 @@ export interface PartitionReadRequest {
   /** See `ReadOptions`. */
   readonly mayCopy?: boolean;
   readonly upperBound: UpperBound;
-  /** False if the caller has asked remote storage for enough already. A consumer then gets none of the records that are there. */
+  /** False if the request has used up its budget for remote reads. The consumer then gets no remote records from this partition. */
   readonly mayReadRemote?: boolean;
   /** -1 if the request has none. */
   readonly currentLeaderEpoch: number;
@@ -54,7 +54,7 @@ export interface PartitionReadResult {
   readonly read: ReadResult | undefined;
   /** The broker that a consumer should read from instead; -1 if none. */
   readonly preferredReadReplica: number;
-  /** Set if the records are in remote storage: the read to wait for, or else 'read'. */
+  /** Set if the records are in remote storage: the pending read to wait for, or 'read' if there is nothing to wait for. */
   readonly remote?: PendingRead | 'read' | undefined;
 }
 
@@ -168,7 +168,7 @@ function divergence(
   return end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset ? end : undefined;
 }
 
-/** Replaces the records by none. A part of a batch is of no use, so a reader whose limit is below the size of the first batch gets nothing. */
+/** Returns the result without records. A partial batch is useless, so a reader whose limit is below the size of the first batch gets nothing. */
 function emptied(read: ReadResult): ReadResult {
   releaseBytes(read.records);
   return { ...read, records: EMPTY_BYTES };

@@ -59,7 +59,7 @@ export class Partition {
   #leaderHighWatermark = 0;
   #durableLogStart: DurableLogStart;
   #isOffline = false;
-  /** Whether the log is known to be the whole partition. See `isAwaitingHistory`. */
+  /** Whether the local log is known to reach the end of the partition's remote segments. See `isAwaitingHistory`. */
   #history: 'unknown' | 'doubted' | 'restoring' | 'known' = 'unknown';
   /** Size of the log after the last append. */
   #lastSize: number;
@@ -88,7 +88,7 @@ export class Partition {
     if (replica.registration.leader === environment.nodeId) this.#lead(true);
   }
 
-  /** A move to another log directory replaces it. */
+  /** The current log. It is replaced when the replica moves to another log directory. */
   get log(): PartitionLog {
     return this.#log;
   }
@@ -124,7 +124,7 @@ export class Partition {
     return this.remote !== undefined && (this.#history !== 'unknown' || this.log.stagedEndOffset === 0);
   }
 
-  /** Replaces the log by one that continues after `history`, or lets it continue at its own end. Errors: `StorageError`. */
+  /** Brings the replica online with a new log that continues after `history`, or with its existing log if `history` is null. Errors: `StorageError`. */
   async resumeAfter(history: LogHistory | null): Promise<void> {
     const { log } = this;
     this.#history = 'restoring';
@@ -135,12 +135,12 @@ export class Partition {
     }
     if (history !== null) log.startAfter(history);
     log.startLeaderEpoch(this.leaderEpoch);
-    // Records must not follow before a crash would keep the epochs and the producers.
+    // The leader epochs and the producer state must be durable before any record is appended.
     if (history !== null) await new Promise((resolve) => log.flush(resolve));
     this.#history = 'known';
   }
 
-  /** Asks the controller for a leader epoch of at least `epoch`. Resolves once it has responded, in whatever way. */
+  /** Asks the controller for a leader epoch of at least `epoch`. Resolves once the controller has responded, even with an error. */
   async requestLeaderEpoch(epoch: number): Promise<void> {
     const proposal = this.leadership?.proposeEpoch(epoch);
     if (proposal !== undefined) await new Promise((resolve) => this.#environment.proposeIsr(proposal, resolve));
@@ -243,7 +243,7 @@ export class Partition {
     this.log.truncateFullyAndStartAt(0);
     this.#lastSize = 0;
     this.#history = 'known';
-    // Waiting consumers get OFFSET_OUT_OF_RANGE, and not the end of an epoch, which some clients ignore.
+    // Start a new leadership, so that waiting consumers get OFFSET_OUT_OF_RANGE instead of a diverging epoch, which some clients ignore.
     this.#leadership = undefined;
     this.#lead(false);
     this.log.startLeaderEpoch(this.leaderEpoch);
@@ -399,9 +399,9 @@ export class Partition {
   #lead(isElected: boolean): void {
     const isNewLeader = this.#leadership === undefined;
     this.#leadership ??= new Leadership(this.topicId, this.index, this.#environment);
-    // Nothing but the store can show that the disk of a sole replica has returned with old data.
+    // The disk of a sole replica may have been restored with old data, and only the object store can show that.
     if (this.#history === 'unknown' && this.#registration.replicas.length === 1) this.#history = 'doubted';
-    // The first leader has no predecessor, and a log with an epoch has kept its directory since that epoch began.
+    // The log is complete in epoch 0, which has no earlier leader, or if it has an epoch entry and so has not lost its directory.
     const hasKeptLog = this.#history !== 'doubted' && this.log.latestEpoch !== null;
     if (this.leaderEpoch === 0 || hasKeptLog || !this.isAwaitingHistory) this.#history = 'known';
     const startsEpoch = isElected && !this.isAwaitingHistory;
@@ -417,7 +417,7 @@ export class Partition {
     const proposal = leadership.proposeExpansion(follower, this.log);
     if (proposal !== undefined) this.#propose(proposal);
     if (hasProgressed) this.#onReplicationChanged();
-    // When tiering is disabled, each replica starts at its first local record. They must agree before the next election.
+    // When tiering is disabled, each replica moves its log start offset to its first local record. The leader adopts a follower's higher one, so that they agree before the next election.
     const { log } = this;
     if (log.config.deletesRemote && fetch.logStartOffset > log.logStartOffset)
       this.deleteRecordsBefore(Math.min(fetch.logStartOffset, log.tier.disabledRemoteEnd));

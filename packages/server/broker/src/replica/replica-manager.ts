@@ -47,7 +47,7 @@ export interface FollowerFetchers {
 
 export interface ReplicaManagerOptions {
   readonly nodeId: number;
-  /** True if all directories of the node were formatted for this start, so that it cannot get any earlier log back. */
+  /** True if all directories of the node were freshly formatted for this start, so none of its earlier logs can reappear. */
   readonly isReplacement: boolean;
   readonly environment: ReplicationEnvironment;
   readonly fetchers: FollowerFetchers;
@@ -88,7 +88,7 @@ export class ReplicaManager {
   readonly #listeners = new Map<string, PartitionListener>();
   /** The replicas that stay offline because their records are missing, by topic and partition. */
   readonly #missing = new Map<string, Map<number, LocalReplica>>();
-  /** The topic IDs and indexes of the shortened replicas that have not been created yet. */
+  /** The replicas that have lost committed records and have not been created yet, as `topicId:partition`. */
   readonly #shortened: Set<string>;
   #isrTimer: Timer | undefined;
 
@@ -267,7 +267,7 @@ export class ReplicaManager {
       hasGap || isDamagedLastCopy(replica, logs, nodeId, this.#shortened.has(`${topicId}:${partition}`));
     if (!isDamaged && !isLastCopyOnMissingDisk(replica, logs, nodeId)) return false;
 
-    // An unclean election should choose a replica that still has its log.
+    // If another replica is alive, an unclean election should choose that one, because it still has its log.
     const hasRival = replica.registration.replicas.some(
       (id) => id !== nodeId && environment.aliveBrokerEpoch(id) !== undefined,
     );
@@ -278,7 +278,7 @@ export class ReplicaManager {
     getOrInsert(this.#missing, topic, () => new Map()).set(partition, replica);
     if (wasWaiting) return true;
     logger.error({ topic, partition }, hasGap ? LOG_WITH_GAP : isDamaged ? DAMAGED_LOG : MISSING_DISK);
-    // The controller then knows that the replica is offline, also after a restart of this broker.
+    // Assigning the LOST directory tells the controller that the replica is offline, even after this broker restarts.
     if (isDamaged) onDirectoryChosen({ topicId, index: partition }, LOST_DIRECTORY);
     return true;
   }

@@ -1,7 +1,7 @@
 /**
- * Creates the check of clients' OAuth tokens that a listener's configuration describes.
+ * Creates the validator for clients' OAuth tokens from a listener's configuration.
  *
- * As in Kafka, tokens without a signature are accepted unless a listener names the validator for signed ones.
+ * As in Kafka, unsigned tokens are accepted unless the listener configures the validator for signed ones.
  * Source: org.apache.kafka.common.network.SaslChannelBuilder, OAuthBearerValidatorCallbackHandler.
  */
 import { type Clock, ConfigError, type Logger } from '@skarab/base';

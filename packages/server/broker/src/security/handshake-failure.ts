@@ -12,7 +12,7 @@ interface HandshakeError extends Error {
 const untrusted =
   "the client does not trust this node's certificate; check its trust store, and that the certificate has the name the client connects to";
 
-/** By a part of the error's code. */
+/** Explanations of handshake errors, each with a substring of the error code that it applies to. */
 const meanings: readonly (readonly [string, string])[] = [
   [
     'NO_SHARED_CIPHER',

@@ -1,8 +1,7 @@
 /**
- * The credentials with which a node logs in to the listeners of other nodes.
+ * The credentials with which a node authenticates to the listeners of other nodes.
  *
- * They are options of the same login module that configures the listener on this side. If they are missing, only connections fail, because a single
- * node needs none. Source: org.apache.kafka.common.security.authenticator.SaslClientCallbackHandler, PlainLoginModule, ScramLoginModule.
+ * They are options of the same JAAS login module that configures this node's own listener. Missing credentials fail only the connections, not the start, because a single node needs none. Source: org.apache.kafka.common.security.authenticator.SaslClientCallbackHandler, PlainLoginModule, ScramLoginModule.
  */
 import { type Clock, ConfigError, type Logger, type Random, StateError } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';
@@ -30,7 +29,7 @@ interface InterNodeSaslOptions {
   readonly logger: Logger;
 }
 
-/** Returns undefined if the listeners of the other nodes need no login. Errors: `ConfigError`. */
+/** Returns undefined if the listeners of the other nodes do not use SASL. Errors: `ConfigError`. */
 export function interNodeSasl(
   peers: Peers,
   { config, logins, clock, random, logger }: InterNodeSaslOptions,

@@ -1,6 +1,4 @@
-/**
- * TLS on the connections to a listener of other nodes, by the `ssl.*` configurations that this node has for the listener.
- */
+/** TLS for outgoing connections to a listener of other nodes, configured by this node's `ssl.*` settings for that listener. */
 import type { BrokerConfig } from '@skarab/config';
 import { type ClientTls, type Dialer, tlsDialer } from '@skarab/connections';
 import { clientTlsContext, type FileReader } from '@skarab/security';

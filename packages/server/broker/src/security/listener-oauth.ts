@@ -1,4 +1,4 @@
-/** The configurations of OAUTHBEARER for one listener: its own, or those of the node. */
+/** The OAUTHBEARER settings of one listener: its prefixed settings, falling back to the node's. */
 import type { BrokerConfig } from '@skarab/config';
 import { type LoginModule, OAuthConfigs } from '@skarab/security';
 import type { LoginContexts } from './login-contexts.ts';

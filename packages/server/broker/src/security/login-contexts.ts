@@ -18,7 +18,7 @@ const JAAS_CONFIG = 'sasl.jaas.config';
 const SERVER_CONTEXT = 'KafkaServer';
 
 export class LoginContexts {
-  /** Those of the JVM that this node replaces. */
+  /** The Java system properties that were passed to this node. */
   readonly systemProperties: ReadonlyMap<string, string>;
   #contexts: ReadonlyMap<string, readonly LoginModule[]> | undefined;
 
@@ -26,7 +26,7 @@ export class LoginContexts {
     this.systemProperties = systemProperties;
   }
 
-  /** Returns the modules with which a listener and its peers log in. Errors: `ConfigError` if there are none or they are malformed. */
+  /** Returns the JAAS login modules for a listener and its peers. Errors: `ConfigError` if there are none or they are malformed. */
   modulesOf(config: BrokerConfig, listener: string, mechanism: string): readonly LoginModule[] {
     const option = `${config.forListener(listener).prefix}${mechanism.toLowerCase()}.${JAAS_CONFIG}`;
     const configured = config.originals.get(option);
@@ -52,7 +52,7 @@ export class LoginContexts {
   }
 }
 
-/** Errors: `ConfigError` without the text of the option, which contains passwords. */
+/** Errors: `ConfigError`, which does not quote the option because it contains passwords. */
 function parsed(option: string, text: string): LoginModule {
   try {
     return parseJaasConfig(text);

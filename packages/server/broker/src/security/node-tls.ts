@@ -36,9 +36,9 @@ export class NodeTls {
   readonly #uses: TlsUse[] = [];
   readonly #links = new Map<string, LinkTls>();
   readonly #files = new StoreFiles();
-  /** What is left of the last `reload`. */
+  /** The remaining steps of a `reload` in progress. */
   #reloading: Generator<void> | undefined;
-  /** For each file, its state before the first use has loaded it. A later use must not hide a change from the earlier ones. */
+  /** The state of each file before it was first loaded. Loading it later for another listener must not hide a change from the earlier ones. */
   readonly #loadedFiles = new Map<string, string>();
   /** State of changed files at the last check. They are loaded once they no longer change, because they may be written in several steps. */
   #changedFiles = '';
@@ -115,7 +115,7 @@ export class NodeTls {
         try {
           load(config.current.forListener(use.listener), this.#files.read);
         } catch {
-          // `prepare` fails with the same error.
+          // The error is ignored here, because `prepare` below fails with the same one.
         }
         yield;
       }
@@ -194,7 +194,7 @@ function isSecured(protocol: SecurityProtocol | undefined): boolean {
   return protocol === 'SSL' || protocol === 'SASL_SSL';
 }
 
-/** Returns the configurations that determine the TLS of a listener, as text for comparison. */
+/** Returns the `ssl.*` settings of a listener as one string, to detect changes. */
 function sslConfigsOf(config: BrokerConfig, listener: string): string {
   const { prefix } = config.forListener(listener);
   const entries = [...config.originals].filter(([name]) => name.startsWith('ssl.') || name.startsWith(`${prefix}ssl.`));

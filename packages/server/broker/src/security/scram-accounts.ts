@@ -29,7 +29,7 @@ export interface ScramAccountsOptions {
 }
 
 const SALT_BYTES = 16;
-/** Credentials of tokens that have been used most recently. */
+/** How many derived token credentials are cached. The least recently used are evicted. */
 const MAX_TOKEN_CREDENTIALS = 10_000;
 
 export class ScramAccounts {

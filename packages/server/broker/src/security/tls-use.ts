@@ -1,7 +1,7 @@
-/** What the listeners and links of a node share when they use TLS. */
+/** The interface that a node's TLS listeners and outgoing TLS connections share. */
 import type { BrokerConfig } from '@skarab/config';
 
-/** One use of the `ssl.*` configurations of a listener. */
+/** A listener, or the outgoing connections to a listener, configured by that listener's `ssl.*` settings. */
 export interface TlsUse {
   readonly listener: string;
   /** When the first certificate that this node presents expires; undefined if another use has the same ones. */

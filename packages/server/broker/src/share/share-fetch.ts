@@ -130,7 +130,7 @@ export class ShareFetch implements FetchWatcher {
     }
   }
 
-  /** Reads the partitions from which records may be acquired. Each may use an equal part of `maxBytes`. */
+  /** Reads the partitions from which records may be acquired. Each may use an equal share of `maxBytes`. */
   #read(): Read[] {
     const hosts = [...this.#hosts].filter(([, host]) => host.canAcquire);
     if (hosts.length === 0) return [];

@@ -153,7 +153,7 @@ export class SharePartitionHost {
     this.apply((shares) => shares.onWritten(effect.writeId, problem));
   }
 
-  /** Looks for the start of a group without state in remote storage, if it may be there. */
+  /** Searches remote storage for the start offset of a group that has no state yet, if that offset may be there. */
   async #searchRemote(): Promise<void> {
     const { replica, settings, clock } = this.#options;
     const { autoOffsetReset } = settings();

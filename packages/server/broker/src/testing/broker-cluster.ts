@@ -44,7 +44,7 @@ export interface BrokerClusterOptions {
   /** See `KafkaNodeOptions`. */
   readonly topicsOnDemand?: boolean;
   readonly clock?: Clock;
-  /** The time of records, groups, transactions and delayed requests, which tests can advance. Default: `clock`. */
+  /** The clock for records, groups, transactions and delayed requests. Tests can advance it separately. Default: `clock`. */
   readonly dataClock?: Clock;
   readonly random?: Random;
   readonly logger?: Logger;

@@ -1,5 +1,5 @@
 /**
- * Creates the tiered storage of a broker, and connects it to the broker's metadata, logs and links. Loaded only if tiered storage is enabled.
+ * Creates the tiered storage of a broker, and connects it to the broker's metadata, logs and inter-node channels. Loaded only if tiered storage is enabled.
  *
  * Source: kafka.server.BrokerServer.createRemoteLogManager.
  */
@@ -37,7 +37,7 @@ export interface BrokerTieringOptions
   readonly links: InterNodeChannels;
 }
 
-/** The parts of the broker that exist only once it serves clients. */
+/** The broker components that exist only once it serves clients. */
 interface RunningBroker {
   readonly replicas: () => Iterable<Partition>;
   readonly catchUp: TieringCluster['catchUp'];
@@ -47,7 +47,7 @@ const MAX_IN_FLIGHT = 32;
 const RECONNECT = { initialMs: 50, maxMs: 1000 };
 const STORE_CHECK_RETRY = { initialMs: 100, maxMs: 60_000 };
 const MAX_CREATION_DELAY_MS = 5000;
-/** The other brokers of a new cluster may take this long to start. */
+/** A failure to create the metadata topic is a warning only after this time, because the other brokers of a new cluster may still be starting. */
 const CREATION_WARNING_MS = 30_000;
 
 export class BrokerTiering {
@@ -60,7 +60,7 @@ export class BrokerTiering {
   readonly #channels: Readonly<Record<'readers' | 'writers', NodeChannels>>;
   readonly #stopping = new AbortController();
   #broker: RunningBroker | undefined;
-  /** The partitions that the metadata topic had at the last look; 0 if it was missing. */
+  /** The partition count of the metadata topic at the last check; 0 if the topic was missing. */
   #partitionCount: number | undefined;
 
   /** Contacts neither the store nor other brokers. Errors: `ConfigError`. */
@@ -74,7 +74,7 @@ export class BrokerTiering {
       logger.warn({ names: settings.unused }, `these configurations have no effect: ${reason}`);
     }
     const ofStore = parseStoreSettings(current.originals, current.get('remote.log.storage.manager.impl.prefix'));
-    // The cache on disk lies outside the log directories, and the storage of the node may know only those.
+    // The disk cache needs its own storage, because it lies outside the log directories, to which the node's storage may be limited.
     const storage = options.storage.isOnDisk === true ? new DiskStorage() : options.storage;
     const store = await openSegmentStore(withIndexRetention(ofStore, current), { ...options, storage, logger });
     return new BrokerTiering({ ...options, logger }, settings, store);
@@ -110,7 +110,7 @@ export class BrokerTiering {
     addTieringMetrics(options.metrics, this);
   }
 
-  /** Must be called once the broker's listeners are open, because it is its own client. */
+  /** Must be called once the broker's listeners are open, because the broker connects to itself to read the metadata topic. */
   start(broker: RunningBroker): void {
     this.#broker = broker;
     this.onMetadataChanged();
@@ -142,12 +142,12 @@ export class BrokerTiering {
     await this.store.close();
   }
 
-  /** A node starts without its store, because it can serve its local records meanwhile. */
+  /** Checks the store in the background. A node starts even if the store is unavailable, because it can serve its local records meanwhile. */
   async #checkStore(): Promise<void> {
     const { signal } = this.#stopping;
     const { config, clock, logger } = this.#options;
     const { nodeId } = config.current;
-    // Each start uses the same object, and so deletes the one that a crash has left.
+    // Every start uses the same probe object, and so deletes one that a crash has left behind.
     const name = `${this.#options.clusterId}-${nodeId}`;
     let hasReported = false;
     for (let failures = 0; !signal.aborted; failures++) {
@@ -237,7 +237,7 @@ export class BrokerTiering {
   }
 }
 
-/** Kafka's limits are meant for a cache on disk. This one is in memory, so they can only lower the store's own limits. */
+/** Applies `remote.log.index.file.cache.ttl.ms`. Kafka's setting is meant for a disk cache and this cache is in memory, so it can only lower the store's own limit. */
 function withIndexRetention(settings: StoreSettings, config: BrokerConfig): StoreSettings {
   const { caches } = settings;
   const ttlMs = config.get('remote.log.index.file.cache.ttl.ms');

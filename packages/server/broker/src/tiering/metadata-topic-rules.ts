@@ -3,7 +3,7 @@ import { REMOTE_LOG_METADATA_TOPIC, storedTopicValue } from '@skarab/config';
 
 type Configs = ReadonlyMap<string, string>;
 
-/** Its logs have these, whatever is stored for the topic and whatever the defaults of brokers are. */
+/** The topic's logs always use these values, regardless of the stored topic configuration and the broker defaults. */
 export const KEEP_ALL = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' } as const;
 export const NO_UNCLEAN_ELECTION = { 'unclean.leader.election.enable': 'false' } as const;
 
@@ -14,9 +14,9 @@ export function reasonToRefuseConfigs(configs: Configs, existing: Configs): stri
     const [before, after, safe] = [existing.get(name), configs.get(name), required[name]].map((text) =>
       String(storedTopicValue(name, text)),
     );
-    // JVM Kafka may create the topic with a retention. It has no effect here, but would keep those brokers from starting.
+    // JVM Kafka may create the topic with a retention time. It has no effect here, and rejecting it would keep those brokers from starting.
     const isCreation = existing.size === 0 && name === 'retention.ms';
-    // After the loss of its last copy, an operator needs this to bring a partition back and to rebuild it.
+    // An explicit unclean election setting is allowed: after the last copy is lost, an operator needs it to bring the partition back and rebuild it.
     const isConsent = name in NO_UNCLEAN_ELECTION && configs.has(name);
     if (after !== before && after !== safe && !isCreation && !isConsent)
       return `The topic ${REMOTE_LOG_METADATA_TOPIC} must have ${name}=${safe}, or brokers would no longer find their remote segments.`;

@@ -31,14 +31,14 @@ export function metadataTopicSettings(config: BrokerConfig): MetadataTopicSettin
     ...KEEP_ALL,
     'remote.storage.enable': 'false',
     'min.insync.replicas': String(minIsr),
-    // Replicas delete their segments because of these records, so neither a power loss nor an election may take them back.
+    // Replicas delete local segments based on these records, so neither a power loss nor an election may lose them.
     'flush.messages': '1',
     ...NO_UNCLEAN_ELECTION,
   };
   const topic = newCreatableTopic({
     name: REMOTE_LOG_METADATA_TOPIC,
     numPartitions: partitionCount,
-    // Kafka's default is 3 for both. A cluster with fewer brokers has lowered this one already.
+    // Default to the replication factor of the offsets topic. Both default to 3 in Kafka, and a smaller cluster has already lowered that one.
     replicationFactor: replicationFactor ?? config.get('offsets.topic.replication.factor'),
     configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
   });

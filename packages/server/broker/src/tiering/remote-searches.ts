@@ -1,5 +1,5 @@
 /**
- * The searches by time of one request in the remote parts of logs. They run side by side, and share a deadline.
+ * The timestamp searches of one request in remote storage. They run concurrently, and share a deadline.
  *
  * Source: kafka.server.DelayedRemoteListOffsets.
  */
@@ -49,7 +49,7 @@ export class RemoteSearches {
     const { remote } = partition;
     if (remote === undefined) throw new KafkaError('UNSUPPORTED', 'Tiered storage is not enabled on this broker');
     if (timestamp !== MAX_TIMESTAMP) return remote.search(partition, timestamp, signal);
-    // Kafka looks only at the local segments, and finds nothing in a log that has none.
+    // Remote segments count for MAX_TIMESTAMP too. Kafka searches only local segments, and finds nothing in a log that has none.
     const largest = await remote.maxTimestamp(partition, signal);
     return largest < 0 || largest < partition.log.tier.maxTimestamp ? null : remote.search(partition, largest, signal);
   }

@@ -9,7 +9,7 @@ import { iterateBatches, type RecordHeader, RecordReader, readHeadersAt } from '
 
 /** The context of a sampled trace. */
 export interface RecordContext {
-  /** In a produce request, the position in the batch. */
+  /** The record's offset. In a produce request, it is relative to the batch. */
   readonly offset: number;
   readonly traceId: string;
   readonly spanId: string;
@@ -23,7 +23,7 @@ const PARENT_START = Buffer.from([2 * PARENT.length, ...Buffer.from(PARENT)]).su
 /** Version, trace ID, span ID, flags. Later versions may have more fields. */
 const FORMAT = /^(?!ff)[0-9a-f]{2}-(?!0{32})([0-9a-f]{32})-(?!0{16})([0-9a-f]{16})-([0-9a-f]{2})(?:-|$)/;
 const SAMPLED = 1;
-/** The position in the value of the digit with the bit `SAMPLED`. */
+/** The index, in the `traceparent` value, of the hex digit that contains the `SAMPLED` flag. */
 const LAST_FLAGS_DIGIT = 54;
 const NONE = Number.POSITIVE_INFINITY;
 

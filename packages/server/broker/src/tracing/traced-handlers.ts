@@ -1,8 +1,7 @@
 /**
- * Adds the broker's part to the traces of clients: a span for each record that arrives with the context of a sampled trace, and one whenever a
- * consumer fetches such a record.
+ * Adds the broker's spans to client traces: one for each produced record that has a sampled trace context, and one whenever a consumer fetches such a record.
  *
- * The handlers of Produce and Fetch know nothing of this. They are wrapped when the broker starts, if it has a collector.
+ * The Produce and Fetch handlers know nothing of this. They are wrapped when the broker starts, if a collector is configured.
  */
 import { type Clock, toBytes } from '@skarab/base';
 import {
@@ -33,14 +32,14 @@ interface TracedBatch {
   readonly topic: string;
   readonly partition: number;
   readonly contexts: readonly RecordContext[];
-  /** When the local log had the batch; undefined if that is unknown. */
+  /** When the batch was written to the local log; undefined if that is unknown. */
   appendedMs: number | undefined;
 }
 
-/** Where a span has happened. */
+/** The partition that a span refers to. */
 type Place = Pick<TracedBatch, 'topic' | 'partition'>;
 
-/** More records of one batch get no span. */
+/** The maximum number of records per batch that get a span. */
 const MAX_SPANS_PER_BATCH = 100;
 
 /** Returns the same handlers, except that those of Produce and Fetch create spans. */
@@ -84,7 +83,7 @@ function stagedEnd({ replicas }: TracingDependencies, { topic, partition }: Plac
   return replicas.get(topic, partition)?.log.stagedEndOffset;
 }
 
-/** Notes when the batch is written. A batch that had to wait before it was appended is not followed. */
+/** Records when the batch is written. A batch whose append was delayed is not tracked. */
 function watchAppend(
   deps: TracingDependencies,
   batch: TracedBatch,

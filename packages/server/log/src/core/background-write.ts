@@ -3,9 +3,9 @@
  *
  * ```
  *  staged ─► begin ─► another thread writes ─► complete: in the indexes, the written end advances
- *                          └── `writeStaged` overtakes it, for an operation that needs the file up to date: nothing is left to complete
+ *                          └── `writeStaged` supersedes it, for an operation that needs the file up to date: nothing is left to complete
  * ```
- * An overtaken write ends later, and has the same bytes for the same place. So the log must not be truncated before it has ended.
+ * A superseded write still finishes later, and writes the same bytes to the same position. So the log must not be truncated before it has finished.
  */
 import { holdMemory, releaseMemory } from '@skarab/base';
 import type { BackgroundWrite, LogState } from './log-state.ts';
@@ -17,7 +17,7 @@ export function beginWrite(state: LogState): BackgroundWrite | null {
   if (staged.isEmpty) return null;
   const { log: file, size: position } = segments.active;
   const write = { file, chunks: staged.begin(), position };
-  // Staged batches release their memory when the write is overtaken, which is too early for the other thread.
+  // Hold the buffers: if the write is superseded, the staged batches release them while the other thread still needs them.
   for (const chunk of write.chunks) holdMemory(chunk);
   state.backgroundWrite = write;
   state.unfinishedWrites++;

@@ -20,9 +20,9 @@ interface FoundOffsets {
 }
 
 /**
- * Returns the start offset of a log: the checkpointed one, if the leader epochs confirm it.
+ * Returns the log start offset: the checkpointed one, if the leader epoch checkpoint confirms it.
  *
- * A deletion is acknowledged only once both files have it, so one that is ignored here may be requested again.
+ * A DeleteRecords request is acknowledged only once both files reflect it. So an offset that is ignored here was never acknowledged.
  */
 export function confirmedStartOffset(state: LogState, found: FoundOffsets): number {
   const { segments, environment, name, config } = state;
@@ -78,7 +78,7 @@ export function areEpochsConfirmed({ segments, epochs }: LogState, logStartOffse
   }, true);
 }
 
-/** Replaces the leader epochs by those of the batches. Damage hides the rest of its segment. */
+/** Rebuilds the leader epochs from the batches. After a damaged batch, the rest of its segment is skipped. */
 export function readEpochsFromBatches({ segments, epochs }: LogState): void {
   epochs.clear();
   for (const segment of segments.all()) {

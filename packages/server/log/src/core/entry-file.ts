@@ -11,7 +11,7 @@
 import { assert, readInt32, readSaturatedInt64 } from '@skarab/base';
 import type { StorageFile } from '@skarab/storage';
 
-/** Number of entries written at a time, and half of the number kept in memory. */
+/** Number of entries written at a time. At most twice as many are kept in memory. */
 const BLOCK_ENTRIES = 512;
 const INITIAL_TAIL_ENTRIES = 16;
 
@@ -134,7 +134,7 @@ export class EntryFile {
     if (!this.hasPending) return;
     const start = (this.#persisted - this.#tailStart) * this.entrySize;
     const end = (this.#count - this.#tailStart) * this.entrySize;
-    // First, so that no former entry ever follows the new ones.
+    // Truncate before writing, so that no stale entry ever follows the new ones.
     if (this.#isFileStale) this.file.truncate(Math.min(end, this.file.size()));
     this.#isFileStale = false;
     if (end > start) this.file.write([this.#tail.subarray(start, end)], this.#persisted * this.entrySize);

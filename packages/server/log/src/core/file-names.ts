@@ -96,11 +96,11 @@ export function isIndexFileName(name: string): boolean {
   return name.endsWith(INDEX_SUFFIX) || name.endsWith(TIME_INDEX_SUFFIX) || name.endsWith(TXN_INDEX_SUFFIX);
 }
 
-/** In a partition directory: the checkpoints may describe an earlier log of the same name. JVM Kafka removes the file because of its suffix. */
+/** A marker file in a partition directory: the checkpoints may describe an earlier log of the same name. JVM Kafka removes the file because of its suffix. */
 export const STALE_CHECKPOINTS_MARKER = `stale-checkpoints${DELETED_SUFFIX}`;
-/** In a log directory, until a clean shutdown: when Skarab opened it, in milliseconds since the epoch. */
+/** A file in a log directory with the time at which Skarab opened it, in milliseconds since the epoch. A clean shutdown removes it. */
 export const OPENED_FILE = '.skarab_opened';
-/** In a log directory: the sizes of its logs at the last clean shutdown. */
+/** A file in a log directory with the sizes of its logs at the last clean shutdown. */
 export const SUMMARIES_FILE = '.skarab_logs';
-/** In a partition directory: the log has lost records before its end. */
+/** A marker file in a partition directory: the log has lost records before its end. */
 export const MISSING_RECORDS_MARKER = 'missing-records';

@@ -77,7 +77,7 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   state.recoveryPoint = options.isClean && endOffset !== null ? nextOffset : options.recoveryPoint;
 
   if (options.hasLostEpochs || !areEpochsConfirmed(state, logStartOffset)) readEpochsFromBatches(state);
-  // The epoch of an empty tiered log shows that it has never had records, and has not lost its directory.
+  // An empty tiered log keeps its epoch entry. The entry shows that the log never had records, rather than that it lost its directory.
   epochs.truncateFromEnd(Math.max(nextOffset, state.config.isTiered ? 1 : 0));
   state.logStartOffset = Math.max(logStartOffset, state.config.isTiered ? 0 : segments.first!.baseOffset);
   epochs.truncateFromStart(state.logStartOffset);
@@ -91,7 +91,7 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   state.setHighWatermark(state.logStartOffset);
 }
 
-/** True for a log that has started from remote storage, and has lost the producers of that start. Without its epochs, a follower starts again. */
+/** True if a log was initialized from remote storage and has lost that producer snapshot. Dropping its epochs then makes the follower initialize it again. */
 function hasLostProducers({ config, segments, snapshots }: LogState, { logStartOffset }: LoadOptions): boolean {
   if (!config.isTiered || segments.isEmpty || segments.sizeInBytes > 0) return false;
   const { baseOffset } = segments.first!;
@@ -312,7 +312,7 @@ function* recoverOne(
     if (!isTornWrite(segment, position, state.config.maxMessageBytes)) yield* damaged.copyTail(segment, position);
   }
 
-  // `rebuildProducers` would delete them at once, which can wait for the disk.
+  // Delete later snapshots in the background. `rebuildProducers` would delete them synchronously, which can block on the disk.
   for (const offset of snapshots.offsets.filter((offset) => offset > segment.baseOffset))
     deleteSnapshotLater(state, offset);
   const targets = { logStartOffset, epochs, indexIntervalBytes, nowMs, beforeTruncation };
@@ -323,8 +323,7 @@ function* recoverOne(
     removedBytes += recovered.removedBytes;
     isSparse = recovered.isSparse;
     isDone = !recovered.mustRepeat;
-    // The next segment starts with these producers. After the last segment, Kafka takes a snapshot and loads it. It has only the last batch of each
-    // producer, while the segment also identifies earlier batches, which clients may resend after a crash. So none is taken here.
+    // The next segment starts with this producer state. Kafka also takes a snapshot after the last segment and reloads it, but a snapshot has only each producer's last batch. Skarab keeps the recovered state, which also identifies the earlier batches that clients may resend after a crash.
     if (isDone && !isLast) snapshots.take(producers);
   }
   segment.closeFiles();
@@ -334,7 +333,7 @@ function* recoverOne(
 /**
  * Returns the log start offset, as far as it is checkpointed, and the log end offset, which is null without segments.
  *
- * A power loss can take the end of a log after its start has advanced. The log then continues, empty, at its start.
+ * A power loss can lose the end of a log after its start offset has advanced past it. The log then continues, empty, at its start offset.
  */
 function findBounds(
   state: LogState,

@@ -60,9 +60,9 @@ export class LogState {
   readonly snapshots: ProducerSnapshots;
   readonly tail: LogTail;
   readonly staged = new StagedBatches();
-  /** The background write of the first staged batches; null if there is none or it was overtaken. */
+  /** The background write of the first staged batches; null if there is none or it was superseded. */
   backgroundWrite: BackgroundWrite | null = null;
-  /** Number of background writes that have not ended, including overtaken ones. */
+  /** Number of background writes that have not finished, including superseded ones. */
   unfinishedWrites = 0;
   readonly onRolled: () => void;
   readonly onTruncated: () => void;
@@ -78,9 +78,9 @@ export class LogState {
   highestRemoteOffset: number | 'unknown' = 'unknown';
   /** Local retention deletes the segments below this offset as soon as the store has confirmed their copies. */
   dueOffset = 0;
-  /** If tiering was disabled since the log was loaded: the offset after the remote records that this has deleted. */
+  /** If tiering was disabled since the log was loaded: the end offset of the remote records that were dropped as a result. */
   disabledRemoteEnd = 0;
-  /** The segment at this offset and its producer snapshot survive a power loss. The recovery point does not say that of a segment that begins there. */
+  /** The base offset of the latest segment that, with its producer snapshot, survives a power loss. The recovery point does not guarantee that for a segment that begins exactly there. */
   durableBaseOffset = 0;
   /** The visible end of the log and its position. */
   logEnd: LogOffsetMetadata = { offset: 0, segmentBaseOffset: 0, position: 0 };
@@ -94,7 +94,7 @@ export class LogState {
   isClosed = false;
   /** See missing-records.ts. */
   hasMissingRecords = false;
-  /** If the log has lost its end and nobody has accepted that yet: the offset after the committed records. Otherwise 0. */
+  /** If the log has lost its end and no operator has accepted the loss yet: the offset after the committed records. Otherwise 0. */
   lostEndOffset = 0;
   /** True during the last step of a move to another log directory. No further records become visible, so that the copy can catch up. */
   isPaused = false;
@@ -145,7 +145,7 @@ export class LogState {
     return baseName(this.directory).endsWith('-future');
   }
 
-  /** False for the log of the quorum, which has its own rules: it counts records only once they are synced. */
+  /** False for the metadata log, which has its own rule: records count only once they are synced. */
   get waitsForStorage(): boolean {
     return this.#allowsBackgroundWrites;
   }

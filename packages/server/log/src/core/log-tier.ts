@@ -48,7 +48,7 @@ export class LogTier {
     this.#state = state;
   }
 
-  /** Changes when the log is truncated or closed. What was read before may then be of records that the log no longer has. */
+  /** Changes when the log is truncated or closed. Data that was read under an earlier version may no longer be in the log. */
   get version(): number {
     return this.#state.isClosed ? -1 : this.#state.truncationCount;
   }
@@ -62,7 +62,7 @@ export class LogTier {
     this.#state.highestRemoteOffset = offset;
   }
 
-  /** See `LogState`. `deleteOldSegments` takes the confirmation. */
+  /** See `LogState`. The store's confirmation is passed to `deleteOldSegments`. */
   get dueOffset(): number {
     const { isClosed, config, dueOffset } = this.#state;
     return isClosed || !config.copiesToRemote ? 0 : dueOffset;
@@ -89,7 +89,7 @@ export class LogTier {
     return this.copyLag.bytes + this.#state.segments.active.size;
   }
 
-  /** Returns the size of the local records from `offset` on. A segment that begins earlier counts with its share of offsets. */
+  /** Returns the size of the local records from `offset` on. A segment that begins earlier is prorated by its offsets. */
   bytesFrom(offset: number): number {
     const { segments, writtenEndOffset } = this.#state;
     return segments.all().reduce((sum, { baseOffset, size }, index, all) => {
@@ -99,7 +99,7 @@ export class LogTier {
     }, 0);
   }
 
-  /** True if the local segments have a gap. Reads of those offsets would pass over remote records. Errors: `StorageError`. */
+  /** True if the local segments have a gap. Reads in the gap would skip records that remote storage has. Errors: `StorageError`. */
   hasLocalGap(): boolean {
     return this.#state.onStorage(() => hasGapBetweenSegments(this.#state));
   }

@@ -39,7 +39,7 @@ export class MaxTimestamp {
   readonly #segment: IndexedSegment;
   /** Undefined until the index has been checked. */
   #value: TimestampOffset | undefined;
-  /** The position from which the batches have not been compared with the value; null if all have. */
+  /** The position of the first batch that `verify` has not checked yet; null if all have been checked. */
   #unverifiedPosition: number | null = null;
 
   constructor(segment: IndexedSegment) {
@@ -79,7 +79,7 @@ export class MaxTimestamp {
   }
 
   /**
-   * Compares some more batches with the value. Returns true once all have been compared; the value may then be larger.
+   * Checks the timestamps of the next few batches. Returns true once all have been checked; `value` may have increased by then.
    *
    * @throws StorageError
    */

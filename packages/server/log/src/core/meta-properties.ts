@@ -18,7 +18,7 @@ export interface MetaProperties {
 /** Encodes `meta.properties`; `writtenAt` appears in a comment, as in files written by Java. */
 export function encodeMetaProperties(properties: MetaProperties, writtenAt: string): Uint8Array {
   const { version, clusterId, nodeId, directoryId } = properties;
-  // The iteration order of Java's hash table.
+  // The properties are written in the iteration order of Java's hash table.
   const values = new Map<string, string>();
   if (nodeId !== null) values.set(`${version === 0 ? 'broker' : 'node'}.id`, String(nodeId));
   if (directoryId !== null) values.set('directory.id', directoryId);

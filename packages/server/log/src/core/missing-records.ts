@@ -25,7 +25,7 @@ import type { LogState } from './log-state.ts';
 import type { LogSummary } from './log-summary.ts';
 import { unlessCorrupt } from './unless-corrupt.ts';
 
-/** What the files said before the log was loaded. */
+/** The state of the files before the log was loaded. */
 export interface FoundFiles {
   /** The files in the partition directory; empty for a new log. */
   readonly fileNames: readonly string[];
@@ -93,7 +93,7 @@ export function hasGapBetweenSegments({ segments }: LogState): boolean {
 }
 
 /**
- * Forgets all losses: the log is served as it is.
+ * Accepts the loss of records: clears the marker, so that the log is served as it is.
  *
  * @throws StorageError
  */

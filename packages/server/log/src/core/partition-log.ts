@@ -140,7 +140,7 @@ export class PartitionLog {
     return this.state.hasMissingRecords;
   }
 
-  /** Keeps the knowledge that the log should reach `offset` for the next start, until `acceptMissingRecords`. */
+  /** Remembers across restarts that the log has lost its records up to `offset`, until `acceptMissingRecords` is called. */
   rememberLostEnd(offset: number): void {
     this.state.lostEndOffset = offset;
   }
@@ -277,10 +277,7 @@ export class PartitionLog {
     this.state.onStorage(() => roll(this.state));
   }
 
-  /**
-   * Deletes segments according to retention; returns their number. Local retention of a tiered log stops at
-   * `confirmedOffset`, below which the store has just shown that it has all records. Errors: `StorageError`.
-   */
+  /** Deletes segments according to retention; returns their number. Local retention of a tiered log stops at `confirmedOffset`, the offset up to which the store has just confirmed its copies. Errors: `StorageError`. */
   deleteOldSegments(confirmedOffset = 0): number {
     const count = this.state.onStorage(() => deleteOldSegments(this.state, confirmedOffset));
     if (count > 0) this.#onFuture((future) => future.followStart(this));

@@ -14,7 +14,7 @@ import { decodeSnapshot, encodeSnapshot } from './producer-snapshot.ts';
 import { ProducerState } from './producer-state.ts';
 import { applyReplicated } from './segment-recovery.ts';
 
-/** What is restored, and as of when. Default: what the log has, now. */
+/** The producer state to restore, and the time for expiration. Default: the log's own state, and the current time. */
 interface RebuildTarget {
   readonly producers: ProducerState;
   readonly logStartOffset: number;

@@ -18,7 +18,7 @@ export class ProducerSnapshots {
   #offsets: number[];
   /** Offset of the newest snapshot taken or loaded; only a later one is taken. */
   #lastSnapshotOffset = 0;
-  /** Offsets of the snapshots that were written, and that no flush has synced. Only flushes of a tiered log empty it. */
+  /** Offsets of the snapshots that were written but not synced yet. Only flushes of a tiered log clear this set. */
   readonly unsynced = new Set<number>();
 
   constructor(storage: Storage, logger: Logger, directory: string, fileNames: readonly string[]) {

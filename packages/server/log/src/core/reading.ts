@@ -4,7 +4,7 @@
  * ```
  *  startOffset ─► segment ─► position of its batch (tail cache, or index and header scan)
  *  upper bound ─► end position
- *  all bytes in one stretch of the tail cache ─► a view of them, otherwise a slice of the file
+ *  all bytes in one range of the tail cache ─► a view of them, otherwise a slice of the file
  * ```
  * Source: org.apache.kafka.storage.internals.log.LocalLog (read), LogSegment (read).
  */
@@ -19,7 +19,7 @@ import type { LogOffsetMetadata, ReadOptions, ReadResult, UpperBound } from './r
 import { type CachedPlace, cachedBytes, copyOfCachedBytes } from './tail-cache.ts';
 import type { AbortedTxn } from './transaction-index.ts';
 
-/** The first batch of a read and its segment; includes the stretch if the batch is in the tail cache. */
+/** The first batch of a read and its segment. It includes the cached range if the batch is in the tail cache. */
 interface Start {
   readonly segment: LogSegment;
   readonly place: BatchPlace | CachedPlace;
@@ -48,7 +48,7 @@ function planWholeRead(state: LogState, options: ReadOptions): ReadResult {
   if (startOffset < state.logStartOffset || startOffset > state.stagedEndOffset) {
     return newResult(state, ErrorCode.OFFSET_OUT_OF_RANGE, unknownPlace(startOffset));
   }
-  // The reader has these records from another replica. Here they will become visible soon.
+  // The reader got the preceding records from another replica. They will soon be visible here too, so the offset is not out of range.
   if (upperBound !== 'written' && startOffset > state.logEnd.offset)
     return noRecords(state, unknownPlace(startOffset), upperBound);
   const bound = boundOffset(state, upperBound);
@@ -89,10 +89,7 @@ function readFrom(state: LogState, start: Start, bound: LogOffsetMetadata, optio
   };
 }
 
-/**
- * A few recent bytes are best copied. The response is then one write and one packet, instead of two for each partition: so many small packets can
- * overflow the client's receive buffer, which costs a retransmission after 200 ms.
- */
+/** Returns the bytes of a read. A small amount of recent data is copied, so that the response is one write and one packet instead of two per partition. Many small packets can overflow the client's receive buffer, which costs a retransmission after 200 ms. */
 function bytesOf(state: LogState, { segment, place }: Start, length: number, mayCopy: boolean): RecordsPayload {
   const isCopied = mayCopy && length <= MAX_COPIED_BYTES;
   const cached = 'range' in place ? (isCopied ? copyOfCachedBytes : cachedBytes)(place, length) : null;

@@ -4,7 +4,7 @@
  * Such data can be read synchronously. Reading other data could block the event loop.
  */
 
-/** Half a gigabyte, for processes that do not specify it. */
+/** The default estimate of how much written data stays in the page cache. */
 export const RECENT_WRITES_BYTES = 512 * 1024 * 1024;
 
 export class RecentWrites {
@@ -16,7 +16,7 @@ export class RecentWrites {
     this.#capacity = capacity;
   }
 
-  /** Bytes written so far; a point in time for `isRecent`. */
+  /** Total bytes written so far. Callers store this value and later pass it to `isRecent`. */
   get total(): number {
     return this.#total;
   }

@@ -22,7 +22,7 @@ import { hasVerifiedTimestamps } from './verified-timestamps.ts';
 /** The reason for a deletion, as logged. */
 type Reason = 'log start offset' | 'retention size' | 'retention time';
 
-/** The store confirms at most this many segments at a time, so that its evidence is recent. */
+/** The store confirms at most this many segments at a time, so that each confirmation is recent when its segment is deleted. */
 const MAX_DUE_SEGMENTS = 100;
 
 /** Deletes the segments that the configuration no longer retains; returns their number. */
@@ -35,7 +35,7 @@ export function deleteOldSegments(state: LogState, confirmedOffset: number): num
   const [bytes, ms] = config.copiesToRemote
     ? [config.localRetentionBytes, config.localRetentionMs]
     : [config.retentionBytes, config.retentionMs];
-  // Without copying, a deletion raises the log start offset. The age of a local segment says nothing about the remote ones.
+  // If the log does not copy to remote storage, a deletion raises the log start offset past its remote segments. Local retention must not decide that.
   const passesRemote = !config.copiesToRemote && state.localStartOffset > state.logStartOffset;
   const bySize = deleteBeyondSize(state, bytes, confirmedOffset);
   return deleted + bySize + (passesRemote ? 0 : deleteOlder(state, ms, confirmedOffset));
@@ -88,7 +88,7 @@ function deleteOlder(state: LogState, retentionMs: number, confirmedOffset: numb
   const timeOf = (segment: LogSegment): number =>
     state.config.copiesToRemote && segment.largestTimestamp > nowMs ? segment.modifiedMs : segment.largestTimestamp;
   const isExpired = (segment: LogSegment): boolean => nowMs - timeOf(segment) > retentionMs;
-  // The verification may find a later timestamp.
+  // Check again after verifying the timestamps, because verification may find a later one.
   const isDeletable = (segment: LogSegment): boolean =>
     isExpired(segment) && hasVerifiedTimestamps(state, segment) && isExpired(segment);
   return deleteWhile(state, 'retention time', confirmedOffset, isDeletable);
@@ -116,12 +116,12 @@ function deleteWhile(
   return deletable.length > 0 && deleteSegments(state, deletable, reason) ? deletable.length : 0;
 }
 
-/** Returns whether the local segment that ends at `endOffset` is needless according to the metadata. If it is not, takes the next step towards that. */
+/** Returns whether the local segment that ends at `endOffset` can be deleted according to the remote metadata. If not, starts what is missing, such as a roll or a flush. */
 function isSafeInRemote(state: LogState, endOffset: number, isActive: boolean): boolean {
   // Only closed segments are copied.
   if (isActive) roll(state);
   if (isActive || endOffset > state.pendingUploadOffset) return false;
-  // Without durable epochs and producers after it, a power loss would leave a log that knows nothing of its remote records.
+  // The epochs and the producer snapshot after the segment must be durable first. Otherwise a power loss would leave a log that knows nothing of its remote records.
   if (endOffset > state.logStartOffset) snapshotAt(state, endOffset);
   if (state.snapshots.unsynced.has(endOffset)) state.durableBaseOffset = 0;
   if (endOffset <= state.durableBaseOffset) return true;

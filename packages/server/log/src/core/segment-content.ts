@@ -1,4 +1,4 @@
-/** Reads a closed segment to its end, and finds out whether it can stand in for the segments of other replicas. */
+/** Reads a whole closed segment, to verify that its remote copy can replace the segments of other replicas. */
 import type { LogSegment } from './log-segment.ts';
 import type { Steps } from './steps.ts';
 import { eachWholeBatch } from './whole-batches.ts';
@@ -8,11 +8,11 @@ export interface SegmentContent {
   readonly intactSize: number;
   /** The offset after those batches. */
   readonly nextOffset: number;
-  /** True if they have a record at every offset from the base offset on, so that they show no sign of compaction. */
+  /** True if those batches have a record at every offset from the base offset on, so they show no sign of compaction. */
   readonly isDense: boolean;
 }
 
-/** The segment may be deleted meanwhile. Errors: `StorageError`, and those with which `onBatch` ends the work. */
+/** Validates all batches of a segment, which may be deleted meanwhile. Errors: `StorageError`, and whatever `onBatch` throws to cancel. */
 export function* inspectSegment({ log, size, baseOffset }: LogSegment, onBatch: () => void): Steps<SegmentContent> {
   let [nextOffset, isDense] = [baseOffset, true];
   log.retain();

@@ -91,10 +91,7 @@ export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): 
   return { removedBytes: fileSize - segment.size, mustRepeat: cut !== null, isSparse: order.isSparse };
 }
 
-/**
- * True if a segment ends with the beginning of one batch at `position`. A crash during a write leaves that, and it holds no
- * record that anybody could read. A damaged length looks the same, but the batches after it give it away.
- */
+/** True if the segment ends with one partial batch at `position`, as a crash during a write leaves it. No reader can have seen its records. A corrupt length field looks similar, but is recognized by the batches that follow it. */
 export function isTornWrite({ log, size }: LogSegment, position: number, maxBatchBytes: number): boolean {
   const left = size - position;
   if (left < RECORD_BATCH_OVERHEAD) return true;

@@ -24,7 +24,7 @@ export class StagedBatches {
   #chunks: Uint8Array[] = [];
   #batches: StagedBatch[] = [];
   sizeInBytes = 0;
-  /** What is being written in the background: the first of each. */
+  /** The leading chunks and batches that are being written in the background. */
   #begun = NOTHING;
 
   get isEmpty(): boolean {

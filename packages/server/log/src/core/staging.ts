@@ -28,7 +28,7 @@ import type { BatchMetadata } from './producer-state-entry.ts';
 import type { AppendOptions, AppendResult } from './results.ts';
 import { roll } from './rolling.ts';
 
-/** A disk hangs if one write takes this long. It may then collect this many bytes, which keep the memory of their requests from other disks. */
+/** A disk counts as hanging once a write takes `HANGING_MS`. Its backlog is then limited, because it holds request memory that other disks need. */
 const HANGING_MS = 1000;
 const MAX_HANGING_BYTES = 16 * 1024 * 1024;
 

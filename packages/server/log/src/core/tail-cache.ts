@@ -2,14 +2,14 @@
  * Caches the newest batches of all logs within one memory budget: their positions, and the bytes of small ones.
  *
  * ```
- *  log A   [stretch with bytes] [stretch without] [stretch with bytes]     a stretch: adjacent batches of a segment
- *  log B   [stretch with bytes]                                            the oldest stretch of all logs is evicted first
+ *  log A   [range with bytes] [range without] [range with bytes]     a range: adjacent batches of a segment
+ *  log B   [range with bytes]                                        the oldest range of all logs is evicted first
  * ```
- * A reader near the log end finds its batch here without using the index or the file. Batches up to `MAX_COPIED_BATCH` are copied when they are
- * staged: a read of many of them is then one view, their write is one chunk, and the request's buffer can be reused immediately. For larger ones, the
- * copy and its memory cost more than reading the bytes back from the page cache; they are written from the request's buffer. The buffer of a
- * stretch is reused only if all of it was written and no view of it was handed out. Reuse matters: buffers live long enough to reach the old generation, and
- * each few megabytes of them cost a full collection.
+ * A reader near the log end finds its batch here without using the index or the file.
+ *
+ * Batches up to `MAX_COPIED_BATCH` are copied when they are staged. A read of many of them is then one view, their write is one chunk, and the request's buffer can be reused immediately. Larger batches are written from the request's buffer, because copying them costs more than reading them back from the page cache.
+ *
+ * The buffer of a range is reused only if all of it was written and no view of it was handed out. Reuse matters: buffers live long enough to reach the old generation, and every few megabytes of them cost a full garbage collection.
  */
 import { Buffer } from 'node:buffer';
 import type { BatchPlace } from './batch-scan.ts';
@@ -19,16 +19,16 @@ const MAX_COPIED_BATCH = 4 * 1024;
 
 const MIN_BUFFER_BYTES = 4 * 1024;
 const MAX_BUFFER_BYTES = 64 * 1024;
-/** Maximum number of batches in a stretch without bytes, and the size that is counted for such a stretch. */
+/** Maximum number of batches in a range without bytes, and the size that is counted for such a range. */
 const MAX_POSITIONS = 64;
 const POSITIONS_BYTES = 4 * 1024;
-/** Evicted buffers are kept for reuse in the unused part of the budget, and in this share on top of it. */
+/** Evicted buffers are kept for reuse. They may take the unused budget plus this fraction of the budget. */
 const SPARE_SHARE = 0.125;
 
 /** The default budget of a process in bytes. */
 export const DEFAULT_TAIL_CACHE_BYTES = 16 * 1024 * 1024;
 
-/** The stretches of all logs and their total size. */
+/** The cached ranges of all logs and their total size. */
 export class TailCache {
   readonly #maxBytes: number;
   readonly #ranges = new Set<CachedRange>();
@@ -41,7 +41,7 @@ export class TailCache {
     this.#maxBytes = maxBytes;
   }
 
-  /** Total size of the stretches in bytes. */
+  /** Total size of the cached ranges in bytes. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -50,7 +50,7 @@ export class TailCache {
     return this.#maxBytes > 0;
   }
 
-  /** Adds a new stretch and evicts the oldest ones if the budget is exceeded. */
+  /** Adds a new range and evicts the oldest ones if the budget is exceeded. */
   add(range: CachedRange): void {
     this.#ranges.add(range);
     this.#bytes += range.cost;
@@ -75,7 +75,7 @@ export class TailCache {
     this.#spare.set(buffer.length, spare);
   }
 
-  /** Returns a buffer for a stretch; null if `capacity` is 0. */
+  /** Returns a buffer for a range; null if `capacity` is 0. */
   memory(capacity: number): Uint8Array | null {
     if (capacity === 0) return null;
     const spare = this.#spare.get(capacity)?.pop();
@@ -132,7 +132,7 @@ class CachedRange {
     return this.buffer === null || start + length > this.size ? null : this.buffer.subarray(start, start + length);
   }
 
-  /** True if a batch at this position continues the stretch and fits into it. */
+  /** True if a batch at this position continues the range and fits into it. */
   canAppend(sizeInBytes: number, isCopied: boolean, segmentBaseOffset: number, position: number): boolean {
     if (this.segmentBaseOffset !== segmentBaseOffset || this.startPosition + this.size !== position) return false;
     if (this.buffer === null) return !isCopied && this.starts.length < MAX_POSITIONS;
@@ -159,7 +159,7 @@ class CachedRange {
   }
 }
 
-/** A cached batch and its stretch. */
+/** A cached batch and the range that contains it. */
 export interface CachedPlace extends BatchPlace {
   readonly range: CachedRange;
 }
@@ -169,13 +169,13 @@ export function cachedBytes({ range, position }: CachedPlace, length: number): U
   return range.read(position - range.startPosition, length);
 }
 
-/** Like `cachedBytes`, but returns a copy, so that the buffer of the stretch can still be reused. */
+/** Like `cachedBytes`, but returns a copy, so that the buffer of the range can still be reused. */
 export function copyOfCachedBytes({ range, position }: CachedPlace, length: number): Uint8Array | null {
   const view = range.peek(position - range.startPosition, length);
   return view && Buffer.from(view);
 }
 
-/** The stretches of one log, oldest first. */
+/** The cached ranges of one log, oldest first. */
 export class LogTail {
   readonly #cache: TailCache;
   readonly #writtenEndOffset: () => number;

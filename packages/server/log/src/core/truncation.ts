@@ -24,7 +24,7 @@ export function truncateTo(state: LogState, targetOffset: number): boolean {
   const removed = state.segments.all().filter((segment) => segment.baseOffset > targetOffset);
   preparedFor(state, targetOffset)?.quarantine.take(removed);
   if (state.segments.first!.baseOffset > targetOffset) {
-    // A tiered log cannot tell its producers at the target. It starts over, and gets them from remote storage.
+    // A tiered log cannot rebuild its producer state at the target offset. It starts over, and restores that state from remote storage.
     startAfter(state, noHistory(Math.min(targetOffset, state.logStartOffset)));
     return true;
   }
@@ -42,7 +42,7 @@ export function truncateTo(state: LogState, targetOffset: number): boolean {
   return true;
 }
 
-/** What a log keeps of the records before its first local segment. */
+/** The leader epochs and producer state of the records before a log's first local segment. */
 export interface LogHistory {
   readonly logStartOffset: number;
   /** The offset after those records. They are in remote storage if it is above the log start offset. */
@@ -72,7 +72,7 @@ export function startAfter(state: LogState, history: LogHistory): void {
   deleteSnapshotsLater(state, removed);
   removeSegments(state, removed.toReversed());
   state.snapshots.deleteAll();
-  // The snapshot and the epochs come before the segment, so that a crash in between leaves no log without them.
+  // Write the snapshot and the epochs before the segment, so that a crash in between never leaves a segment without them.
   if (producerSnapshot !== null) state.snapshots.put(endOffset, producerSnapshot);
   state.epochs.replaceWith(history.epochs.filter(({ startOffset }) => startOffset < endOffset));
   state.epochs.truncateFromStart(logStartOffset);

@@ -1,4 +1,4 @@
-/** Verifies the largest timestamp of a segment in slices, before it decides a deletion. */
+/** Verifies the largest timestamp of a segment in time slices, before retention relies on it. */
 import { StorageError } from '@skarab/base';
 import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';

@@ -23,7 +23,7 @@ export function writeStaged(state: LogState): void {
   if (staged.isEmpty) return;
   const segment = state.segments.active;
   segment.log.write(staged.chunks, segment.size);
-  // A background write of the same batches is overtaken. It still writes the same bytes to the same place, which changes nothing.
+  // This supersedes a background write of the same batches. That one still writes the same bytes to the same position, which is harmless.
   state.backgroundWrite = null;
   onWritten(state, staged.batches);
   staged.clear();

@@ -12,23 +12,23 @@ import type { PartitionLog } from '../core/partition-log.ts';
 
 /** Threads of the pool that may wait for the disk. The others stay free for syncs, reads and name resolution. */
 const MAX_WRITES = 2;
-/** Only `MAX_WRITES` end in a turn of the event loop. So while this many logs are here, no others join them for less than `CROWD_MIN_BYTES`. */
+/** Only `MAX_WRITES` writes finish per event-loop turn. So once this many logs are queued, others are accepted only with at least `CROWD_MIN_BYTES`. */
 const CROWD_LOGS = 16;
 const CROWD_MIN_BYTES = 32 * 1024;
 /** Above this total, the caller must write synchronously, which slows clients down. */
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 
 interface BackgroundWriterOwner extends Pick<LogEnvironment, 'storage' | 'isOnline' | 'onStorageError'> {
-  /** Called after each write, also if others have written the batches. */
+  /** Called after each write, even if the batches were written synchronously in the meantime. */
   onWritten(log: PartitionLog): void;
-  /** Called with staged batches that this writer leaves to the caller. */
+  /** Called when a log leaves this writer with staged batches, which the caller must write. */
   onLeft(log: PartitionLog): void;
 }
 
 export class BackgroundWriter {
   readonly #owner: BackgroundWriterOwner;
   readonly #limit = new ConcurrencyLimit(MAX_WRITES);
-  /** Staged bytes of each log at the last look. */
+  /** The logs that this writer handles, each with its staged bytes at the last check. */
   readonly #logs = new Map<PartitionLog, number>();
   readonly #maxWaitingBytes = memoryShare(1 / 16, MAX_WAITING_BYTES);
   #waitingBytes = 0;
@@ -52,7 +52,7 @@ export class BackgroundWriter {
     return true;
   }
 
-  /** The smallest write that brings a log here. */
+  /** The minimum staged bytes for which a log is written in the background. */
   get #minBytes(): number {
     const { blockingWriteBytes } = this.#owner.storage;
     return this.#logs.size < CROWD_LOGS ? blockingWriteBytes : Math.max(blockingWriteBytes, CROWD_MIN_BYTES);
@@ -82,7 +82,7 @@ export class BackgroundWriter {
     const { state, logDir } = log;
     const write = beginWrite(state);
     try {
-      // Null if others have written the batches while this log waited for its turn.
+      // `write` is null if the batches were written synchronously while this log was queued.
       if (write !== null) await completeWrite(state, write);
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;

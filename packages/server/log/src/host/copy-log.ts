@@ -9,7 +9,7 @@ import type { PartitionLog } from '../core/partition-log.ts';
 import type { AppendResult, ReadResult } from '../core/results.ts';
 import type { LogHost } from './log-host.ts';
 
-/** What is read and appended at once. */
+/** The bytes that are read and appended at a time. */
 const PIECE_BYTES = 1 << 20;
 
 /** A log and its future log. */
@@ -36,7 +36,7 @@ export async function copyNext(host: LogHost, copy: LogCopy, maxBytes: number): 
     if (bytes.length === 0 || copied >= maxBytes) break;
   }
   await whenWritten(host, copy.future);
-  // The start offset can only follow over records that are visible.
+  // The future log's start offset can advance only over records that are already visible in it.
   if (versionOf(copy) !== -1) copy.future.followStart(copy.log);
   return copied;
 }

@@ -11,7 +11,7 @@ export interface LogDirectoryDescription {
   readonly isOnline: boolean;
 }
 
-/** Beyond it, the oldest preference is forgotten, because its log may never be created. */
+/** The maximum number of preferred directories. The oldest is dropped beyond it, because its log may never be created. */
 const MAX_PREFERENCES = 10_000;
 
 export class LogDirectories {
@@ -81,10 +81,7 @@ export class LogDirectories {
     return candidates.reduce((a, b) => (countIn(b.path) < countIn(a.path) ? b : a));
   }
 
-  /**
-   * Returns a function that tells up to which offset a log had committed and durable records at a clean shutdown, as two
-   * checkpoints agree. It gives 0 without such evidence. Only the first call has the checkpoints.
-   */
+  /** Returns a function that gives the offset up to which a log was committed and durable at the last clean shutdown, according to the high watermark and recovery point checkpoints. It gives 0 if that is unknown. The checkpoints are released by the first call. */
   takeCommittedOffsets(): (topicPartition: TopicPartition) => number {
     const lookups = this.online().flatMap(({ closedOffsets }) => closedOffsets ?? []);
     for (const directory of this.all) directory.closedOffsets = undefined;

@@ -179,7 +179,7 @@ export class LogDirectory {
   }
 
   #readSummaries(): ReadonlyMap<string, LogSummary> | null {
-    // Every process that stops before its registration writes -1, so that identifies no shutdown.
+    // Every process that stops before registering writes the broker epoch -1, so that value identifies no particular shutdown.
     const epoch = this.previousBrokerEpoch ?? -1;
     return epoch < 0 ? null : decodeSummaries(this.#storage.readFile(`${this.path}/${SUMMARIES_FILE}`), epoch);
   }

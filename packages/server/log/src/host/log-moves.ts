@@ -31,7 +31,7 @@ import type { PartitionDirectories } from './partition-directories.ts';
 
 /** How many bytes may be missing in a copy when it replaces its log. They are copied synchronously. */
 const MAX_REMAINING_BYTES = 1 << 20;
-/** How much is copied for each wait for the disk while the log is paused. */
+/** The bytes copied per disk wait while the log is paused. */
 const CATCH_UP_BYTES = 8 << 20;
 
 interface LogMovesDependencies {
@@ -178,14 +178,14 @@ export class LogMoves {
     const logs = log.isFuture ? future : current;
     const other = logs.get(log.name);
     if (other !== undefined) checkSameTopic(log, other);
-    // Of two logs with the same end, one may be an incomplete copy by hand.
+    // If both logs end at the same offset, one may still be an incomplete manual copy.
     const isBetter = (rival: PartitionLog): boolean =>
       isAhead(log, rival) ||
       (!isAhead(rival, log) &&
         (log.size > rival.size || (log.size === rival.size && !isAssigned(rival, directories.get(rival.logDir)!.id))));
     const [kept, replaced] = other === undefined || isBetter(other) ? [log, other] : [other, log];
     const isRedundant = replaced !== undefined && includes(kept, replaced);
-    // A start that only follows from missing segments is no deletion.
+    // Adopt the other log's start offset only if it results from a deletion of records, not from missing segments.
     if (isRedundant && replaced.logStartOffset > replaced.segmentBaseOffsets[0]!) keepBounds(kept, replaced);
     else if (isRedundant) kept.updateHighWatermark(Math.max(kept.highWatermark, replaced.highWatermark));
     // The kept log must be at least as durable as the deleted one was.

@@ -102,7 +102,7 @@ export class PartitionDirectories {
     this.#stale.onRemoved(log, this.writeCheckpoints(log.logDir));
   }
 
-  /** Resolves once the checkpoints count for these logs after a crash. */
+  /** Resolves once the checkpoints on disk describe these logs, and not deleted logs of the same names. */
   async settled(logs: readonly PartitionLog[]): Promise<void> {
     await Promise.all(logs.map((log) => this.#stale.settled(log)));
   }

@@ -1,8 +1,7 @@
 /**
  * Keeps the checkpoints of a deleted log from being applied to a new log of the same name.
  *
- * Checkpoints know logs only by name, and they are written in the background. A log that is created before they have forgotten its predecessor
- * gets a marker file, which is removed once they have. After a crash, the checkpoints do not count for a log that has the marker.
+ * Checkpoints identify logs only by name, and are written in the background. A log that is created while they still list its predecessor gets a marker file, which is removed once they have been rewritten. After a crash, the checkpoints are ignored for a log that has the marker.
  */
 import { StorageError } from '@skarab/base';
 import { STALE_CHECKPOINTS_MARKER } from '../core/file-names.ts';
@@ -34,7 +33,7 @@ export class StaleCheckpoints {
     );
   }
 
-  /** Resolves once the checkpoints count for this log after a crash. */
+  /** Resolves once the checkpoints on disk describe this log, and not a deleted log of the same name. */
   async settled(log: PartitionLog): Promise<void> {
     await this.#pending.get(keyOf(log));
   }

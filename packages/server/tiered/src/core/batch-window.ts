@@ -1,4 +1,4 @@
-/** Finds the batches that a reader wants in a window of a remote segment, and checks every batch that it passes. */
+/** Scans a byte range (a window) of a remote segment for the batches that a reader wants. Every scanned batch is validated. */
 import { CorruptDataError } from '@skarab/base';
 import { iterateBatches, nextBatchSize } from '@skarab/records';
 
@@ -6,11 +6,11 @@ import { iterateBatches, nextBatchSize } from '@skarab/records';
 export interface Cursor {
   readonly position: number;
   readonly offset: number;
-  /** True if the offset index says that this batch begins at or before the first wanted offset. */
+  /** True if the cursor comes from the offset index, so its batch must begin at or before the first wanted offset. */
   readonly isIndexed?: boolean;
 }
 
-/** The batches that end in [startOffset, boundOffset), of a segment that ends before `segmentEnd`. */
+/** Selects the batches that end in [startOffset, boundOffset). `segmentEnd` is the offset after the segment's last record. */
 export interface WantedBatches {
   readonly startOffset: number;
   readonly boundOffset: number;
@@ -37,7 +37,7 @@ export function scanWindow(bytes: Uint8Array, cursor: Cursor, wanted: WantedBatc
     batch.ensureValid();
     const { baseOffset, nextOffset, sizeInBytes } = batch;
     const skipsRecords = end === 0 && cursor.isIndexed === true && baseOffset > wanted.startOffset;
-    // No checksum covers the base offset.
+    // The batch CRC does not cover the base offset, so the offset is validated separately.
     if (baseOffset < offset || nextOffset > wanted.segmentEnd || skipsRecords)
       throw new CorruptDataError(`The batch at position ${cursor.position + end} has the wrong offset ${baseOffset}`);
     isAtBound = nextOffset > wanted.boundOffset;

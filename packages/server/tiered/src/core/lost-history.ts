@@ -1,35 +1,32 @@
 /**
- * Finds the history of a log in its remote segments, after the log has lost its epochs or its whole directory.
+ * Recovers the leader epoch history of a log from its remote segments, after the log has lost its epoch checkpoint or its whole directory.
  *
- * Two logs that have records of the same epoch are equal up to the earlier of those records, because one leader wrote both.
+ * If two logs have records of the same epoch, they are identical up to the earlier of those records, because one leader wrote both.
  */
 import type { EpochEntry } from '@skarab/log';
 import type { Lineage } from './remote-log.ts';
 import { type RemoteSegment, SegmentState } from './remote-segment.ts';
 import type { SegmentTable } from './segment-table.ts';
 
-/** Returns the epoch of the record at `offset`. Records of the oldest formats count for the first epoch after them. */
+/** Returns the epoch of the record at `offset`. Records in legacy formats have no epoch, and get the segment's first epoch. */
 function epochAt({ epochs }: RemoteSegment, offset: number): number {
   return (epochs.findLast(({ startOffset }) => startOffset <= offset) ?? epochs[0])?.epoch ?? 0;
 }
 
-/**
- * Returns the segments that are known to have the history of a log before its earliest epoch entry. Returns none if the
- * store has several histories there, and nothing shows which is that of the log.
- */
+/** Returns the anchors of a log: the remote segments that are known to share its history before its earliest epoch entry. Returns none if the store has several diverging histories at that offset, and nothing shows which one belongs to the log. */
 export function anchorsBefore(table: SegmentTable, { epoch, startOffset }: EpochEntry): RemoteSegment[] {
   const [before, at] = [startOffset - 1, startOffset];
   const linked = [before, at].flatMap((offset) =>
     table.containing(offset).filter((one) => epochAt(one, offset) === epoch),
   );
 
-  // A log deletes its local records only after segments of its own history have them. If all agree, that is their history.
+  // A log deletes local records only after segments of its own history contain them. So if all segments agree on the epoch of the preceding offset, they share the log's history.
   const earlier = table.containing(before).filter((one) => epochAt(one, before) <= epoch);
   const isUnanimous = new Set(earlier.map((one) => epochAt(one, before))).size === 1;
   return isUnanimous ? [...linked, ...earlier] : linked;
 }
 
-/** Returns the epochs of a log, extended by those of an anchor. `history` is the anchor's index of epochs. */
+/** Prepends the earlier epochs of an anchor segment to a log's own epochs. `history` is the anchor's leader epoch index. */
 export function withEarlierEpochs(
   own: readonly EpochEntry[],
   anchor: RemoteSegment,
@@ -37,7 +34,7 @@ export function withEarlierEpochs(
 ): readonly EpochEntry[] {
   const earliest = own[0]!;
   const first = { epoch: epochAt(anchor, anchor.startOffset), startOffset: anchor.startOffset };
-  // The writer of the index may have lost its epochs too.
+  // The anchor's own epochs are added, because the broker that wrote the index may have lost its epochs too.
   const known = [...history.filter(({ startOffset }) => startOffset < anchor.startOffset), first, ...anchor.epochs];
   const earlier = known.filter(
     ({ epoch, startOffset }) => epoch <= earliest.epoch && startOffset < earliest.startOffset,
@@ -60,7 +57,7 @@ export function lastEpochOf(segment: RemoteSegment): number {
   return epochAt(segment, segment.nextOffset - 1);
 }
 
-/** Returns whether the history with this index of epochs has come from the log, and has never replaced a record of it. */
+/** Returns whether the leader epoch index `history` continues the log: it reaches the log's last epoch, and all later epochs start at or after the log end offset. */
 export function continues({ epochEntries, logEndOffset }: Lineage, history: readonly EpochEntry[]): boolean {
   if (logEndOffset === 0) return true;
   const [own, last] = [epochEntries.at(-1), history.at(-1)];
@@ -69,10 +66,9 @@ export function continues({ epochEntries, logEndOffset }: Lineage, history: read
 }
 
 /**
- * Returns the log start offset for a log that continues after a segment with this index of epochs.
+ * Returns the log start offset for a log that resumes after a remote segment with the leader epoch index `history`.
  *
- * The index begins at the log start offset of its time. That offset is used only if it passes no whole segment, because
- * retention would then delete the segment, and an index also begins late if its writer had lost its epochs.
+ * The index begins at the log start offset at the time of the copy, but begins later if its writer had lost its epochs. So that offset is used only if no whole segment lies below it. Retention would delete such a segment.
  */
 export function resumedStartOffset(table: SegmentTable, history: readonly EpochEntry[]): number {
   const lowest = table.startAbove(-1) ?? 0;

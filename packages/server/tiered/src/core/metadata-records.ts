@@ -40,7 +40,7 @@ export function metadataPartitionOf(topicId: Uuid, partition: number, partitionC
   return partitionForKey(key, partitionCount);
 }
 
-/** Returns the value of the record which says that a segment has reached its state. */
+/** Encodes the metadata record that announces the current state of a segment. */
 export function encodeSegmentEvent(segment: RemoteSegment, brokerId: number, nowMs: number): Uint8Array {
   const { topic: name, topicId, partition, id, state, customMetadata } = segment;
   const update = {
@@ -108,7 +108,7 @@ function updateOf(
     partition: topicIdPartition.partition,
     id,
     state: record.remoteLogSegmentState as SegmentState,
-    // The bytes of the record belong to a whole response.
+    // Copied, because a view would keep the buffer of the whole fetch response in memory.
     customMetadata: record.customMetadata && Uint8Array.from(record.customMetadata),
   };
 }

@@ -17,7 +17,7 @@ const CRC_SIZE = 4;
 export class MetadataState {
   /** The offset of the next record to apply. */
   nextOffset = 0;
-  /** The leader epoch of the last applied record; -1 if there is none. It shows whether the topic still has that record. */
+  /** The leader epoch of the last applied record; -1 if there is none. Used to detect that the metadata topic has lost that record. */
   lastEpoch = -1;
   readonly #tables = new Map<string, SegmentTable>();
 
@@ -36,7 +36,7 @@ export class MetadataState {
     return state;
   }
 
-  /** `topicId` is that of the metadata topic. */
+  /** Serializes the state. `topicId` is the ID of the metadata topic. */
   toSnapshot(topicId: Uuid): Uint8Array {
     const writer = new Writer();
     writer.int32(0);
@@ -72,7 +72,7 @@ export class MetadataState {
     const key = keyOf(event);
     const table = getOrInsert(this.#tables, key, () => new SegmentTable(event));
     if (!('startOffset' in event)) table.update(event.id, event.state, event.customMetadata);
-    // All objects of a rebuilt segment exist already, so nothing may take it for an abandoned copy.
+    // All objects of a rebuilt segment already exist. It is added as finished, so that it is never mistaken for an abandoned copy.
     else if (event.isRebuilt === true) table.add({ ...event, state: SegmentState.COPY_FINISHED });
     else if (event.state === SegmentState.COPY_STARTED) table.add(event);
     if (table.count === 0) this.#tables.delete(key);

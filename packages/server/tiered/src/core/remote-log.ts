@@ -19,7 +19,7 @@ import type { EpochEntry } from '@skarab/log';
 import type { RemoteSegment } from './remote-segment.ts';
 import type { SegmentTable } from './segment-table.ts';
 
-/** What decides which remote records belong to a log. A `PartitionLog` has all of it. */
+/** The offsets and epochs of a log that determine which remote records belong to it. `PartitionLog` implements this. */
 export interface Lineage {
   readonly epochEntries: readonly EpochEntry[];
   readonly logStartOffset: number;
@@ -38,7 +38,7 @@ export class RemoteLog {
   readonly #table: () => SegmentTable;
   readonly #lineage: Lineage;
 
-  /** Both may change between calls. */
+  /** The table and the lineage are read on every call, so both may change. */
   constructor(table: () => SegmentTable, lineage: Lineage) {
     this.#table = table;
     this.#lineage = lineage;
@@ -63,7 +63,7 @@ export class RemoteLog {
       const to = epochs[index + 1]?.startOffset ?? nextOffset;
       const same = own.findLastIndex((entry) => entry.epoch === epoch);
       const end = same < 0 ? from : Math.min(to, own[same + 1]?.startOffset ?? logEndOffset);
-      // The log may begin the epoch later than the segment, if it has replicated records that compaction had thinned out.
+      // The epoch may start later in the log than in the segment, if the log replicated these records after compaction.
       if (end > from) return end;
       // Records of the oldest formats have no epoch, and are copied as epoch 0. The log still has some of them on disk.
       if (epoch === 0 && earliest.startOffset > Math.max(from, localStartOffset))
@@ -72,7 +72,7 @@ export class RemoteLog {
     return startOffset;
   }
 
-  /** Returns whether the log is known to have none of the records of a segment. */
+  /** Returns whether none of a segment's records belong to the log, for example after an unclean election. False if that is unknown. */
   hasLost(segment: RemoteSegment): boolean {
     const from = Math.max(segment.startOffset, this.#lineage.logStartOffset);
     return from >= this.epochsKnownFrom && this.validEnd(segment) <= from;
@@ -83,7 +83,7 @@ export class RemoteLog {
     return from >= to || this.piecesFrom(from).some(({ nextOffset }) => nextOffset >= to);
   }
 
-  /** Returns the offset, at most `to`, up to which copies by brokers have all records from `from` on. */
+  /** Returns the offset, at most `to`, up to which copied (not rebuilt) segments cover the log without a gap from `from` on. */
   copiedUntil(from: number, to: number, ignored?: { has(id: Uuid): boolean }): number {
     let reached = from;
     for (let before = -1; reached < to && reached > before; )
@@ -91,7 +91,7 @@ export class RemoteLog {
     return Math.min(reached, to);
   }
 
-  /** Returns the copies by brokers that have records of the log in [from, to), in the order of their start offsets. */
+  /** Returns the copied (not rebuilt) segments that have records of the log in [from, to), ordered by start offset. */
   copiesOf(from: number, to: number): RemoteSegment[] {
     const { table } = this;
     const found = table.containing(from).reverse();
@@ -115,7 +115,7 @@ export class RemoteLog {
     for (let piece = this.pieceAt(offset); piece !== undefined; piece = this.pieceAt(piece.nextOffset)) yield piece;
   }
 
-  /** The first offset from the log start offset on that the log may have, in either tier. */
+  /** The lowest offset at or above the log start offset that may exist in local or remote storage. */
   get firstOffset(): number {
     const { logStartOffset, localStartOffset } = this.#lineage;
     const mayHave = (offset: number): boolean =>
@@ -166,7 +166,7 @@ export class RemoteLog {
     return true;
   }
 
-  /** Returns the offset up to which one segment that a broker has copied has the records from `offset` on. */
+  /** Returns the furthest offset that a single copied (not rebuilt) segment containing `offset` reaches. */
   #copiedEnd(offset: number, ignored?: { has(id: Uuid): boolean }): number {
     const copied = this.table.containing(offset).filter(({ id, isRebuilt }) => isRebuilt !== true && !ignored?.has(id));
     return Math.max(offset, ...copied.map((segment) => this.validEnd(segment)));

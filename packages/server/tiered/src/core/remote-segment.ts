@@ -2,7 +2,7 @@
 import type { Uuid } from '@skarab/base';
 import type { ClosedSegment } from '@skarab/log';
 
-/** The values are those of the records. A segment passes through the states in order, but may skip COPY_FINISHED. */
+/** The numbers are those stored in the metadata records. A segment passes through the states in order, but may skip COPY_FINISHED. */
 export const SegmentState = { COPY_STARTED: 0, COPY_FINISHED: 1, DELETE_STARTED: 2, DELETE_FINISHED: 3 } as const;
 export type SegmentState = (typeof SegmentState)[keyof typeof SegmentState];
 
@@ -21,7 +21,7 @@ export interface RemoteSegment extends TopicIdPartition, ClosedSegment {
   readonly isRebuilt?: boolean;
 }
 
-/** Records may be repeated or late, because their writers retry and change. Those that would move a segment backwards do not count. */
+/** Metadata records can be duplicated or late because of retries and leader changes. A record that would move a segment to an earlier state is ignored. */
 export function isValidTransition(from: SegmentState, to: SegmentState): boolean {
   return to === from || to === from + 1 || (from === SegmentState.COPY_STARTED && to === SegmentState.DELETE_STARTED);
 }

@@ -19,14 +19,14 @@ export interface RetainedLog {
   readonly nowMs: number;
 }
 
-/** What else the leader knows about its segments. */
+/** What the leader knows about its remote segments, in addition to their metadata. */
 export interface Leader {
   readonly leaderEpoch: number;
-  /** True while the store may still complete an upload of a former leader. A deletion would then leave the object behind. */
+  /** True shortly after the election, while an upload of the previous leader may still complete. Deleting that segment now would orphan its object. */
   readonly isNew: boolean;
   /** Finished segments have all local records of the log up to this offset. */
   readonly highestRemoteOffset: number;
-  /** The copies of this leader that have failed for certain. */
+  /** The IDs of this leader's copies that have definitely failed. */
   readonly failed: ReadonlySet<Uuid>;
   /** The finished copies that the store has lost, or that lack records of the log. */
   readonly faulty: { has(id: Uuid): boolean };
@@ -36,7 +36,7 @@ export interface Leader {
 interface RemoteGarbage {
   /** The oldest segments that must be deleted. */
   readonly segments: readonly RemoteSegment[];
-  /** The number and the size of all that must be deleted. */
+  /** The number and total size of all segments that must be deleted, including those left for a later round. */
   readonly count: number;
   readonly bytes: number;
   /** The size of all segments whose copy has finished. */
@@ -44,13 +44,13 @@ interface RemoteGarbage {
 }
 
 const SEGMENTS_PER_STEP = 1000;
-/** More garbage waits for the next round. */
+/** The maximum number of segments deleted in one retention round. The rest wait for the next round. */
 const MAX_DELETIONS = 1000;
 
 /**
- * Returns the log start offset that `retention.ms` and `retention.bytes` demand.
+ * Returns the log start offset that `retention.ms` and `retention.bytes` require.
  *
- * Each offset counts once for the size: with its remote piece if it has one, and else with its local segment.
+ * No record is counted twice for `retention.bytes`: its remote copy counts if there is one, and otherwise its local segment.
  */
 export function* retainedFrom(remote: RemoteLog, log: RetainedLog): Steps<number> {
   const { config, logStartOffset, highWatermark } = log;
@@ -76,7 +76,7 @@ export function* retainedFrom(remote: RemoteLog, log: RetainedLog): Steps<number
   return startOffset;
 }
 
-/** Segments overlap, and the metadata has only their whole sizes. So a piece counts with its share of offsets. */
+/** Estimates the size of a piece from its fraction of the segment's offsets, because the metadata has only the size of the whole segment. */
 function sizeOf({ segment, startOffset, nextOffset }: Piece): number {
   return Math.floor((segment.size * (nextOffset - startOffset)) / (segment.nextOffset - segment.startOffset));
 }
@@ -104,9 +104,9 @@ function isGarbage(segment: RemoteSegment, remote: RemoteLog, log: RetainedLog, 
   if (state === SegmentState.COPY_STARTED && leader.isNew) return false;
   if (nextOffset <= log.logStartOffset) return true;
   const from = Math.max(startOffset, log.logStartOffset);
-  // Readers may choose a faulty copy for as long as the metadata has it. But it may be restored, so it needs a replacement.
+  // Readers may pick a faulty copy as long as the metadata lists it, so it should be deleted. But an operator may still restore it, so it is kept until other copies cover its records.
   if (leader.faulty.has(id) && remote.copiedUntil(from, nextOffset, leader.faulty) === nextOffset) return true;
-  // A former leader may still finish its copy, and followers would then rely on it. So it goes only when other segments have its records.
+  // A former leader may still finish its copy, and followers would then rely on it. So the copy is deleted only when other segments have its records.
   const isReplaced = (): boolean => nextOffset <= leader.highestRemoteOffset + 1 && remote.covers(from, nextOffset);
   if (state === SegmentState.COPY_STARTED && isReplaced()) return true;
   // Lost records stay until they expire, because another unclean election may bring back the replica that had them.

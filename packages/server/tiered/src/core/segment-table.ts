@@ -20,10 +20,10 @@ type Extras = Pick<RemoteSegment, 'epochs' | 'customMetadata'>;
 export class SegmentTable {
   readonly at: TopicIdPartition;
   #rows = Buffer.alloc(0);
-  /** The rows before this one are unused, so that deleting the oldest segment moves no others. */
+  /** The index of the first row in use. Deleting the oldest segment advances it instead of moving all rows. */
   #first = 0;
   #count = 0;
-  /** No segment has more offsets. This limits the search for segments that overlap. */
+  /** An upper bound on the number of offsets in any segment. It limits the search for overlapping segments. */
   #maxSpan = 0;
   readonly #extras = new Map<Uuid, Extras>();
 
@@ -136,7 +136,7 @@ export class SegmentTable {
     this.#keepExtras(segment);
   }
 
-  /** Moves a segment to another state, if it exists and may go there. A segment whose deletion has finished is removed. */
+  /** Changes the state of a segment, if it exists and the transition is valid. A segment whose deletion has finished is removed. */
   update(id: Uuid, state: SegmentState, customMetadata: Uint8Array | null): void {
     const index = this.#indexOf(id);
     if (index < 0) return;
@@ -156,7 +156,7 @@ export class SegmentTable {
       this.#extras.set(id, { epochs, customMetadata });
   }
 
-  /** Moves the shorter side of the table into the gap. */
+  /** Removes a row by shifting the rows before it or after it, whichever are fewer. */
   #remove(index: number): void {
     const position = this.#position(index);
     if (index < this.#count / 2) {
@@ -173,7 +173,7 @@ export class SegmentTable {
     this.#first = 0;
   }
 
-  /** Searches from both ends, because copies finish at one and deletions at the other. Returns -1 for an unknown ID. */
+  /** Returns the row of a segment, or -1. Searches from both ends, because updates usually concern the newest segments (copies) or the oldest (deletions). */
   #indexOf(id: Uuid): number {
     const word = Buffer.from(id, 'base64url').readInt32BE(0);
     const matches = (index: number): boolean =>

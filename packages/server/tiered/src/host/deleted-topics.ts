@@ -1,9 +1,7 @@
 /**
  * Deletes the remote segments of deleted topics.
  *
- * The last leader of a partition does that at once, as in Kafka. If it crashes, or the store is down for long, Kafka
- * leaves the objects there for ever. Here every other broker that has seen the deletion and reads the metadata takes over.
- * A topic that is merely unknown proves nothing, because the controller may have lost it. Its segments are reported.
+ * The last leader of a partition does that immediately, as in Kafka. If it crashes, or the store is down for long, Kafka leaves the objects there forever. Here, any other broker that has seen the deletion and reads the metadata takes over. The segments of a topic that is merely unknown are kept and logged, because the controller may have lost the topic.
  */
 import type { Uuid } from '@skarab/base';
 import { keyOf, SegmentState, type TopicIdPartition } from '../core/remote-segment.ts';
@@ -14,7 +12,7 @@ import type { SegmentTransfers } from './segment-transfers.ts';
 
 const SEGMENTS_PER_ROUND = 1000;
 const MAX_REMEMBERED_TOPICS = 10_000;
-/** The number of searches after which the segments of an unknown topic are reported, and again after as many. */
+/** The segments of an unknown topic are logged each time that this many scans have found them. */
 const SEARCHES_PER_WARNING = 20;
 
 export class DeletedTopics {
@@ -26,7 +24,7 @@ export class DeletedTopics {
   /** The IDs of the topics whose deletion this broker has seen, the oldest first. */
   readonly #deleted = new Set<Uuid>();
   #topicIds: ReturnType<TieringCluster['topicIds']> | undefined;
-  /** By the key of a partition: the number of searches in a row that have found segments, but no topic. */
+  /** For each partition key, the number of consecutive scans that have found segments but no topic. */
   #sightings = new Map<string, number>();
 
   constructor(environment: TieringEnvironment, metadata: MetadataTopic, transfers: SegmentTransfers) {
@@ -40,7 +38,7 @@ export class DeletedTopics {
     void repeat(this.#environment, this.#environment.signal, { failure, fields: {}, run: async () => this.#search() });
   }
 
-  /** Must be called when the metadata of the cluster has changed. */
+  /** Must be called when the cluster metadata has changed. */
   onClusterChanged(): void {
     const [before, now] = [this.#topicIds, this.#environment.cluster.topicIds()];
     this.#topicIds = now;
@@ -61,7 +59,7 @@ export class DeletedTopics {
     const done = new AbortController();
     const signal = AbortSignal.any([this.#environment.signal, done.signal]);
     const run = async (): Promise<boolean> => {
-      // A rebuild may have brought the topic back.
+      // `skarab rebuild-tiered` may have recreated the topic, so catch up with the controller before deleting.
       if (this.#deletable(at).length > 0) await this.#environment.cluster.catchUp();
       const segments = this.#deletable(at);
       if (segments.length === 0) done.abort();
@@ -71,7 +69,7 @@ export class DeletedTopics {
     const failure = 'cannot delete the remote segments of a deleted topic';
     void repeat(this.#environment, signal, { failure, fields: { ...at }, run }).then(() => {
       this.#running.delete(key);
-      // The deletions have been counted under the topic's name, which would stay in the metrics for ever.
+      // Deleting has recreated the topic's counters, which would otherwise stay in the metrics forever.
       this.#environment.counts.byTopic.delete(at.topic);
     });
   }
@@ -95,7 +93,7 @@ export class DeletedTopics {
         const count = (this.#sightings.get(keyOf(at)) ?? 0) + 1;
         sightings.set(keyOf(at), count);
 
-        // The last leader gets some time, and then the leader of the metadata, so that they rarely do the same work.
+        // The partition's last leader gets time to delete first, and then the leader of the metadata partition, so that brokers rarely duplicate the work.
         const [isLed, isDeleted] = [led.includes(source), this.#deleted.has(at.topicId)];
         if (isLed ? count >= 2 : isDeleted && count >= 4) this.delete(at);
         if (isLed && !isDeleted && count % SEARCHES_PER_WARNING === 0) {

@@ -1,4 +1,4 @@
-/** A running cluster as the commands that compare it with its store see it. */
+/** The view of a running cluster that `skarab verify-storage` and `skarab rebuild-tiered` compare with the object store. */
 import { KafkaError, type Uuid } from '@skarab/base';
 import { decodeSegmentEvent } from '../core/metadata-records.ts';
 import { MetadataState } from '../core/metadata-state.ts';
@@ -16,10 +16,7 @@ export interface LogOffsets {
 }
 
 export interface InspectedCluster {
-  /**
-   * Passes the values of the metadata topic's records to `apply`, from where its last call has ended up to the current end.
-   * Resolves with 'shortened' if a record of the topic has been deleted unread.
-   */
+  /** Passes the value of each new record of the metadata topic to `apply`, continuing where the previous call ended. Resolves with 'shortened' if records were deleted from the topic before they were read. */
   readMetadata(apply: (value: Uint8Array) => void): Promise<'whole' | 'shortened'>;
   topics(): Promise<readonly InspectedTopic[]>;
   isTiered(topic: string): Promise<boolean>;
@@ -27,7 +24,7 @@ export interface InspectedCluster {
   offsets(topic: string): Promise<readonly LogOffsets[] | 'unknown'>;
 }
 
-/** All that the metadata topic has ever said, also about segments that are gone. */
+/** Everything that the metadata topic has recorded, including segments that have been deleted. */
 export class MetadataHistory {
   readonly state = new MetadataState();
   readonly topicIds = new Set<Uuid>();
@@ -40,7 +37,7 @@ export class MetadataHistory {
     this.#cluster = cluster;
   }
 
-  /** Reads the records that are new. */
+  /** Reads the records that were appended since the last call. */
   async update(): Promise<void> {
     this.extent = await this.#cluster.readMetadata((value) => {
       try {
@@ -50,7 +47,7 @@ export class MetadataHistory {
         this.topicIds.add(event.topicId);
         if (event.state >= SegmentState.DELETE_STARTED) this.deleted.add(event.id);
       } catch (error) {
-        // Brokers skip such a record too.
+        // An undecodable record is skipped, as brokers do.
         if (!(error instanceof KafkaError)) throw error;
       }
     });

@@ -18,7 +18,7 @@ interface LedPartition {
   readonly remote: RemoteLog | undefined;
   /** The finished copies that local retention has found faulty. */
   readonly faulty: ReadonlyMap<Uuid, RemoteSegment>;
-  /** Brings the offsets of the replica's log up to date with the metadata. */
+  /** Updates the tiering offsets of the replica's log from the remote metadata. */
   refresh(): void;
 }
 
@@ -26,16 +26,16 @@ export const INITIAL_STATUS = { storedBytes: 0, deleteLagSegments: 0, deleteLagB
 
 export class LeaderTasks {
   readonly leaderEpoch: number;
-  /** The figures of the last round of retention. */
+  /** The statistics of the last retention round. */
   readonly status = { ...INITIAL_STATUS };
-  /** True while the segments of a disabled topic are being deleted. The log must not rely on them, even if tiering is enabled again. */
+  /** True while all remote segments are being deleted because tiering was disabled for the topic. The log must not rely on them, even if tiering is enabled again. */
   isDeletingAll = false;
   readonly #environment: TieringEnvironment;
   readonly #transfers: SegmentTransfers;
   readonly #partition: LedPartition;
   readonly #sinceMs: number;
   readonly #stopping = new AbortController();
-  /** The copies that have failed for certain, and that retention will delete. */
+  /** The copies that have definitely failed. Retention will delete them. */
   readonly #failed = new Map<Uuid, CopyAttempt>();
   #copying: Uuid | undefined;
 
@@ -65,13 +65,13 @@ export class LeaderTasks {
     this.#transfers.settle([...this.#failed.values()]);
   }
 
-  /** The replica learns of a new leader a little before `stop` is called. */
+  /** Whether the replica still leads in this epoch. It learns of a new leader shortly before `stop` is called. */
   get #isCurrent(): boolean {
     const { isLeader, leaderEpoch } = this.#partition.replica;
     return isLeader && leaderEpoch === this.leaderEpoch && !this.#stopping.signal.aborted;
   }
 
-  /** An unclean election, or a disk with old data, leaves records in the store that the log does not have. */
+  /** Warns about remote records that the log does not have. They result from an unclean election or a disk with old data. */
   #reportLostRecords(): void {
     const { replica, remote } = this.#partition;
     const last = remote?.table.lastFinished;
@@ -83,7 +83,7 @@ export class LeaderTasks {
     );
   }
 
-  /** Returns whether there was a segment to copy. */
+  /** Copies the next segment, and returns whether to continue with another one immediately. */
   async #copyNext(): Promise<boolean> {
     const { replica, remote } = this.#partition;
     const { log, topic, topicId, index: partition } = replica;
@@ -109,11 +109,11 @@ export class LeaderTasks {
     }
     const { startOffset, nextOffset, size } = closed;
     logger.info({ topic, partition, startOffset, nextOffset, size }, 'copied a segment to remote storage');
-    // A segment that does not count for this log would otherwise be copied again at once, for ever.
+    // Continue only after progress. A copy that does not match this log's epochs would otherwise be repeated in a tight loop.
     return log.tier.pendingOffset >= nextOffset && this.#nextToReplace(remote)?.startOffset !== startOffset;
   }
 
-  /** Returns the first local segment with records that only faulty copies have. */
+  /** Returns the first local segment that must be copied again, because some of its records are only in faulty copies. */
   #nextToReplace(remote: RemoteLog): ClosedSegment | undefined {
     const { faulty, replica } = this.#partition;
     for (const { startOffset, nextOffset } of faulty.values()) {
@@ -130,7 +130,7 @@ export class LeaderTasks {
     else this.#transfers.settle([attempt]);
   }
 
-  /** Returns whether more segments wait for their deletion. */
+  /** Runs one round of remote retention, and returns whether to run another one immediately. */
   async #expire(): Promise<boolean> {
     const { replica, remote } = this.#partition;
     if (remote === undefined || !this.#isCurrent || replica.isAwaitingHistory) return false;
@@ -144,7 +144,7 @@ export class LeaderTasks {
       if (!this.#isCurrent || replica.log.config !== config) return false;
       replica.deleteRecordsBefore(startOffset);
     }
-    // Without tiering, no remote segment belongs to the log.
+    // If tiering was disabled with deletion, an infinite log start offset makes every remote segment deletable.
     const log = { ...this.#retained(), ...(config.deletesRemote && { logStartOffset: Number.POSITIVE_INFINITY }) };
     const leader = {
       leaderEpoch: this.leaderEpoch,
@@ -168,7 +168,7 @@ export class LeaderTasks {
     for (const { id } of segments) this.#failed.delete(id);
     const fields = { topic: replica.topic, partition: replica.index, count: segments.length };
     this.#environment.logger.info({ ...fields, logStartOffset: replica.log.logStartOffset }, 'deleted remote segments');
-    // The next round also brings the status up to date.
+    // Run another round immediately, which also updates the status.
     return true;
   }
 

@@ -18,7 +18,7 @@ interface RetainedPartition {
   readonly replica: TieredReplica;
   /** Undefined until the metadata has been read. */
   readonly remote: RemoteLog | undefined;
-  /** Takes the result of each check: the faulty copies that the local log could replace. */
+  /** Set after each check to the faulty copies that the local log could replace. */
   faulty: ReadonlyMap<Uuid, RemoteSegment>;
 }
 
@@ -27,7 +27,7 @@ export class LocalRetention {
   readonly #reader: RemoteReader;
   readonly #limit: ConcurrencyLimit;
 
-  /** `limit` is shared with the copies. */
+  /** `limit` is the concurrency limit that segment copies also use. */
   constructor(environment: TieringEnvironment, reader: RemoteReader, limit: ConcurrencyLimit) {
     this.#environment = environment;
     this.#reader = reader;
@@ -39,7 +39,7 @@ export class LocalRetention {
     return log.tier.dueOffset > log.localStartOffset && remote !== undefined;
   }
 
-  /** Deletes the due segments before the first faulty copy. Errors: `StateError` for that copy; those of store and disk. */
+  /** Deletes the local segments that are due, up to the first one with a faulty copy. Errors: `StateError` for that copy; errors of the store and the disk. */
   step(partition: RetainedPartition, signal: AbortSignal): Promise<void> {
     return this.#limit.run(async () => {
       if (signal.aborted || !this.isNeeded(partition)) return;
@@ -75,7 +75,7 @@ export class LocalRetention {
     });
   }
 
-  /** Returns why a copy cannot stand in for the local records at its offsets; undefined if it can. */
+  /** Returns why a remote copy cannot replace the local records at its offsets; undefined if it can. */
   async #faultOf(
     segment: RemoteSegment,
     replica: TieredReplica,
@@ -86,7 +86,7 @@ export class LocalRetention {
     const { log } = replica;
     try {
       await store.confirm(segment, signal);
-      // Replicas have the same batches, unless each has been compacted by its own cleaner.
+      // Sizes are comparable only without compaction, because each replica runs its own log cleaner.
       if (cluster.cleanedOffset(replica) !== null) return undefined;
       const [from, to] = [Math.max(segment.startOffset, log.localStartOffset), remote.validEnd(segment)];
       if (from >= to) return undefined;

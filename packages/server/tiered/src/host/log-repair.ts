@@ -42,7 +42,7 @@ interface RepairedPartition {
 }
 
 const CONCURRENCY = 16;
-/** How long one failed listing stands for those of other partitions, so that they do not each wait for a timeout. */
+/** After a listing fails, those of other partitions count as failed for this long, so that they do not each wait for a timeout. */
 const FAILURE_VALIDITY_MS = 1000;
 const UNLISTED =
   'The partition stays offline until the store can be listed. If its disk was not restored from a backup, you can ' +
@@ -53,7 +53,7 @@ export class LogRepair {
   readonly #environment: TieringEnvironment;
   readonly #reader: RemoteReader;
   readonly #limit = new ConcurrencyLimit(CONCURRENCY);
-  /** Since when each log has waited for its first listing; Infinity after it, because what it has shown must not be overruled. */
+  /** When each log began to wait for its first listing. Set to Infinity once a listing has succeeded, so that the timeout cannot override its result. */
   readonly #waitingSinceMs = new WeakMap<PartitionLog, number>();
   /** When a listing last failed. */
   #failedAtMs = Number.NEGATIVE_INFINITY;
@@ -70,7 +70,7 @@ export class LogRepair {
     return replica.isAwaitingHistory || lacksEpochs(replica, remote) || beginsWithGap(replica, remote);
   }
 
-  /** Takes the next step. Errors: `StateError` while the evidence is missing, and those of the store. */
+  /** Runs the next repair step. Errors: `StateError` while it is not yet known to be safe, and errors of the store. */
   step(partition: RepairedPartition, signal: AbortSignal): Promise<void> {
     const { log } = partition.replica;
     if (!this.#waitingSinceMs.has(log)) this.#waitingSinceMs.set(log, this.#environment.clock.monotonicMs());
@@ -83,7 +83,7 @@ export class LogRepair {
     });
   }
 
-  /** Returns the epochs and the producers of a log as of the end of a segment. Errors: `KafkaError`. */
+  /** Returns the leader epochs and the producer state of a log as of the end of a segment. Errors: `KafkaError`. */
   async historyAfter(segment: RemoteSegment, logStartOffset: number): Promise<LogHistory> {
     const { store, counts } = this.#environment;
     counts.add(segment.topic, 'restoreRequests');
@@ -91,7 +91,7 @@ export class LogRepair {
       const epochs = await this.#epochsOf(segment);
       const stored = await store.index(segment, 'producerSnapshot');
       const producers = decodeSnapshot(stored, `the producers of segment ${segment.id}`);
-      // Another cluster gives the same IDs to other producers, whose batches would then pass for duplicates.
+      // A rebuilt segment may come from another cluster. This cluster gives the same producer IDs to other producers, whose batches would then be mistaken for duplicates.
       const open = producers.filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset !== null);
       const producerSnapshot = segment.isRebuilt === true ? encodeSnapshot(open) : stored;
       return { logStartOffset, endOffset: segment.nextOffset, epochs, producerSnapshot };
@@ -108,7 +108,7 @@ export class LogRepair {
     const isUnchanged = (): boolean =>
       !signal.aborted && replica.leaderEpoch === leaderEpoch && replica.isAwaitingHistory && this.isNeeded(partition);
     const { log } = replica;
-    // An epoch shows that the directory was not lost.
+    // A log without any epoch may have lost its directory, so all segments are checked. Otherwise the last ones are enough.
     if (log.latestEpoch === null) await this.#requireAllListed(partition, Number.POSITIVE_INFINITY, signal);
     else await this.#requireEndListed(partition, signal);
     if (!isUnchanged()) return;
@@ -134,7 +134,7 @@ export class LogRepair {
     const history = await this.historyAfter(newest, 0);
     if (!isUnchanged()) return;
     if (!continues(log, history.epochs)) return replica.resumeAfter(null);
-    // The local records are about to be deleted.
+    // The local records are about to be deleted, so first confirm that the store has their copies.
     for (let offset = log.localStartOffset; offset < log.logEndOffset; ) {
       const [segment] = remote.table.containing(offset);
       if (segment !== undefined) await this.#environment.store.confirm(segment, signal);
@@ -149,16 +149,13 @@ export class LogRepair {
     );
   }
 
-  /**
-   * Returns whether the log has other records than the rebuilt segments. Their epochs do not show that, because a restored
-   * controller hands out the same ones again. Errors: `StateError` if the segments do not adjoin the log; those of the store.
-   */
+  /** Returns whether the log's records differ from those of the rebuilt segments. Epochs cannot show that, because a restored controller assigns the same epochs again. Errors: `StateError` if the segments do not adjoin the log; errors of the store. */
   async #hasDiverged(log: PartitionLog, table: SegmentTable): Promise<boolean> {
     const lastOffset = log.logEndOffset - 1;
     const all = table.containing(lastOffset);
     const rebuilt = all.filter(({ isRebuilt }) => isRebuilt === true);
     const checksum = log.tier.checksumAt(lastOffset);
-    // If the last record is remote only, a rebuilt segment beside its copy comes from another history.
+    // If the last record is in remote storage only, and both a copied and a rebuilt segment contain it, the rebuilt one comes from another history.
     if (checksum === undefined && rebuilt.length > 0 && rebuilt.length < all.length) return true;
     for (const segment of checksum === undefined ? [] : rebuilt)
       if ((await this.#reader.checksumAt(segment, lastOffset)) !== checksum) return true;
@@ -266,14 +263,14 @@ export class LogRepair {
   ): Promise<void> {
     const { store } = this.#environment;
     const [{ key }, segment] = [manifest, manifest.segment!];
-    // The listing may be older than the deletion of the segment.
+    // The segment may have been deleted since the listing, so check that its manifest still exists.
     if (partition.remote?.table.get(segment.id) !== undefined || !(await store.has(key, signal))) return;
     if (segment.startOffset < offset && (await store.summaryOf(segment)).nextOffset <= offset) return;
     throw new StateError(`The store has the segment ${key}, which the metadata lacks; ${REBUILD}`);
   }
 }
 
-/** True if segments have the records before the first known epoch. A log without any epoch starts from its leader again. */
+/** True if remote segments have records from before the log's first known epoch. A log without any epoch is not repaired here: it starts again from its leader. */
 function lacksEpochs({ log }: TieredReplica, remote: RemoteLog): boolean {
   const { epochsKnownFrom } = remote;
   if (epochsKnownFrom === log.logStartOffset || log.localStartOffset === log.logStartOffset) return false;

@@ -9,13 +9,13 @@ export interface MetadataPartitionOptions {
   readonly storage: Storage;
   /** Where snapshots are kept. JVM Kafka ignores unknown files in a log directory. */
   readonly logDir: string;
-  /** Called when the segments of a partition have changed, or without one when all may have. Also called when the state is no longer ready. */
+  /** Called when the segments of a partition have changed. Called without an argument if any partition may have changed, or if the state is no longer ready. */
   readonly onChanged: (at?: TopicIdPartition) => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** A start reads at most about this many records of a partition after its snapshot. */
+/** A snapshot is written after this many records, which bounds what a restarted broker must replay. */
 const RECORDS_PER_SNAPSHOT = 2000;
 const ADVICE = 'run skarab verify-storage to see whether segments are missing from it';
 
@@ -45,7 +45,7 @@ export class MetadataPartition {
     return this.#state;
   }
 
-  /** True if the state has every record on which this broker may have relied before it started. */
+  /** True once the state includes every record that this broker may have relied on before its restart. */
   get isReady(): boolean {
     return this.#state.nextOffset >= (this.#readyOffset ?? Number.POSITIVE_INFINITY);
   }
@@ -59,7 +59,7 @@ export class MetadataPartition {
     this.#readyOffset = undefined;
   }
 
-  /** Called if the partition no longer has the last record that was applied, although it may have others at its offset. */
+  /** Called if the metadata partition has diverged: it no longer has the last applied record, though it may have another one at that offset. */
   onDiverged(): void {
     const fields = { partition: this.index, offset: this.#state.nextOffset };
     this.#options.logger.error(fields, `the metadata of remote segments has lost records; ${ADVICE}`);
@@ -73,7 +73,7 @@ export class MetadataPartition {
     if (this.#state.nextOffset > endOffset) this.onDiverged();
     if (this.#state.nextOffset < startOffset) {
       logger.warn(fields, `metadata of remote segments was deleted before this broker had read it; ${ADVICE}`);
-      // The unread records may have deleted any segment of the state.
+      // Records were deleted before they were read. They may have deleted any segment, so the state is discarded.
       this.#startOver();
     }
     this.#state.nextOffset = Math.max(this.#state.nextOffset, startOffset);
@@ -136,7 +136,7 @@ export class MetadataPartition {
     this.#options.onChanged();
   }
 
-  /** Any client with the right may write to the topic. A record that is none of Kafka's must not stop tiering for good. */
+  /** Skips a record that cannot be decoded. Any client with write permission can produce to the topic, and that must not stop tiering permanently. */
   #applyRecord(offset: number, value: Uint8Array): TopicIdPartition | undefined {
     try {
       return this.#state.apply(value);

@@ -1,8 +1,7 @@
 /**
  * Reads and writes `__remote_log_metadata`, as a client of the brokers that lead its partitions.
  *
- * A partition is read from the first time that it is needed. There is one fetch in flight for each leader. The state changes only by records that
- * were read, also those that this broker has written. Source: TopicBasedRemoteLogMetadataManager, ConsumerTask, ProducerManager.
+ * Reading a partition starts when it is first needed. There is one fetch in flight for each leader. The state changes only when records are read back from the topic, even records that this broker wrote. Source: TopicBasedRemoteLogMetadataManager, ConsumerTask, ProducerManager.
  */
 import { backoffMs, getOrInsert, nextTurn, StateError, sleep, toBytes, withDeadline } from '@skarab/base';
 import {
@@ -26,9 +25,9 @@ import { MetadataPartition, type MetadataPartitionOptions } from './metadata-par
 export interface MetadataTopicOptions
   extends MetadataPartitionOptions,
     Pick<TieringEnvironment, 'config' | 'cluster' | 'signal'> {
-  /** The records of a partition are where this number says. A topic with another number of partitions is not used. */
+  /** The expected partition count, which the partitioner depends on. A metadata topic with another count is not used. */
   readonly partitionCount: number;
-  /** How long an append may take until its records have been read again. */
+  /** The timeout of an append, including reading its records back. */
   readonly appendTimeoutMs: number;
   /** Separate connections, because a fetch delays the requests behind it. */
   readonly readers: Brokers;
@@ -40,7 +39,7 @@ const FETCH_WAIT_MS = 500;
 const FETCH_BYTES = 1 << 20;
 const PRODUCE_TIMEOUT_MS = 10_000;
 const RETRY = { initialMs: 50, maxMs: 1000 };
-/** Failed fetches in a row after which they are logged, and again after as many. */
+/** A warning is logged each time that this many consecutive fetches have failed. */
 const FAILURES_PER_WARNING = 30;
 
 export class MetadataTopic {
@@ -65,7 +64,7 @@ export class MetadataTopic {
     return [...this.#partitions.values()].filter(({ isReady }) => isReady);
   }
 
-  /** Must be called when the metadata of the cluster has changed. */
+  /** Must be called when the cluster metadata has changed. */
   onClusterChanged(): void {
     const { cluster, partitionCount } = this.#options;
     const topic = cluster.metadataTopic();
@@ -81,7 +80,7 @@ export class MetadataTopic {
   }
 
   /**
-   * Records that segments of one partition have reached their states. Resolves once those records have been applied.
+   * Appends records with the current states of segments of one partition. Resolves once those records have been read back and applied.
    *
    * Errors: `KafkaError`, or the reason of `signal`. The records may still take effect then.
    */
@@ -106,7 +105,7 @@ export class MetadataTopic {
     });
   }
 
-  /** Writes the snapshots that make the next start fast. */
+  /** Writes the metadata snapshots, which speed up the next start. */
   async save(): Promise<void> {
     for (const partition of this.#partitions.values()) await partition.save();
   }
@@ -165,7 +164,7 @@ export class MetadataTopic {
     this.#followed.delete(brokerId);
   }
 
-  /** Errors: the first one of a partition, after all others have been served. */
+  /** Reads the partitions from their leader. Errors: the first partition error, after all other partitions have been processed. */
   async #read(brokerId: number, partitions: readonly MetadataPartition[]): Promise<void> {
     const errorCodes = await this.#findBounds(
       brokerId,
@@ -176,7 +175,7 @@ export class MetadataTopic {
     if (errorCodes[0] !== undefined) checked({ errorCode: errorCodes[0] });
   }
 
-  /** Returns the error codes of partitions. A new leader responds with one until its high watermark is certain. */
+  /** Looks up the start offsets and high watermarks of partitions, and returns their error codes. A new leader responds with an error until its high watermark is up to date. */
   async #findBounds(brokerId: number, partitions: readonly MetadataPartition[]): Promise<ErrorCode[]> {
     if (partitions.length === 0) return [];
     const list = async (timestamp: bigint) => {
@@ -196,7 +195,7 @@ export class MetadataTopic {
     });
   }
 
-  /** Returns the error codes of partitions. */
+  /** Fetches and applies records, and returns the error codes of the partitions. */
   async #fetch(brokerId: number, fetched: readonly MetadataPartition[]): Promise<ErrorCode[]> {
     const partitions = fetched.map(({ index, state }) =>
       newFetchRequestFetchPartition({
@@ -223,7 +222,7 @@ export class MetadataTopic {
   }
 }
 
-/** Returns a result without an error. Errors: `ApiError`. */
+/** Returns the result. Errors: `ApiError` if it is missing or has an error code. */
 function checked<Result extends { readonly errorCode: ErrorCode }>(result: Result | undefined): Result {
   if (result?.errorCode === ErrorCode.NONE) return result;
   const errorCode = result?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;

@@ -1,12 +1,9 @@
 /**
  * The remote reads that fetches have asked for: queued, in flight, or ready to be sent.
  *
- * A fetch never waits inside a read. It takes the records if they are ready, and else starts their read and is parked like any other fetch. So a
- * read outlives the fetch that started it, and is shared by all that ask for the same offset.
+ * A fetch never blocks on a read. It takes the records if they are ready. Otherwise it starts the read and is parked like any other fetch. So a read outlives the fetch that started it, and is shared by all fetches for the same offset.
  *
- * The records of all reads share one budget of memory. If a new read needs room, records that have been sent go first.
- * Records that nobody takes, or that a client receives slowly, lose their place after a second. That client then gets the
- * rest from the store and its caches, piece by piece. So it keeps its connection, and others do not wait for it.
+ * All reads share one memory budget. If a new read needs room, records that have been sent are evicted first. Records that no fetch takes, or that a client receives slowly, can be evicted after a second. The slow client then gets the rest from the store and its caches, piece by piece. So it keeps its connection, and does not block other clients.
  */
 import { Buffer } from 'node:buffer';
 import { type ByteSource, KafkaError, sleep, stackOf, type Timer } from '@skarab/base';
@@ -23,12 +20,12 @@ export interface RemoteReadRequest {
   readonly isCommitted: boolean;
 }
 
-/** Its watchers are called once, when another attempt will have records or an error. */
+/** A read that has not finished. Its watchers are called once, when retrying the fetch will return records or an error. */
 export interface PendingRead {
   readonly watchers: Set<() => void>;
 }
 
-/** The records must be released. */
+/** A finished read. The caller must release its records. */
 export interface ReadyRead extends Omit<RemoteRecords, 'records' | 'origin'> {
   readonly records: RecordsPayload;
 }
@@ -37,10 +34,10 @@ interface Entry extends PendingRead {
   readonly key: string;
   readonly topic: string;
   readonly load: (memory: Uint8Array) => Promise<RemoteRecords>;
-  /** The bytes that it takes of the budget from its start on. */
+  /** The bytes of the memory budget that the read reserves when it starts. */
   size: number;
   result: RemoteRecords | 'failed' | undefined;
-  /** The responses that are sending the records. */
+  /** The number of responses that are sending these records. */
   senders: number;
   /** From this time on, the entry may be removed to make room. */
   expiresMs: number;
@@ -49,13 +46,13 @@ interface Entry extends PendingRead {
 const BUDGET_BYTES = 32 << 20;
 const MIN_READ_BYTES = 64 << 10;
 const MAX_READ_BYTES = 4 << 20;
-/** How long ready records wait for a fetch, and for a client that receives them, when their memory is needed. */
+/** Under memory pressure, ready records are kept this long for a fetch to take them, or for a slow client to receive them. */
 const UNTAKEN_MS = 1000;
 const SENDING_MS = 1000;
 /** Expired entries are removed this much later even if nothing needs their memory. */
 const IDLE_MS = 5000;
 const CHECK_MS = 50;
-/** Clients retry at once after an error. */
+/** A failure is reported after this delay, because clients retry immediately after an error. */
 const FAILURE_DELAY_MS = 250;
 const WARNING_INTERVAL_MS = 10_000;
 
@@ -63,9 +60,9 @@ export class PreparedReads {
   readonly #environment: TieringEnvironment;
   readonly #entries = new Map<string, Entry>();
   readonly #queue: Entry[] = [];
-  /** Those whose read has ended, the oldest first. */
+  /** The entries whose read has finished, oldest first. */
   readonly #ended = new Set<Entry>();
-  /** The memory of the last entry that was removed. New memory costs a page fault for every 4 KiB. */
+  /** The buffer of the last removed entry, kept for reuse, because new memory costs a page fault for every 4 KiB. */
   #spare: ArrayBuffer | undefined;
   #inFlight = 0;
   #usedBytes = 0;
@@ -81,12 +78,12 @@ export class PreparedReads {
     return this.#queue.length;
   }
 
-  /** The share of `remote.log.reader.threads` that is free, from 0 to 1. */
+  /** The fraction of `remote.log.reader.threads` that is idle, from 0 to 1. */
   get idleRatio(): number {
     return Math.max(0, 1 - this.#inFlight / this.#environment.config().get('remote.log.reader.threads'));
   }
 
-  /** Returns the records if they are ready, a retriable error if their read has failed, and else the read. `load` is called if there is none yet. */
+  /** Returns the records if they are ready, a retriable error if their read has failed, and otherwise the pending read. `load` is called to start a new read. */
   take(replica: TieredReplica, request: RemoteReadRequest, load: Entry['load']): ReadyRead | PendingRead | ErrorCode {
     const { topic, topicId, index, leaderEpoch, log } = replica;
     const key = `${topicId} ${index} ${leaderEpoch} ${log.tier.version} ${request.startOffset} ${request.isCommitted}`;
@@ -106,7 +103,7 @@ export class PreparedReads {
     }
     const { result } = entry;
     if (result === undefined) return entry;
-    // The next fetch tries again after a failure, and after a read that the high watermark has kept empty.
+    // Failures and empty results (the high watermark was too low) are not cached, so that the next fetch tries again.
     if (result === 'failed' || result.records.length === 0) this.#remove(entry);
     if (result === 'failed') return ErrorCode.KAFKA_STORAGE_ERROR;
     const firstSize = Math.max(0, nextBatchSize(result.records, 0));

@@ -1,7 +1,7 @@
 /**
- * Finds out what the store has of tiered topics, and what a cluster lacks of it. It changes nothing.
+ * Plans `skarab rebuild-tiered`: finds the topics and segments that the store has but the cluster does not know. It changes nothing.
  *
- * A segment counts if it has a manifest, because that is stored last and deleted first. The manifest has all of its metadata.
+ * A segment counts if it has a manifest, because that is stored last and deleted first. The manifest contains all of the segment's metadata.
  */
 import { ConcurrencyLimit, getOrInsert, KafkaError, type Uuid } from '@skarab/base';
 import { ObjectStoreError } from '@skarab/object-store';
@@ -15,7 +15,7 @@ import { OBJECTS_PER_SEGMENT } from './store-audit.ts';
 export interface RebuildOptions {
   readonly store: SegmentStore;
   readonly cluster: InspectedCluster;
-  /** Names or IDs of topics. If it is empty, all topics of the store count. */
+  /** Topic names or IDs. If the list is empty, all topics in the store are selected. */
   readonly topics: readonly string[];
   /** Whether topics that the cluster does not have are created. */
   readonly createsTopics: boolean;
@@ -33,7 +33,7 @@ export interface TopicPlan extends InspectedTopic {
   readonly action: 'create' | 'repair' | 'skip';
   /** Why the topic is skipped; else null. */
   readonly reason: string | null;
-  /** For a new topic: its least number of partitions, and a leader epoch above those of all its segments. */
+  /** For a new topic: the minimum partition count, and a leader epoch above those of all its segments. */
   readonly partitionCount: number;
   readonly leaderEpoch: number;
   readonly partitions: readonly PartitionPlan[];
@@ -55,7 +55,7 @@ const CONCURRENCY = 32;
 export async function planRebuild(options: RebuildOptions): Promise<TopicPlan[]> {
   const { cluster, createsTopics } = options;
   const stored = await listTopics(options);
-  // The first record of a copy precedes its objects, so the metadata is read after the listing.
+  // A copy appends its first metadata record before it stores objects. Reading the metadata after the listing therefore covers every listed copy.
   const metadata = new MetadataHistory(cluster);
   await metadata.update();
   const existing = await cluster.topics();

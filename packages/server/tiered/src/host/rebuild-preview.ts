@@ -11,9 +11,9 @@ import type { LogOffsets } from './inspected-cluster.ts';
 
 export interface RebuildPreview {
   readonly segmentCount: number;
-  /** The first offset in the store, and the one after its last record; null if it has no usable segment. */
+  /** The first offset in the store, and the offset after its last record; null if the store has no usable segment. */
   readonly offsets: { readonly start: number; readonly end: number } | null;
-  /** What stops consumers until an operator acts. */
+  /** Problems that block consumers until an operator acts. */
   readonly problems: readonly string[];
   /** What is uncertain or left out, but needs no action. */
   readonly notes: readonly string[];
@@ -53,7 +53,7 @@ export async function previewRebuild(
     const count = finished.filter(isDivergent).length;
     if (count > 0)
       notes.push(`${count} segments have records that an unclean election has replaced; those are not served`);
-    // A log that has kept its local records also has the markers.
+    // Open transactions are reported only if the log ends with this segment. A longer local log also has their markers.
     for (const offset of log === undefined || log.endOffset === end ? history.openTransactions : [])
       problems.push(
         `the store does not show whether the transaction from offset ${offset} was committed; read_committed consumers ` +

@@ -1,5 +1,5 @@
 /**
- * Tiered storage for the replicas of one broker: the entry point for everything that the broker wants of this package.
+ * Tiered storage for the replicas of one broker. The broker uses this package only through this class.
  *
  * Source: org.apache.kafka.server.log.remote.storage.RemoteLogManager.
  */
@@ -62,8 +62,7 @@ export class RemoteLogManager {
   start(): void {
     const { clock, signal } = this.#environment;
     this.#deletedTopics.start();
-    // The log of a follower may reach the end of a segment only after it has read that segment's metadata.
-    // This also finds the segments that local retention has found due.
+    // Refresh periodically, because a follower's log may reach the end of a segment only after the segment's metadata was read. This also finds the segments that are due for local retention.
     const run = () => mapSliced(clock, this.partitions, (partition) => partition.refresh()).then(() => false);
     void repeat(this.#environment, signal, { failure: 'cannot update the offsets of tiered logs', fields: {}, run });
   }
@@ -120,10 +119,7 @@ export class RemoteLogManager {
     return this.#searches.run(async () => this.#reader.maxTimestamp(this.#tiersOf(replica), signal));
   }
 
-  /**
-   * Returns the segments after which a follower could start, so that it needs no record below `offset` from its leader. The best one is first.
-   * They may belong to any history of epochs, so the caller must check them against its leader's. Errors: `StateError`.
-   */
+  /** Returns the segments after which a follower could start without fetching any record below `offset` from its leader, best first. They may belong to any epoch history, so the caller must check them against the leader's epochs. Errors: `StateError`. */
   startingPoints(replica: TieredReplica, offset: number): RemoteSegment[] {
     const { table } = this.#tiersOf(replica).remote;
     const starting = table.containing(offset).filter(({ startOffset }) => startOffset === offset);
@@ -132,7 +128,7 @@ export class RemoteLogManager {
     );
   }
 
-  /** Returns the epochs and the producers of a log as of the end of a segment. Errors: `KafkaError`. */
+  /** Returns the leader epochs and the producer state of a log as of the end of a segment. Errors: `KafkaError`. */
   historyAfter(segment: RemoteSegment, logStartOffset: number): Promise<LogHistory> {
     return this.#searches.run(() => this.#repair.historyAfter(segment, logStartOffset));
   }
@@ -144,7 +140,7 @@ export class RemoteLogManager {
     this.reads.stop();
   }
 
-  /** Writes the snapshots that make the next start fast. */
+  /** Writes the metadata snapshots, which speed up the next start. */
   save(): Promise<void> {
     return this.#metadata.save();
   }

@@ -1,5 +1,5 @@
 /**
- * Reads records of a log from remote storage, and searches them by time. No batch is returned unchecked.
+ * Reads records of a log from remote storage, and searches them by timestamp. Every returned batch has been validated.
  *
  * Source: RemoteLogManager (read, findOffsetByTimestamp, collectAbortedTransactions).
  */
@@ -39,7 +39,7 @@ export interface RemoteRecords {
 
 interface Batches {
   readonly records: Uint8Array;
-  /** Of the records in their segment. */
+  /** The byte position of the records in their segment. */
   readonly position: number;
   readonly nextOffset: number;
   readonly hasTransactions: boolean;
@@ -47,13 +47,13 @@ interface Batches {
 
 const SEARCH_BYTES = 256 * 1024;
 const LOOKUP_BYTES = 16 * 1024;
-/** The number of readers that can go on where they stopped, without the offset index. */
+/** The number of cached cursors. A cursor lets a sequential reader continue without loading the offset index. */
 const MAX_CURSORS = 4096;
 
 export class RemoteReader {
   readonly #store: SegmentStore;
   readonly #clock: Clock;
-  /** By segment ID and offset, the least recently set first. */
+  /** Cursors by segment ID and offset, in insertion order. */
   readonly #cursors = new Map<string, Cursor>();
 
   constructor(store: SegmentStore, clock: Clock) {
@@ -64,7 +64,7 @@ export class RemoteReader {
   /** Reads at least one batch from `startOffset` on, into `memory` unless that batch is larger. Errors: `KafkaError`. */
   async read(tiers: BothTiers, startOffset: number, memory: Uint8Array, isCommitted: boolean): Promise<RemoteRecords> {
     const { log, remote } = tiers;
-    // A follower may lack the abort markers of records that the leader has long copied.
+    // `read_committed` stops at the last stable offset here too: a lagging follower may lack the abort markers for records that the leader copied long ago.
     const boundOffset = isCommitted ? log.lastStableOffset : log.highWatermark;
     // Compaction, before the topic was tiered, may have left no batch in the rest of a segment.
     let offset = startOffset;
@@ -87,7 +87,7 @@ export class RemoteReader {
   }
 
   /**
-   * Returns the first record below the local start offset with at least this timestamp, or null. Segments are passed over by their metadata.
+   * Returns the first record below the local start offset with at least this timestamp, or null. Segments whose metadata rules out a match are skipped.
    *
    * Errors: `KafkaError`, or the reason of `signal`.
    */
@@ -112,7 +112,7 @@ export class RemoteReader {
     for (let offset = log.logStartOffset; offset < log.localStartOffset; ) {
       const piece = pieceAt(remote, offset);
       const { segment, nextOffset } = piece;
-      // The largest timestamp of the segment may be that of a deleted or a lost record.
+      // If only part of the segment belongs to the log, its largest timestamp may be that of a deleted or lost record.
       if (segment.startOffset < log.logStartOffset || nextOffset < segment.nextOffset) partial.push(piece);
       else largest = Math.max(largest, segment.maxTimestamp);
       if (slice.isOver) await slice.renew();
@@ -249,7 +249,7 @@ export class RemoteReader {
     if (this.#cursors.size > MAX_CURSORS) this.#cursors.delete(this.#cursors.keys().next().value!);
   }
 
-  /** The markers of the transactions in `batches` may be in any later segment, in either tier. */
+  /** Returns the aborted transactions that overlap `batches`. Their markers may be in any later segment, local or remote. */
   async #aborted({ log, remote }: BothTiers, startOffset: number, batches: Batches): Promise<AbortedTxn[]> {
     if (!batches.hasTransactions) return [];
     const range = [startOffset, batches.nextOffset] as const;
@@ -258,7 +258,7 @@ export class RemoteReader {
     let isComplete = false;
     let searchedOffset = startOffset;
     while (!isComplete) {
-      // While an index is loaded, local markers may move to a segment that begins earlier. So each lookup starts over.
+      // While an index is loading, local markers may move to a remote segment that starts earlier. So each iteration searches from the start again.
       const segment = remote.withAbortsFrom(startOffset).find(({ id }) => !searched.has(id));
       if (segment === undefined || segment.startOffset >= log.localStartOffset) break;
       searched.add(segment.id);
@@ -266,12 +266,12 @@ export class RemoteReader {
       const index = await this.#store.index(segment, 'transaction');
       isComplete = collectAbortedIn(index, remote.validEnd(segment), range, found);
     }
-    // A segment that has been deleted meanwhile, or that the metadata lacks, may have had a marker.
+    // Check for gaps: a segment that was deleted meanwhile, or is missing from the metadata, may have had an abort marker.
     const gap = remote.table.firstGap(startOffset, isComplete ? searchedOffset + 1 : log.localStartOffset);
     if (gap !== undefined)
       throw new StateError(`No remote segment has the offset ${gap}, so aborted transactions are unknown`);
     if (!isComplete) found.push(...log.tier.collectAborted(...range));
-    // Segments overlap.
+    // Remove duplicates, because segments overlap.
     return [...new Map(found.map((txn) => [txn.lastOffset, txn])).values()];
   }
 }
@@ -283,7 +283,7 @@ function pieceAt(remote: RemoteLog, offset: number): Piece {
   return piece;
 }
 
-/** Returns the segments that a reader in sequence needs after `piece`. They can be iterated several times. */
+/** Returns the segments that a sequential reader needs after `piece`. The result can be iterated several times. */
 function segmentsAfter({ nextOffset }: Piece, { log, remote }: BothTiers): Iterable<RemoteSegment> {
   return {
     *[Symbol.iterator]() {

@@ -15,14 +15,14 @@ import type { MetadataTopic } from './metadata-topic.ts';
 import { repeat } from './repeated-task.ts';
 
 const QUOTA_CHECK_MS = 50;
-/** The number of other partitions whose segments may show that the store is the right one. */
+/** How many segments of other partitions are looked up to verify that the configured store is the right one. */
 const WITNESSES = 3;
-/** Bounds the search for them, which each of thousands of partitions does before its first copy. */
+/** Limits the search for those segments, because each of thousands of partitions runs it before its first copy. */
 const WITNESS_CANDIDATES = 100;
-/** So many deletions of a partition are pending at a time, and as many failures end a round. */
+/** The number of concurrent deletions per partition. The same number of failures ends a retention round. */
 const DELETIONS_PER_GROUP = 20;
 
-/** An attempt to copy. The caller learns from it what may have happened after a failure. */
+/** An attempt to copy a segment. After a failure, its phase tells the caller what may have taken effect. */
 export interface CopyAttempt {
   segment: RemoteSegment;
   /** In the phase `storing`, objects may exist. In the phase `finishing`, all exist, and the record COPY_FINISHED may take effect. */
@@ -58,7 +58,7 @@ export class SegmentTransfers {
       if (log.tier.version !== version) throw new StateError('The log was truncated or moved during the copy');
     };
 
-    // A copy has no slot while it waits for the metadata topic, or one partition of that topic would stop all copies.
+    // A copy holds no concurrency slot while it waits for the metadata topic. Otherwise one unavailable metadata partition would block all copies.
     await this.copies.run(() => this.#requireOwnStore(segment, signal));
     await this.copies.run(async () => {
       requireUnchanged();
@@ -85,10 +85,7 @@ export class SegmentTransfers {
     counts.add(segment.topic, 'copyBytes', segment.size);
   }
 
-  /**
-   * Finishes or deletes failed copies in the background, and retries until that is done. Another broker may have deleted their segments before their
-   * objects arrived, and then only this one knows of those.
-   */
+  /** Finishes or deletes failed copies in the background, retrying until done. Another broker may have deleted such a segment before its upload completed, and then only this broker knows about the objects. */
   settle(attempts: readonly CopyAttempt[]): void {
     const pending = attempts.filter(({ phase }) => phase !== 'starting');
     if (pending.length === 0) return;
@@ -107,7 +104,7 @@ export class SegmentTransfers {
     void repeat(this.#environment, signal, { failure, fields: { topic, partition }, run });
   }
 
-  /** Deletes segments of one partition. A few segments that cannot be deleted do not keep the others. Errors: the first one. */
+  /** Deletes segments of one partition. A few failed deletions do not prevent the others. Errors: the first failure. */
   async delete(segments: readonly RemoteSegment[], signal: AbortSignal): Promise<void> {
     const unmarked = segments.filter(({ state }) => state !== SegmentState.DELETE_STARTED);
     await this.#mark(unmarked, SegmentState.DELETE_STARTED, signal);
@@ -135,7 +132,7 @@ export class SegmentTransfers {
     });
   }
 
-  /** Returns false if the next leader, or the deletion of the topic, has given up the copy while its objects were being stored. */
+  /** Marks a copy as finished. Returns false if the next leader or a topic deletion has abandoned the copy during the upload. */
   async #finish(attempt: CopyAttempt, signal: AbortSignal): Promise<boolean> {
     const { segment } = attempt;
     attempt.phase = 'finishing';
@@ -151,10 +148,7 @@ export class SegmentTransfers {
     if (marked.length > 0) await this.#metadata.append(marked, signal);
   }
 
-  /**
-   * An empty mount point or a wrong prefix accepts objects too, and the local segment would then be deleted for a copy that
-   * is gone once the mistake is corrected. Errors: `StateError` if the store has none of the segments that it should have.
-   */
+  /** Verifies that the store is the one that has the existing segments. An empty mount point or a wrong prefix also accepts uploads, but those copies vanish once the mistake is corrected, when the local segments are already deleted. Errors: `StateError` if the store has none of the expected segments. */
   async #requireOwnStore(at: TopicIdPartition, signal: AbortSignal): Promise<void> {
     const { store } = this.#environment;
     const keys: string[] = [];
@@ -184,10 +178,7 @@ export class SegmentTransfers {
     yield* [...others.take(WITNESS_CANDIDATES)].sort((a, b) => b.maxTimestamp - a.maxTimestamp).slice(0, WITNESSES);
   }
 
-  /**
-   * The other replicas may have what this one has lost. The check precedes the upload, because each retry would otherwise
-   * send the segment again, and add records to the metadata topic. Errors: `StateError`, and those of `requireUnchanged`.
-   */
+  /** Verifies that the local segment is intact, because other replicas may still have records that this one has lost. The check precedes the upload, because each retry would otherwise send the segment again and add records to the metadata topic. Errors: `StateError`, and those of `requireUnchanged`. */
   async #requireIntact(segment: RemoteSegment, replica: TieredReplica, requireUnchanged: () => void): Promise<void> {
     const { cluster, logger } = this.#environment;
     const { topic, partition, startOffset } = segment;
@@ -197,7 +188,7 @@ export class SegmentTransfers {
     if (intactSize < segment.size)
       throw new StateError(`The segment at offset ${startOffset} is damaged at position ${intactSize}. ${advice}`);
 
-    // A file that was cut between two batches, or the loss of the next file, leaves a gap at the end and no other.
+    // A file that was truncated between two batches, or the loss of the next file, leaves a single gap at the end. Compaction can leave gaps anywhere.
     const mayBeCompacted = !isDense || segment.nextOffset <= (cluster.cleanedOffset(replica) ?? 0);
     if (nextOffset >= segment.nextOffset || mayBeCompacted) return;
     const gap = `lacks the offsets ${nextOffset} to ${segment.nextOffset - 1}, and compaction does not explain that`;
@@ -206,7 +197,7 @@ export class SegmentTransfers {
     logger.warn({ topic, partition, startOffset }, `a segment ${gap}; it is copied, because no other replica has them`);
   }
 
-  /** Returns the custom metadata. */
+  /** Uploads the segment, and returns its custom metadata. */
   async #store(segment: RemoteSegment, log: PartitionLog, signal: AbortSignal): Promise<Uint8Array | null> {
     const { store, counts } = this.#environment;
     requireLocal(segment, log);

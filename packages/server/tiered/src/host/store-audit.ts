@@ -4,9 +4,7 @@
  * ```
  *  read the metadata ─► list the store ─► read the metadata's new records ─► look again for each suspect
  * ```
- * The first record of a segment precedes its objects, and its last record follows their deletion. So an object is missing only if its segment was
- * finished before and after the listing. That the metadata does not name an object proves nothing, because the metadata may have lost
- * records. An object is orphaned only with evidence that nobody needs it, and else unlisted.
+ * A segment's first metadata record precedes its objects, and its last record follows their deletion. So an object counts as missing only if its segment was finished both before and after the listing. An object that the metadata does not name may still be needed, because the metadata may have lost records. It is reported as orphaned only if it is provably not needed, and otherwise as unlisted.
  */
 import { getOrInsert, type Uuid } from '@skarab/base';
 import type { MetadataState } from '../core/metadata-state.ts';
@@ -49,21 +47,21 @@ export interface StoreAudit {
   /** The finished segments, and their size in bytes before any compression by the store. */
   readonly segmentCount: number;
   readonly segmentBytes: number;
-  /** The segments that are being copied or deleted, or that wait for the clean-up of a broker. */
+  /** The number of segments that are being copied or deleted, or that a broker has yet to clean up. */
   readonly unfinishedCount: number;
   /** The objects of finished segments that do not exist. */
   readonly missing: readonly FaultyObject[];
   /** The unreadable manifests of finished segments, and the objects that are shorter than their manifest says. */
   readonly damaged: readonly FaultyObject[];
-  /** For each partition that has one: the first range of its remote offsets that no finished segment has. */
+  /** The first gap of each partition: a range of its remote offsets that no finished segment covers. */
   readonly gaps: readonly Omit<FaultyObject, 'key'>[];
-  /** The objects of deleted segments, and the remains of copies whose records other segments have. */
+  /** The objects of deleted segments, and the leftovers of copies whose records are in other segments. */
   readonly orphaned: readonly OwnObject[];
   /** The other objects of this cluster's topics that the metadata does not name. They may be the only copy of their records. */
   readonly unlisted: readonly OwnObject[];
   /** False if the metadata topic does not start at offset 0. */
   readonly isMetadataWhole: boolean;
-  /** The objects that are not those of a topic which this cluster has ever tiered. */
+  /** The objects that do not belong to any topic that this cluster has ever tiered. */
   readonly foreign: readonly SegmentObject[];
 }
 
@@ -76,7 +74,7 @@ export async function auditStore({ store, cluster, onListed, onChecked, signal }
   const { state } = metadata;
   await metadata.update();
 
-  // By the ID of each finished segment: the sizes of the objects that the listing has shown, by the suffixes of their keys.
+  // For each finished segment ID, the sizes of its listed objects by key suffix.
   const listed = new Map<Uuid, Record<string, number>>();
   for (const { id, state: reached } of segmentsOf(state))
     if (reached === SegmentState.COPY_FINISHED) listed.set(id, {});
@@ -123,7 +121,7 @@ export async function auditStore({ store, cluster, onListed, onChecked, signal }
   }
   const classes = await classify(unknown, metadata, cluster);
 
-  // A deletion may have begun since.
+  // Read the metadata again, because the segment's deletion may have begun since the last read.
   if (absent.length + short.length > 0) await metadata.update();
   const confirmed = (findings: readonly Finding[]): FaultyObject[] =>
     findings
@@ -156,7 +154,7 @@ async function findDamage(
   }
 }
 
-/** Compares the segments with the offsets that the leaders have only in remote storage. */
+/** Finds offsets that leaders no longer have locally, and that no finished segment covers. */
 async function findGaps(metadata: MetadataHistory, cluster: InspectedCluster): Promise<StoreAudit['gaps']> {
   const topics = (await cluster.topics()).filter(({ topicId }) => metadata.topicIds.has(topicId));
   const offsetsOf = async (topic: string) => cluster.offsets(topic).then((all) => (all === 'unknown' ? [] : all));
@@ -178,7 +176,7 @@ async function findGaps(metadata: MetadataHistory, cluster: InspectedCluster): P
   return gaps;
 }
 
-/** Sorts the objects that the metadata does not name. */
+/** Classifies the objects that the metadata does not name as orphaned, unlisted, or belonging to another cluster. */
 async function classify(
   objects: readonly SegmentObject[],
   metadata: MetadataHistory,
@@ -193,7 +191,7 @@ async function classify(
     const log = all === 'unknown' ? undefined : all[segment.partition];
     if (log === undefined) return false;
     const table = metadata.state.tableOf(segment);
-    // After a rebuild, the start of the log is a guess, and the same offsets may have other records than before.
+    // After a rebuild nothing is provably unneeded: the log start offset is a guess, and offsets may have been reused.
     if (table.all().some(({ isRebuilt }) => isRebuilt)) return false;
     return table.firstGap(log.startOffset, Math.max(log.localStartOffset, segment.startOffset + 1)) === undefined;
   };

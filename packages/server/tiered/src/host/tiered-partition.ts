@@ -18,7 +18,7 @@ interface TieredPartitionDependencies {
   readonly retention: LocalRetention;
 }
 
-/** Work that a replica does only while it is needed, and what is logged when a step of it fails. */
+/** The background jobs that a replica runs on demand, each with the message that is logged when it fails. */
 const FAILURES = {
   repair: 'a log and its remote segments disagree; nothing is deleted, and the records in doubt are not served',
   retention: 'local retention waits, because the store has not confirmed the copy of a segment',
@@ -50,7 +50,7 @@ export class TieredPartition {
     return source?.isReady === true ? new RemoteLog(() => source.state.tableOf(this.at), this.replica.log) : undefined;
   }
 
-  /** All figures are 0 unless this broker is the leader and has read the metadata. */
+  /** The tiering statistics. All are 0 unless this broker is the leader and has read the metadata. */
   get status(): Readonly<LeaderTasks['status']> {
     return this.#tasks?.status ?? INITIAL_STATUS;
   }
@@ -65,7 +65,7 @@ export class TieredPartition {
     const { isLeader, leaderEpoch } = this.replica;
     if (leaderEpoch !== this.#leaderEpoch || (!isLeader && this.#tasks !== undefined)) this.stop();
     this.#leaderEpoch = leaderEpoch;
-    // Looking for the metadata also starts reading it, which a follower needs as well.
+    // `this.remote` is evaluated for followers too, because accessing it starts reading the metadata.
     if (this.#tasks === undefined && this.remote !== undefined && isLeader)
       this.#tasks = new LeaderTasks(this.#deps.environment, this.#deps.transfers, this);
     this.refresh();

@@ -1,4 +1,4 @@
-/** The object store as segments use it: it counts requests, and knows what a missing or short object means. */
+/** Wraps the object store for segments: counts requests, and reports a missing or truncated object as a damaged segment. */
 import { type ObjectStore, ObjectStoreError } from '@skarab/object-store';
 import { pieceWriter } from './format/pieces.ts';
 import { DamagedSegmentError, type StoreStats } from './segment-store.ts';

@@ -17,10 +17,10 @@ export interface OpenSegment extends Manifest {
   readonly keys: ObjectKeys;
 }
 
-/** A damaged index does not keep the others of its request from being used. */
+/** An index that is damaged maps to its error, so that the others from the same request remain usable. */
 type Indexes = ReadonlyMap<IndexKind, Uint8Array | Error>;
 
-/** The indexes that one request loads. A search by time needs the offset index next. */
+/** The groups of indexes that are loaded with one request. The time index comes with the offset index, which a timestamp search needs next. */
 const GROUPS: Readonly<Record<string, readonly IndexKind[]>> = {
   ...Object.fromEntries(INDEX_KINDS.map((kind) => [kind, [kind]])),
   timestamp: ['offset', 'timestamp'],
@@ -67,7 +67,7 @@ export class Catalogue {
     });
   }
 
-  /** Whether loads wait for a slot, so that loading ahead would delay a reader. */
+  /** Whether loads are queued, in which case a prefetch would delay a reader. */
   get isBusy(): boolean {
     return this.#manifestLoads.waitingCount + this.#indexLoads.waitingCount > 0;
   }
@@ -105,7 +105,7 @@ export class Catalogue {
       if (index instanceof Error) throw index;
       return index;
     } catch (error) {
-      // The damage may have been in the manifest, and only on its way here.
+      // Drop the cached manifest, which may have been corrupted in transit and be the real cause.
       if (!(error instanceof ObjectStoreError)) this.forget(segment);
       throw error;
     }
@@ -148,7 +148,7 @@ export class Catalogue {
     }
   }
 
-  /** The kinds are neighbours in the object. */
+  /** Loads several indexes with one request. They must be adjacent in the index object. */
   async #loadIndexes(segment: OpenSegment, kinds: readonly IndexKind[]): Promise<Indexes> {
     const { keys, indexes } = segment;
     const stored = new Map(

@@ -1,8 +1,7 @@
 /**
- * The pages of log files that are cached or on their way. Each page is downloaded once for all who need it, and a download outlives its readers.
+ * Tracks the pages of log files that are cached or being downloaded. Each page is downloaded once for all readers, and a download outlives its readers.
  *
- * A download copies its pages to the waiting readers in the turn in which they enter the cache. So no reader pins memory, and every reader advances
- * however small the cache is.
+ * A download copies its pages to the waiting readers in the same event loop turn in which it caches them. So no reader pins memory, and every reader makes progress however small the cache is.
  */
 import { assert } from '@skarab/base';
 import type { BlockLoader } from './block-loader.ts';
@@ -61,7 +60,7 @@ export class Downloads {
     for (const run of runs) this.#deps.queue.add(this.#register(segment, run.start, run.end), isDemanded);
   }
 
-  /** Fills `target` from `position`. Loads what is missing, and with it what is missing up to `loadEnd`. Writes nothing after it has settled. */
+  /** Fills `target` with the bytes from `position`. If pages are missing, the download extends up to `loadEnd`. `target` is not modified after the promise has settled. */
   async read(segment: OpenSegment, position: number, target: Uint8Array, loadEnd: number, step: number): Promise<void> {
     const { cache, queue, stats } = this.#deps;
     const end = position + target.length;
@@ -87,7 +86,7 @@ export class Downloads {
     for (const result of await Promise.allSettled(awaited)) if (result.status === 'rejected') throw result.reason;
   }
 
-  /** A download in flight still enters the cache. If it is damaged too, its reader calls this again. */
+  /** Drops the cached pages of a damaged segment. A download in flight is still cached; if it is damaged too, its reader calls this again. */
   forget(id: string): void {
     this.#deps.cache.clear(`${id}/`);
     this.#deps.disk?.delete(`${id}/`);
@@ -96,7 +95,7 @@ export class Downloads {
   #register(segment: OpenSegment, start: number, end: number): Download {
     const keys = Array.from(pageStarts(segment, start, end), (page) => keyOf(segment, page));
     const { promise: done, resolve, reject } = Promise.withResolvers<void>();
-    // Nobody may be waiting. A reader that needs the pages later tries again, and gets the error.
+    // A prefetch has no caller to report to. A reader that needs the pages later retries, and gets the error then.
     done.catch(() => {});
     const run = async (): Promise<void> => {
       try {

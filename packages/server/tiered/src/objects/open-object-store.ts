@@ -6,7 +6,7 @@ import { type ObjectStore, ObjectStoreError } from '@skarab/object-store';
 import type { S3Credentials } from '@skarab/object-store/s3';
 import type { StoreSettings } from './settings/read-properties.ts';
 
-/** The SDK asks for new credentials five minutes before they expire, so this makes it ask after ten seconds. */
+/** The lifetime reported for credentials from a file. The SDK refreshes them five minutes before they expire, so it rereads the file after ten seconds. */
 const CREDENTIALS_LIFE_MS = 310_000;
 
 /** Does not contact the store. Errors: `ConfigError` if its SDK is not installed. */

@@ -75,7 +75,7 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
       for (const [index, size] of sizes.entries()) await masked(bucket.requireSize(keys[index]!, size, signal));
     },
     async delete(segment, signal) {
-      // Its pages are left to age, because retention may delete thousands of segments at once.
+      // The segment's cached pages are left to expire, because retention may delete thousands of segments at once.
       catalogue.forget(segment);
       for (const key of keysOf(segment).reverse()) await masked(bucket.delete(key, signal));
     },

@@ -1,4 +1,4 @@
-/** Reads ranges of log files, and decides what to load with them and ahead of them. */
+/** Reads ranges of remote log files, and decides how much to download with each read and how much to prefetch. */
 import { assert, type Clock, type Logger, type Timer } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import { BlockLoader } from './block-loader.ts';
@@ -20,9 +20,9 @@ interface Context {
   readonly stats: StoreStats;
 }
 
-/** The share of the cache that may be loaded ahead. The rest has the chunks that are being read, and serves readers close behind. */
+/** The fraction of the cache that prefetching may fill. The rest holds the chunks being read, and serves readers that follow closely behind. */
 const AHEAD_SHARE = 0.7;
-/** A usual fetch, from any position in a page. A reader that waits gets this much at least, and soon. */
+/** Enough for a typical 1 MiB fetch that starts anywhere in a page. A new reader first downloads only this much, to keep its latency low. */
 const FIRST_BYTES = 5 * PAGE_SIZE;
 const MAX_REQUEST_BYTES = 16 << 20;
 const MAX_STEPS_AHEAD = 64;
@@ -39,7 +39,7 @@ export class SegmentReader {
   readonly #queue: DownloadQueue;
   readonly #downloads: Downloads;
   readonly #readers: Readers;
-  /** The IDs of the segments whose manifests are being loaded ahead. */
+  /** The IDs of the segments whose manifests are being prefetched. */
   readonly #opening = new Set<string>();
   #idleTimer: Timer | undefined;
   #usedMs = 0;
@@ -82,7 +82,7 @@ export class SegmentReader {
       const step = this.#stepOf(open);
       const window = following === undefined ? 0 : Math.min(this.#readers.windowOf(reader), this.#limits.prefetchSize);
       const stepEnd = Math.ceil(end / step) * step;
-      // A reader that has only begun waits for few bytes, and the others come beside them.
+      // A new reader waits only for a small download. The following bytes are prefetched in parallel.
       const hasBegun = open.positions === undefined && reader.progress <= FIRST_BYTES;
       const loadEnd = hasBegun ? Math.max(end, position + Math.min(step, FIRST_BYTES)) : stepEnd;
       const reading = this.#downloads.read(open, position, target, loadEnd, Math.max(step, this.#largestStepOf(open)));
@@ -92,7 +92,7 @@ export class SegmentReader {
       await reading;
     } catch (error) {
       reader.progress = 0;
-      // The damage may have been in the manifest, and only on its way here.
+      // Drop the cached manifest, which may have been corrupted in transit and be the real cause.
       if (error instanceof DamagedSegmentError) this.#catalogue.forget(segment);
       throw error;
     }
@@ -116,7 +116,7 @@ export class SegmentReader {
       : chunkSize;
   }
 
-  /** Returns the size of a request. Many readers get less than a chunk each if the format allows it, because they could not keep more. */
+  /** Returns the size of a download request. With many readers it is less than a chunk, if the format allows that, because the cache could not hold more for each. */
   #stepOf(segment: OpenSegment): number {
     const largest = this.#largestStepOf(segment);
     if (segment.positions !== undefined) return largest;
@@ -126,7 +126,7 @@ export class SegmentReader {
   #loadAhead(segment: OpenSegment, position: number, window: number, following: Iterable<StoredSegment>): void {
     this.#requestAhead(segment, position, window);
     let [left, count] = [window - (segment.fileSize - position), 0];
-    // Manifests are loaded a window earlier than bytes, so that the bytes need not wait for them.
+    // Manifests are prefetched one window earlier than data, so that the data downloads need not wait for them.
     if (left <= -window) return;
     for (const next of following) {
       const open = this.#catalogue.peek(next);
@@ -142,13 +142,13 @@ export class SegmentReader {
     try {
       this.#requestAhead(await this.#catalogue.open(segment), 0, window);
     } catch {
-      // The reader gets the error if it still occurs when the reader arrives.
+      // A prefetch error is ignored. If it persists, the reader gets it on reaching that segment.
     } finally {
       this.#opening.delete(segment.id);
     }
   }
 
-  /** Requests only whole steps, so that a window that moves by little does not cause small requests. */
+  /** Prefetches only whole steps, so that a window that advances slightly does not cause small requests. */
   #requestAhead(segment: OpenSegment, position: number, window: number): void {
     if (window <= 0 || !this.#queue.acceptsAhead || this.#closing.aborted) return;
     const step = this.#stepOf(segment);

@@ -13,7 +13,7 @@ export interface StoredSegment {
   readonly startOffset: number;
   /** The size of the segment's log file in bytes. */
   readonly size: number;
-  /** What `copy` has returned. */
+  /** The custom metadata that `copy` returned for this segment. */
   readonly customMetadata: Uint8Array | null;
 }
 
@@ -48,14 +48,14 @@ export type SegmentSummary = Omit<ClosedSegment, 'startOffset'>;
 export interface CacheStats {
   hits: number;
   misses: number;
-  /** In bytes, now. */
+  /** The current size in bytes. */
   size: number;
 }
 
 /** Counts since the store was opened. */
 export interface StoreStats {
   readRequests: number;
-  /** Of objects, however many parts each has. */
+  /** The number of uploaded objects. A multipart upload counts once. */
   uploads: number;
   deletions: number;
   failedRequests: number;
@@ -75,15 +75,14 @@ export interface SegmentStore {
   readonly unverifiedStartTimeoutMs: number;
   /** Stores the objects of a segment, and returns its custom metadata. After a failure, the caller must `delete` the segment. */
   copy(segment: StoredSegment & SegmentSummary, files: SegmentFiles, options: CopyOptions): Promise<Uint8Array | null>;
-  /** Deletes all that exists of a segment, also its unfinished uploads. */
+  /** Deletes all objects of a segment, including unfinished uploads. */
   delete(segment: StoredSegment, signal: AbortSignal): Promise<void>;
   /** Returns the bytes of an index, which the caller must not change. A missing transaction index is empty. */
   index(segment: StoredSegment, kind: IndexKind): Promise<Uint8Array>;
   /**
    * Fills `target` with the bytes of the log file from `position`. The range must lie within the file.
    *
-   * Callers share downloads and caches. If `following` is given, the caller reads in sequence, and the store loads ahead: the rest of this
-   * segment, and then manifests and bytes of the segments that `following` yields.
+   * Callers share downloads and caches. If `following` is given, the caller reads sequentially, and the store prefetches the rest of this segment, and then the manifests and data of the segments that `following` yields.
    */
   read(
     segment: StoredSegment,

@@ -1,4 +1,4 @@
-/** Stores the three objects of a segment: the log, the indexes, and last the manifest. It keeps a page of the log in memory, besides the store's part. */
+/** Uploads the three objects of a segment: the log, the indexes, and last the manifest. It holds only one page of the log in memory, besides the current part of a multipart upload. */
 import { Buffer } from 'node:buffer';
 import { type ByteSource, type Clock, ConcurrencyLimit, nextTurn, sleep } from '@skarab/base';
 import { ObjectStoreError } from '@skarab/object-store';
@@ -37,7 +37,7 @@ export class SegmentWriter {
   readonly #keyRing: KeyRing;
   readonly #clock: Clock;
   readonly #uploads: ConcurrencyLimit;
-  /** When the limit on the rate allows the next bytes. */
+  /** The time at which the upload rate limit allows the next bytes. */
   #allowedMs = 0;
 
   constructor(settings: StoreSettings, bucket: Bucket, keyRing: KeyRing, clock: Clock) {
@@ -77,7 +77,7 @@ export class SegmentWriter {
     const keys = buildObjectKeys(segment, prefix);
     const isCompressed = compresses && !(hasHeuristic && (await beginsCompressed(log)));
     const dataKey = encrypts ? this.#keyRing.newKey(keyPairId!) : undefined;
-    // A copy that could not be read must not count as finished.
+    // Fail now, because a copy that readers would reject must not be marked as finished.
     if (log.byteLength !== segment.size) throw refused(keys.log, `its file does not have ${segment.size} bytes`);
     if ((isCompressed || encrypts) && segment.size / chunkSize > MAX_CHUNK_COUNT)
       throw refused(keys.log, `it would have more than ${MAX_CHUNK_COUNT} chunks; raise chunk.size`);
@@ -127,7 +127,7 @@ export class SegmentWriter {
   async *#pagesOf({ log, page, pace, signal }: Upload, start: number, end: number): AsyncGenerator<Uint8Array> {
     for (let position = start; position < end; position += page.length) {
       const piece = page.subarray(0, end - position);
-      // A source that reads at once would otherwise block the event loop for a whole part.
+      // Yield after each page. A source that reads synchronously would otherwise block the event loop for a whole upload part.
       if (position % PAGE_SIZE < page.length && position >= PAGE_SIZE) await nextTurn(this.#clock);
       await pace(piece.length);
       if (signal.aborted) throw aborted();
@@ -140,7 +140,7 @@ export class SegmentWriter {
     const { uploadBytesPerSecond } = this.#settings;
     if (uploadBytesPerSecond === undefined) return;
     const nowMs = this.#clock.monotonicMs();
-    // A pause, such as that for sending a part, earns credit for up to a second.
+    // Idle time, such as waiting for a part to upload, allows a burst of up to one second's worth of bytes.
     this.#allowedMs = Math.max(this.#allowedMs, nowMs - 1000) + (1000 * size) / uploadBytesPerSecond;
     if (this.#allowedMs > nowMs) await sleep(this.#clock, this.#allowedMs - nowMs, signal);
   }
@@ -176,7 +176,7 @@ async function fill(log: ByteSource, position: number, target: Uint8Array): Prom
   for (let done = 0; done < target.length; ) done += await log.readInto(position + done, target.subarray(done));
 }
 
-/** Returns whether the attributes of the first batch name a codec. They lie after the magic byte, and in version 2 after the CRC too. */
+/** Returns whether the first batch is compressed. Its attributes follow the magic byte, or in message format 2 the CRC. */
 async function beginsCompressed(log: ByteSource): Promise<boolean> {
   const header = new Uint8Array(Math.min(23, log.byteLength));
   await fill(log, 0, header);

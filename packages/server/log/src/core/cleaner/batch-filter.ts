@@ -36,7 +36,7 @@ interface Retained {
 export class BatchFilter {
   /** True to retain tombstones of older formats, which cannot store a delete horizon. Set for each segment. */
   retainsLegacyTombstones = true;
-  /** True if the checkpoint has called a tombstone clean that no cleaning has seen. Its key may still have earlier values. */
+  /** True if a tombstone below the cleaner checkpoint turned out never to have been cleaned. Its key may still have earlier values. */
   hasFoundUncleaned = false;
   readonly #firstDirtyOffset: number;
   readonly #map: OffsetMap;

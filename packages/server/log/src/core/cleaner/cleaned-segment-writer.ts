@@ -31,7 +31,7 @@ export class CleanedSegmentWriter extends LogSegment {
     return this.txnIndex.entries.count > 0;
   }
 
-  /** Appends bytes that are not a batch, so that recovery finds them where they were. Errors: `StorageError`. */
+  /** Appends bytes that are not a valid batch unchanged, so that recovery can deal with them. Errors: `StorageError`. */
   appendDamaged(bytes: Uint8Array): void {
     this.log.write([bytes], this.size);
     this.size += bytes.length;

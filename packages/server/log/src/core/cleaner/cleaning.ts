@@ -53,7 +53,7 @@ export class Cleaning {
     return Math.max(this.#map.latestOffset + 1, this.#task.firstDirtyOffset);
   }
 
-  /** The offset for the checkpoint. If the former one has turned out to be wrong, the whole log is dirty again. */
+  /** The offset to store in the cleaner checkpoint. If the previous checkpoint turned out to be wrong, the whole log is dirty again. */
   get checkpointOffset(): number {
     return this.#filter.hasFoundUncleaned ? this.#task.segments[0]!.baseOffset : this.endOffset;
   }

@@ -308,7 +308,7 @@ export class LogCleaner {
 
   #plan(found: LogToClean): CleaningPlan {
     const size = this.#settings.dedupeBufferSize;
-    // Kafka's default assumes a heap of a gigabyte. A smaller map only needs more passes.
+    // Kafka's default assumes a 1 GB heap, so it is scaled to the available memory. A smaller map only needs more cleaning rounds.
     const dedupeBufferSize = size === defaultCleanerSettings.dedupeBufferSize ? memoryShare(1 / 8, size) : size;
     return new CleaningPlan(found, {
       limits: limitsOf({ ...this.#settings, dedupeBufferSize }),

@@ -147,10 +147,7 @@ class CleaningRun {
     this.#checkWanted();
   }
 
-  /**
-   * Must be called between each `await` and the next change of a file. The directory of a deleted log has been renamed, and
-   * a storage that writes later would take the missing path for a failure of the disk.
-   */
+  /** Throws if the cleaning was cancelled. Must be called after each `await` and before changing a file: a deleted log's directory has been renamed, and an asynchronous write to the old path would be mistaken for a disk failure. */
   #checkWanted(): void {
     if (this.#signal.aborted) throw new CleaningAborted();
   }

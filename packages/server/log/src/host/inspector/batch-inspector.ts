@@ -13,7 +13,7 @@ import type { Inspection } from '../../core/results.ts';
 import type { TimestampAndOffset } from '../../core/timestamp-search.ts';
 import type { InspectorThreads } from './inspector-threads.ts';
 
-/** While one waits for a thread of node:zlib, the other one can use the event loop. */
+/** Two inspections run at once, so that one can use the event loop while the other waits for a node:zlib thread. */
 const CONCURRENCY = 2;
 const SLICE_MS = 1;
 /** As many requests as a JVM broker queues (`queued.max.requests`). */
@@ -38,10 +38,7 @@ export class BatchInspector {
     return this.#threads !== undefined;
   }
 
-  /**
-   * Has a thread validate a batch before the first attempt to append it, if that needs a codec. `validateProduceBatches` must have accepted `bytes`.
-   * Returns undefined, or resolves with null, if the append has to validate them.
-   */
+  /** Sends a batch to a worker thread for validation before its append, if it needs decompression or recompression. `validateProduceBatches` must have accepted `bytes`. Returns undefined, or resolves with null, if the append must validate the batch itself. */
   inspectAhead(log: PartitionLog, bytes: Uint8Array): Promise<Inspection | null> | undefined {
     const { config } = log;
     if (!needsCodec(bytes, config.compressionType)) return undefined;

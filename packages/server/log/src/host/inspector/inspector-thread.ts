@@ -4,7 +4,7 @@ import { ExpansionAllowance, type ValidatedBatch, type ValidationFailure, valida
 import { mailboxOfThread } from '@skarab/threads';
 import type { InspectionRequest, InspectionResponse } from './messages.ts';
 
-/** A rebuilt batch waits in memory for its append, but the budget for requests counts only what has arrived. */
+/** Limits how much a rebuilt batch may grow, because it waits in memory and the request budget counts only the original size. */
 const MAX_GROWTH = 4;
 
 const allowance = new ExpansionAllowance(systemClock.soon);
@@ -33,7 +33,7 @@ function validate(bytes: Uint8Array, rules: InspectionRequest): ValidatedBatch |
   }
 }
 
-/** Batches that arrived together are reported together. The turn would last as long as further groups wait. */
+/** Sends the results after each group of batches that arrived together. Waiting for the end of the turn would delay them while further groups are queued. */
 function flushAfterGroup(): void {
   if (isFlushDue) return;
   isFlushDue = true;

@@ -1,24 +1,23 @@
 /**
- * The threads that check, decompress and recompress batches before they are appended.
+ * The worker threads that validate, decompress and recompress batches before they are appended.
  *
- * They only save time: whatever they decline, the main thread validates as it does without them. It keeps the first few bytes of each turn of the event loop,
- * because they take less time than waking a thread. Another thread starts only when the running ones have been busy for a while.
+ * They are only an optimization: the main thread validates whatever they decline. It also validates the first few kilobytes of each event-loop turn itself, which is faster than waking a thread. Another thread is started only when the running ones have been busy for a while.
  */
 import type { Clock, StateError } from '@skarab/base';
 import { type AppendOptions, type InspectedBatch, RecordBatch, type ValidationFailure } from '@skarab/records';
 import { keptBytes, Thread, type ThreadLoad } from '@skarab/threads';
 import type { InspectionRequest, InspectionResponse } from './messages.ts';
 
-/** The main thread keeps batches of this total size in each turn. */
+/** The main thread validates batches up to this total size itself in each event-loop turn. */
 const KEPT_BYTES = 4 * 1024;
-/** A thread with so many pending bytes is busy for most of a millisecond. */
+/** A thread with this many pending bytes counts as busy: it needs most of a millisecond for them. */
 const BUSY_BYTES = 256 * 1024;
-/** If all threads have so many pending bytes, the main thread helps. It also keeps larger batches. */
+/** The limit on a thread's pending bytes. The main thread validates a batch that is larger, or that arrives while all threads are at the limit. */
 const MAX_PENDING_BYTES = 2 * 1024 * 1024;
-/** A single large request fills several threads for a moment, so their utilization over this time decides whether another one starts. */
+/** Thread utilization is averaged over this time before another thread starts, because a single large request fills several threads for a moment. */
 const OBSERVED_MS = 250;
 const MAX_UTILIZATION = 0.7;
-/** Each batch counts as so many bytes more, which limits the number of tiny ones. */
+/** Added to the size of each batch, to limit the number of tiny ones. */
 const OVERHEAD_BYTES = 1024;
 
 type Outcome = InspectedBatch | ValidationFailure | null;
@@ -34,7 +33,7 @@ export class InspectorThreads {
   readonly #clock: Clock;
   readonly #onFailed: (error: StateError) => void;
   readonly #threads: InspectorThread[] = [];
-  /** Of this turn. */
+  /** The bytes that the main thread has validated itself in this event-loop turn. */
   #keptBytes = 0;
   #observed = { atMs: 0, busySeconds: 0 };
   #isStopped = false;
@@ -92,7 +91,7 @@ export class InspectorThreads {
     return this.#threads.length < maxThreads && this.#isOverworked() ? this.#start() : best;
   }
 
-  /** Returns true at most once in `OBSERVED_MS`, unless no thread runs yet. */
+  /** Returns whether to start another thread. That is true at most once in `OBSERVED_MS`, unless no thread runs yet. */
   #isOverworked(): boolean {
     const [count, before, atMs] = [this.#threads.length, this.#observed, this.#clock.monotonicMs()];
     if (count > 0 && atMs - before.atMs < OBSERVED_MS) return false;

@@ -1,7 +1,7 @@
 /**
- * Pages in one file, which is a ring of slots: a new page replaces the oldest. Nothing in it outlasts the process.
+ * A disk cache for pages. Its single file is a ring of slots, in which a new page replaces the oldest. It is not reused after a restart.
  *
- * Every read is compared with a checksum in memory. So a slot that is replaced meanwhile, or a bad disk, causes only a miss.
+ * Every read is verified against a checksum in memory. So a slot that is overwritten meanwhile, or a bad disk, causes only a cache miss.
  */
 import { type Clock, ConfigError, type Logger, withDeadline } from '@skarab/base';
 import { crc32c } from '@skarab/records';
@@ -59,7 +59,7 @@ export class DiskCache {
     return hasAll;
   }
 
-  /** Fills all pages. If it returns false, a thread may still use them. */
+  /** Reads cached pages into `pages`. After a result of false, the buffers must not be reused, because an I/O thread may still write to them. */
   read(keys: readonly string[], pages: readonly Uint8Array[]): Promise<boolean> {
     return this.#each(keys, async (key, index) => {
       const [entry, page] = [this.#entries.get(key), pages[index]!];
@@ -71,7 +71,7 @@ export class DiskCache {
     });
   }
 
-  /** If it returns false, a thread may still read the pages. */
+  /** Writes pages to the cache. After a result of false, the buffers must not be reused, because an I/O thread may still read them. */
   async write(keys: readonly string[], pages: readonly Uint8Array[]): Promise<boolean> {
     const { clock, size, stats } = this.#options;
     if (size < PAGE_SIZE || clock.monotonicMs() < this.#pausedUntilMs) return true;
@@ -105,7 +105,7 @@ export class DiskCache {
   async #each(keys: readonly string[], work: (key: string, index: number) => Promise<boolean>): Promise<boolean> {
     const { clock, logger, directory } = this.#options;
     const all = async (): Promise<boolean> => {
-      // One at a time, because the syncs of logs need the same threads.
+      // Pages are processed one at a time, because log fsyncs need the same thread pool.
       for (const [index, key] of keys.entries())
         if (clock.monotonicMs() < this.#pausedUntilMs || !(await work(key, index))) return false;
       return true;

@@ -1,4 +1,4 @@
-/** Starts downloads within limits on their number and memory. Those that a reader waits for come before those that load ahead. */
+/** Starts downloads within limits on their number and memory. Downloads that a reader waits for have priority over prefetches. */
 
 export interface QueuedDownload {
   /** The memory that it needs, in bytes. */
@@ -7,7 +7,7 @@ export interface QueuedDownload {
   run(): Promise<void>;
 }
 
-/** Loading ahead leaves some slots to readers that wait. */
+/** Prefetches may use only this fraction of the limits. The rest is reserved for readers that are waiting. */
 const AHEAD_SHARE = 3 / 4;
 const MAX_AHEAD_LENGTH = 256;
 

@@ -1,11 +1,11 @@
-/** A cache that loads each value once for all who wait for it, and drops the least recently used. Failures are not cached. */
+/** An LRU cache that loads each value once for all concurrent callers. Failures are not cached. */
 import type { Clock, Timer } from '@skarab/base';
 import type { CacheStats } from '../segment-store.ts';
 
 interface Options<Value> {
   readonly clock: Clock;
   readonly stats: CacheStats;
-  /** The newest value stays even if it alone is larger, so that a reader does not load it for every fetch. */
+  /** The size limit. The newest value is kept even if it alone exceeds the limit, so that a reader does not reload it for every fetch. */
   readonly maxSize: number;
   readonly maxLength: number;
   readonly retentionMs: number;
@@ -27,7 +27,7 @@ export class LoadingCache<Value> {
     return this.#entries.has(key) || this.#loads.has(key);
   }
 
-  /** Returns a value that is cached, and does not count as its use. */
+  /** Returns a cached value without marking it as recently used. */
   peek(key: string): Value | undefined {
     return this.#entries.get(key)?.value;
   }
@@ -43,7 +43,7 @@ export class LoadingCache<Value> {
     return entry.value;
   }
 
-  /** The result of a load in flight is not cached either. */
+  /** Removes a value. If it is still being loaded, the result will not be cached. */
   delete(key: string): void {
     this.#options.stats.size -= this.#entries.get(key)?.size ?? 0;
     this.#entries.delete(key);

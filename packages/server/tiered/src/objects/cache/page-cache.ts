@@ -1,22 +1,21 @@
 /**
- * The pages of log files in memory, and the buffers that they and the downloads share.
+ * Caches pages of log files in memory, and pools the buffers that the cache and the downloads share.
  *
- * A page that has been read goes before one that was loaded ahead, although that is older: a reader in sequence needs only the latter.
- * Nobody keeps a cached page beyond a turn, so any of them can be recycled at any time.
+ * Pages that have been read are evicted before prefetched ones, even older ones, because a sequential reader still needs the latter. Callers never keep a cached page beyond one turn of the event loop, so any page can be recycled at any time.
  */
 import { PAGE_SIZE } from '../format/pieces.ts';
 import type { CacheStats } from '../segment-store.ts';
 
 /** What a buffer costs besides its bytes. It matters for tiny chunks. */
 const OVERHEAD = 512;
-/** Beyond this share of the cache, unread pages are taken for abandoned. */
+/** If unread pages fill more than this fraction of the cache, they count as abandoned and are evicted first. */
 const MAX_UNREAD_SHARE = 7 / 8;
 
 const costOf = (size: number): number => (size === PAGE_SIZE ? size : size + OVERHEAD);
 
 export class PageCache {
   readonly #maxSize: number;
-  /** Its size counts all buffers: cached, free and taken. */
+  /** The size in these statistics counts all buffers: cached, free and in use. */
   readonly #stats: CacheStats;
   /** In both maps, the next page to be dropped comes first. */
   readonly #read = new Map<string, Uint8Array>();
@@ -40,7 +39,7 @@ export class PageCache {
     this.#readSize += costOf(page.length);
   }
 
-  /** Returns buffers of at most a page for `size` bytes, each of which must go to `add` or `recycle`. Exceeds the limit if nothing can be dropped. */
+  /** Returns page buffers for `size` bytes in total. The caller must pass each to `add` or `recycle`. The cache exceeds its limit if nothing can be evicted. */
   take(size: number): Uint8Array[] {
     return Array.from({ length: Math.ceil(size / PAGE_SIZE) }, (_, index) =>
       this.#takeOne(Math.min(PAGE_SIZE, size - index * PAGE_SIZE)),
@@ -57,7 +56,7 @@ export class PageCache {
     else this.#release(page);
   }
 
-  /** Gives up a buffer that a thread may still use. */
+  /** Drops a buffer without recycling it, because an I/O thread may still use it. */
   abandon(page: Uint8Array): void {
     this.#stats.size -= costOf(page.length);
   }
@@ -77,7 +76,7 @@ export class PageCache {
       this.#release(dropped, size === PAGE_SIZE);
     }
     this.#stats.size += costOf(size);
-    // A resizable buffer has pages of the operating system to itself, so it can return them.
+    // A resizable buffer has its own virtual memory pages, so shrinking it returns them to the operating system.
     return size === PAGE_SIZE
       ? new Uint8Array(new ArrayBuffer(size, { maxByteLength: size }), 0, size)
       : new Uint8Array(size);

@@ -1,7 +1,7 @@
 /**
- * Recognizes readers in sequence by where their reads begin, and divides the memory for loading ahead among them.
+ * Detects sequential readers by where their reads begin, and divides the prefetch memory among them.
  *
- * The window of a reader grows with what it has read, so that a single fetch costs little. All windows together fit into the cache.
+ * A reader's prefetch window grows with what it has read, so that a single fetch prefetches little. All windows together fit into the cache.
  */
 import type { StoredSegment } from '../segment-store.ts';
 
@@ -14,7 +14,7 @@ export interface Reader {
   seenMs: number;
 }
 
-/** A read continues a reader if it begins this close to the reader's end. */
+/** A read belongs to an existing reader if it begins within this distance of that reader's `end`. */
 const NEAR_BYTES = 4 << 20;
 const GROWTH = 8;
 const SILENCE_MS = 10_000;
@@ -22,7 +22,7 @@ const MAX_READERS = 1024;
 
 export class Readers {
   readonly #budget: number;
-  /** The one that has been silent for the longest time comes first. */
+  /** Ordered by last use, least recent first. */
   readonly #readers = new Set<Reader>();
 
   /** `budget` is the size of all windows together, in bytes. */
@@ -53,14 +53,14 @@ export class Readers {
     return reader;
   }
 
-  /** Gives the share of a reader to the others if it has reached the end of the last segment. */
+  /** Frees a reader's prefetch budget for the others once it has reached the end of the last segment. */
   releaseIfDone(reader: Reader, following: Iterable<StoredSegment>): void {
     if (reader.end < reader.segment.size) return;
     const [next] = following;
     if (next === undefined) this.#readers.delete(reader);
   }
 
-  /** Returns how many bytes may be loaded ahead of a reader. */
+  /** Returns how many bytes may be prefetched for a reader. */
   windowOf({ progress }: Reader): number {
     return Math.min(this.share, GROWTH * progress);
   }

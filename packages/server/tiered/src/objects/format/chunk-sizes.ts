@@ -3,10 +3,10 @@ import { Buffer } from 'node:buffer';
 import { decompress } from '@skarab/records';
 import { frameOptions, zlib } from './zstd.ts';
 
-/** The count, the base and the width. */
+/** The bytes for the count, the minimum size and the width. */
 const HEADER_SIZE = 9;
 
-/** Returns base64 of zstd of: the count, the least size, a width, all sizes but the last minus the least, and the last size. */
+/** Encodes the sizes, compressed with zstd, in base64. The fields are the count, the minimum size, the byte width of a delta, each size except the last as a delta from the minimum, and the last size. */
 export function encodeChunkSizes(sizes: readonly number[]): string {
   const others = sizes.slice(0, -1);
   const base = others.reduce((least, size) => Math.min(least, size), Number.POSITIVE_INFINITY);
@@ -23,7 +23,7 @@ export function encodeChunkSizes(sizes: readonly number[]): string {
   return zlib().zstdCompressSync(bytes, frameOptions(bytes.length)).toString('base64');
 }
 
-/** Errors: throws unless the text has exactly `count` sizes. */
+/** Errors: throws unless the string encodes exactly `count` sizes. */
 export function decodeChunkSizes(text: string, count: number): number[] {
   const bytes = Buffer.from(decompress('zstd', Buffer.from(text, 'base64'), HEADER_SIZE + 4 * count));
   if (bytes.readUInt32BE() !== count) throw new Error(`it does not have ${count} chunks`);

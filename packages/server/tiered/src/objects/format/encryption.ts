@@ -1,5 +1,5 @@
 /**
- * Each segment has a key of its own for AES-256-GCM, which its manifest has encrypted with RSA. A chunk or index is stored as IV, ciphertext and tag.
+ * Envelope encryption: each segment has its own AES-256-GCM data key, which is stored RSA-encrypted in its manifest. A chunk or index is stored as IV, ciphertext and tag.
  *
  * Source: io.aiven.kafka.tieredstorage.security.
  */
@@ -20,7 +20,7 @@ export interface DataKey {
   readonly aad: Uint8Array;
 }
 
-/** A data key as a manifest has it: "ID:base64", and base64. */
+/** An encrypted data key as stored in a manifest: `dataKey` is "KEY_PAIR_ID:base64", and `aad` is base64. */
 export interface WrappedKey {
   readonly dataKey: string;
   readonly aad: string;
@@ -53,7 +53,7 @@ export class KeyRing {
     this.#pairs = pairs;
   }
 
-  /** The key comes from the system, because the `Random` of a node need not be secure. */
+  /** Creates a data key from `node:crypto`, because the node's injected `Random` need not be cryptographically secure. */
   newKey(pairId: string): DataKey & { readonly wrapped: WrappedKey } {
     const [key, aad] = [crypto().randomBytes(32), crypto().randomBytes(32)];
     const encrypted = crypto().publicEncrypt({ key: this.#pairs.get(pairId)!.publicKey, ...OAEP }, key);

@@ -1,7 +1,7 @@
 /**
  * The manifest of a segment: JSON that says where its chunks and indexes are, and how they are stored.
  *
- * The plugin refuses unknown fields, but never reads `remoteLogSegmentMetadata`. So the checksums are in there.
+ * Aiven's plugin rejects unknown fields, but never reads `remoteLogSegmentMetadata`. So Skarab stores its checksums inside that field.
  * Source: io.aiven.kafka.tieredstorage.manifest.SegmentManifestV1.
  */
 import { Buffer } from 'node:buffer';
@@ -10,7 +10,7 @@ import { decodeChunkSizes, encodeChunkSizes } from './chunk-sizes.ts';
 import { type DataKey, IV_SIZE, TAG_SIZE, type WrappedKey } from './encryption.ts';
 import { PAGE_SIZE } from './pieces.ts';
 
-/** In the order of the object. */
+/** The indexes in the order in which they are stored in the index object. */
 export const INDEX_KINDS: readonly IndexKind[] = [
   'offset',
   'timestamp',
@@ -21,7 +21,7 @@ export const INDEX_KINDS: readonly IndexKind[] = [
 
 export const MAX_MANIFEST_SIZE = 16 << 20;
 export const MAX_INDEX_SIZE = 256 << 20;
-/** Of a compressed or encrypted segment. */
+/** The maximum number of chunks in a compressed or encrypted segment. */
 export const MAX_CHUNK_COUNT = 1 << 20;
 
 export interface IndexPlace {
@@ -33,12 +33,12 @@ export interface IndexPlace {
 
 export type IndexPlaces = Readonly<Record<IndexKind, IndexPlace | null>>;
 
-/** A block is the least that can be read and verified: a chunk if the segment is compressed or encrypted, and otherwise a page. */
+/** A decoded manifest. A block is the smallest unit that can be read and verified: a chunk if the segment is compressed or encrypted, and otherwise a page. */
 export interface Manifest {
   readonly fileSize: number;
   readonly chunkSize: number;
   readonly blockSize: number;
-  /** Where each block starts in the object, and where the last one ends. Undefined if the object is the file itself. */
+  /** Where each block starts in the object, and where the last one ends. Undefined if the log file is stored unchanged. */
   readonly positions: Float64Array | undefined;
   /** CRC-32C of each stored block, in four bytes. The plugin writes none. */
   readonly checksums: Buffer | undefined;
@@ -93,14 +93,14 @@ export function encodeManifest(
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Returns what a manifest says about the records of its segment. The plugin writes the same fields. Any error says what is wrong. */
+/** Returns what a manifest says about the records of its segment. Aiven's plugin writes the same fields. Throws if they are invalid. */
 export function decodeSummary(bytes: Buffer, startOffset: number): SegmentSummary {
   const { chunkIndex, segmentIndexes, remoteLogSegmentMetadata } = fieldsOf(JSON.parse(bytes.toString()));
   const metadata = fieldsOf(remoteLogSegmentMetadata);
   integerIn(metadata, 'startOffset', startOffset, startOffset);
   const endOffset = integerIn(metadata, 'endOffset', startOffset, Number.MAX_SAFE_INTEGER);
   const starts = fieldsOf(metadata['segmentLeaderEpochs']);
-  // Keys that are integers come in ascending order.
+  // JavaScript enumerates integer keys in ascending order, so the epochs are sorted.
   const epochs = Object.keys(starts).map((epoch) => ({
     epoch: Number(epoch),
     startOffset: integerIn(starts, epoch, startOffset, endOffset + 1),
@@ -118,7 +118,7 @@ export function decodeSummary(bytes: Buffer, startOffset: number): SegmentSummar
   };
 }
 
-/** Errors: those of `unwrap`; any other error says why the bytes are no manifest of this segment. */
+/** Errors: those of `unwrap`; any other error says why the bytes are not a valid manifest for this segment. */
 export function decodeManifest(bytes: Buffer, segment: StoredSegment, unwrap: (key: WrappedKey) => DataKey): Manifest {
   const { version, chunkIndex, segmentIndexes, compression, encryption, remoteLogSegmentMetadata } = fieldsOf(
     JSON.parse(bytes.toString()),

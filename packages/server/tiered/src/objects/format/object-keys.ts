@@ -14,7 +14,7 @@ const KEY = /^([\w.-]+)-([\w-]{22})\/(\d+)\/(\d{20})-([\w-]{22})\.(?:log|indexes
 
 export const MANIFEST_SUFFIX = '.rsm-manifest';
 
-/** Returns what the keys of a partition begin with after the prefix. */
+/** Returns the part of an object key, after the configured prefix, that all objects of a partition share. */
 export function directoryOf({
   topic,
   topicId,

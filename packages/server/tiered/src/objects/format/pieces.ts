@@ -1,10 +1,10 @@
-/** Bytes that lie in several buffers. */
+/** Helpers for data that is spread over several buffers. */
 import { crc32c } from '@skarab/records';
 
 /** The unit of the caches, and of the checksums of a segment that is neither compressed nor encrypted. Stored manifests depend on this size. */
 export const PAGE_SIZE = 256 << 10;
 
-/** Returns a function that fills `targets` in order with the pieces that it gets. They must fit. */
+/** Returns a function that copies each piece it receives into `targets`, filling them in order. The pieces must fit. */
 export function pieceWriter(targets: readonly Uint8Array[]): (piece: Uint8Array) => void {
   let [index, filled] = [0, 0];
   return (piece) => {

@@ -6,7 +6,7 @@ import { PAGE_SIZE, pieceWriter } from './pieces.ts';
 /** Returns node:zlib, which is loaded on first use. */
 export const zlib = (): typeof import('node:zlib') => process.getBuiltinModule('node:zlib');
 
-/** The plugin reads only frames that state their size. */
+/** Aiven's plugin can read only zstd frames that declare their content size. */
 export const frameOptions = (size: number): ZstdOptions => ({ pledgedSrcSize: size }) as ZstdOptions;
 
 /** Yields one frame with the `size` bytes of `pieces`. The source may reuse a piece once the next one is requested. */
@@ -38,12 +38,12 @@ export function decompressInto(frame: readonly Uint8Array[], targets: readonly U
       missing -= piece.length;
       if (missing >= 0) write(piece);
       else stream.destroy(new Error('a chunk is larger than its manifest says'));
-      // node:zlib takes a new buffer once it has filled one. Smaller ones come from a pool.
+      // Free a buffer only if this piece ends it: node:zlib has then moved on to a new one. Smaller buffers come from a shared pool.
       if (piece.buffer.byteLength === PAGE_SIZE && piece.byteOffset + piece.length === PAGE_SIZE)
         freeMemory(new Uint8Array(piece.buffer));
     });
     stream.on('error', reject);
-    // 'end' can come while a thread still reads what follows the frame.
+    // Wait for 'close', because 'end' can be emitted while a zlib thread still reads the input after the frame.
     stream.on('close', () =>
       missing === 0 ? resolve() : reject(new Error('a chunk is smaller than its manifest says')),
     );

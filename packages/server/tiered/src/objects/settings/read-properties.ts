@@ -26,7 +26,7 @@ export interface KeyPairFiles {
   readonly privateFile: string;
 }
 
-/** Sizes are in bytes, and a time for ever is Infinity. */
+/** Sizes are in bytes. An unlimited retention time is Infinity. */
 export interface CacheLimits {
   readonly memorySize: number;
   readonly disk: { readonly directory: string; readonly size: number } | undefined;
@@ -44,15 +44,15 @@ export interface StoreSettings extends SettingsOf<typeof layoutSettings>, Settin
   readonly provider: Provider;
   readonly keyPairs: readonly KeyPairFiles[];
   readonly caches: CacheLimits;
-  /** How the names of the properties begin. */
+  /** The prefix of the property names, such as `rsm.config.`. */
   readonly namePrefix: string;
-  /** One sentence for each property that is unknown or needless. None contains a value. */
+  /** One warning for each property that is unknown or has no effect. Warnings never contain values. */
   readonly notes: readonly string[];
 }
 
 const PROVIDER_TABLES = { s3: s3Settings, gs: gcsSettings, azure: azureSettings, file: directorySettings };
 
-/** The settings of the plugin that have nothing to act on, and why. */
+/** The settings of Aiven's plugin that have no effect in Skarab, each with the reason. */
 const NEEDLESS: readonly (readonly [RegExp, string])[] = [
   [/^fetch\.(chunk|indexes|manifest)\.cache\.thread\.pool\.size$/, 'downloads use no threads; see fetch.parallelism'],
   [/^fetch\.(chunk|indexes|manifest)\.cache\.get\.timeout\.ms$/, 'no thread waits for a cache; see request.timeout.ms'],
@@ -104,7 +104,7 @@ function noteOn(name: string, known: readonly string[], prefix: string): string 
   const reason = NEEDLESS.find(([pattern]) => pattern.test(name))?.[1];
   if (reason !== undefined) return `The setting ${prefix}${name} of tiered storage is needless, because ${reason}`;
   const meant = misspelledName(name, known);
-  // Otherwise a typing error would store records in plain text.
+  // A misspelled `encryption.enabled` is an error, because records would otherwise be stored unencrypted.
   if (meant === transformSettings.encrypts.kafkaName)
     throw new ConfigError(
       name,

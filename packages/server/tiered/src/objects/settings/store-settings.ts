@@ -32,7 +32,7 @@ export const layoutSettings = {
   url: text('url', undefined),
   /** The kind of store, by the name of the plugin's class. */
   backendClass: optionalChoice('storage.backend.class', Object.values(BACKEND_CLASSES)),
-  /** How the keys of all objects begin. No slash is added to it. */
+  /** The prefix of all object keys. No slash is appended to it. */
   prefix: text('key.prefix', ''),
   /** Whether errors and logs show `<prefix>/` in place of the prefix. */
   masksPrefix: flag('key.prefix.mask', false),
@@ -40,7 +40,7 @@ export const layoutSettings = {
   chunkSize: integer('chunk.size', 4 << 20, 1, 2 ** 30 - 1),
   /** The format of the objects. The plugin's `iceberg` is not supported. */
   format: choice('segment.format', 'kafka', ['kafka']),
-  /** What the metadata of a new segment records: its size in the store, its prefix, its key. With the prefix, it stays readable after `key.prefix` has changed. */
+  /** The fields stored in the custom metadata of a new segment: its size in the store, its key prefix, its object key. With the prefix, the segment stays readable after `key.prefix` has changed. */
   customFields: {
     ...list('custom.metadata.fields.include', []),
     values: `a list of ${CUSTOM_FIELDS.join(', ')}`,
@@ -70,7 +70,7 @@ export const transformSettings = {
   keyPairIds: list('encryption.key.pairs', []),
 };
 
-/** Reading and caches. Every cache has a limit, so a size of -1 means the default. A time of -1 means for ever. */
+/** Reading and caches. Every cache has a limit, so a size of -1 means the default. A time of -1 means unlimited. */
 export const cacheSettings = {
   /** Whether chunks are also cached on disk. They are always cached in memory. */
   cacheClass: optionalChoice('fetch.chunk.cache.class', [`${PLUGIN}.fetch.cache.MemoryChunkCache`, DISK_CACHE_CLASS]),
@@ -80,13 +80,13 @@ export const cacheSettings = {
   cacheSize: limit('fetch.chunk.cache.size', undefined),
   /** The size in bytes of the cache in memory, unless `fetch.chunk.cache.size` sets it. It includes downloads in flight. The default is at most an eighth of the container's memory. Aiven's plugin does not have this setting. */
   memorySize: limit('fetch.chunk.cache.memory.size', 64 << 20),
-  /** How many bytes are loaded ahead of one reader. All readers share 70% of the cache in memory, which is also the default. */
+  /** How many bytes are prefetched for one reader. All readers share 70% of the memory cache, which is also the default. */
   prefetchSize: integer('fetch.chunk.cache.prefetch.max.size', undefined),
   /** How long an unused chunk stays on disk. The memory is freed after this time without any read, or after 30 seconds if that is earlier. */
   cacheRetentionMs: limit('fetch.chunk.cache.retention.ms', 600_000),
   /** How many downloads of chunks may be in flight. Aiven's plugin does not have this setting. */
   maxDownloads: integer('fetch.parallelism', 32, 1, 200),
-  /** The size in bytes of the cache of indexes. */
+  /** The size in bytes of the index cache. */
   indexCacheSize: limit('fetch.indexes.cache.size', 10 << 20),
   /** How long an unused index stays in its cache. */
   indexRetentionMs: limit('fetch.indexes.cache.retention.ms', 600_000),

@@ -15,11 +15,11 @@ const SCHEMES: Readonly<Record<string, { readonly host: string; readonly query: 
 
 const FORMS = 'must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX, azure://CONTAINER/PREFIX or file:///DIRECTORY';
 
-/** Returns the properties with those that their `url` stands for. Errors: `ConfigError`. */
+/** Returns the properties, plus those that their `url` setting expands to. Errors: `ConfigError`. */
 export function withUrlExpanded(properties: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const text = properties.get('url')?.trim();
   if (text === undefined) return properties;
-  // A user may have put a secret into the URL.
+  // The error does not quote the URL, because a user may have put a secret into it.
   const invalid = (reason: string): ConfigError =>
     new ConfigError('url', /[@?]/.test(text) ? '[hidden]' : text, reason);
   const expanded = new Map(properties);

@@ -22,7 +22,7 @@ export function sourceOf(bytes: Uint8Array): ByteSource {
   return { byteLength: bytes.length, readInto, release() {} };
 }
 
-/** The log is not made of batches. It can be compressed, and no two of its kilobytes are equal. `number` tells segments apart. */
+/** Returns a segment whose log file is filler data, not batches. The data is compressible, and every kilobyte is distinct. `number` distinguishes segments. */
 export function sampleSegment(size: number, number = 0, partition = 0): Sample {
   const random = seededRandom(number);
   const log = Buffer.alloc(size, random.bytes(1021));
