@@ -30,7 +30,7 @@ export interface ResourceAlteration {
   readonly configs: readonly Alteration[];
 }
 
-/** A decision made without the controller: an error with Kafka's code and text, or NONE for success. */
+/** A decision made without the controller: an error with Kafka's code and message, or NONE for success. */
 export interface AlterationOutcome {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;

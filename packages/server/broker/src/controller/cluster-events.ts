@@ -54,7 +54,7 @@ class PartitionChanges {
   }
 
   #listFor({ isr, elr, lastKnownElr }: PartitionRegistration, after: PartitionRegistration): string[] {
-    // The recovery state is only reset by the next ISR change.
+    // RECOVERING lasts until the next ISR change, so it alone does not show that this election was unclean.
     const isRecovering = after.leaderRecoveryState === LeaderRecoveryState.RECOVERING;
     if (!isRecovering || isr.includes(after.leader) || elr.includes(after.leader)) return this.moved;
     return lastKnownElr.includes(after.leader) ? this.resumed : this.unclean;

@@ -24,7 +24,7 @@ const FAULTS = {
 type Respond = (response: ResponseChunks | null) => void;
 
 export interface ApiFrameHandler extends FrameHandler {
-  /** Returns the response that refuses a request as a whole, without handling it; null if its API has no such response. */
+  /** Returns the response that rejects a request as a whole, without handling it; null if its API has no such response. */
   refusal?(connection: PeerConnection, frame: Buffer, errorCode: ErrorCode): ResponseChunks | null;
 }
 

@@ -131,7 +131,7 @@ export class Dispatcher implements FrameHandler {
     if (quotas.isEnabled || isDetailed) busyMs = clock.monotonicMs() - startMs;
   }
 
-  /** Returns the response that refuses a request as a whole, without handling it; null if its API has no such response. */
+  /** Returns the response that rejects a request as a whole, without handling it; null if its API has no such response. */
   refusal(connection: PeerConnection, frame: Buffer, errorCode: ErrorCode): ResponseChunks | null {
     const decoded = this.#decode(connection, frame, () => {});
     if (decoded === undefined) return null;

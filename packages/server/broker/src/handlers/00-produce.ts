@@ -8,7 +8,7 @@
  * acks=1 responds after the write, acks=all once the in-sync replicas have the records. acks=0 has no response, and any error closes the connection.
  * A batch that is expensive to check (more than 2 MiB decompressed, or megabytes to recompress) is checked in slices, while later requests of its
  * connection wait. If 500 requests or 256 MiB are waiting for that, the next fails with NOT_ENOUGH_REPLICAS, which producers retry.
- * With threads (`num.io.threads`), the compressed batches of all requests in flight are checked side by side, and appended in the order of their connection.
+ * With threads (`num.io.threads`), the compressed batches of all requests in flight are checked in parallel, and appended in the order of their connection.
  * A client above producer_byte_rate is throttled after its records are appended (KIP-13, KIP-219).
  */
 import { toBytes } from '@skarab/base';

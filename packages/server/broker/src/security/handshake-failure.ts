@@ -5,7 +5,7 @@
 /** The fields that node:tls adds to OpenSSL's errors. */
 interface HandshakeError extends Error {
   readonly code?: string;
-  /** OpenSSL's text without its codes. */
+  /** OpenSSL's message without its codes. */
   readonly reason?: string;
 }
 
@@ -26,7 +26,7 @@ const meanings: readonly (readonly [string, string])[] = [
   ['ECONNRESET', `the client has closed the connection, because it has stopped or timed out, or because ${untrusted}`],
 ];
 
-/** Returns an explanation, or the error's own text if there is none. */
+/** Returns an explanation, or the error's own message if there is none. */
 export function meaningOfHandshakeFailure({ code = '', reason, message }: HandshakeError): string {
   return meanings.find(([part]) => code.includes(part))?.[1] ?? reason ?? message;
 }

@@ -13,13 +13,13 @@ export const groupCoordinatorOptions = {
   maxSessionTimeoutMs: { name: 'group.max.session.timeout.ms', default: 1_800_000 },
   initialRebalanceDelayMs: { name: 'group.initial.rebalance.delay.ms', default: 3000 },
   maxSize: { name: 'group.max.size', default: 0x7fffffff },
-  /** Kafka compares it with the number of UTF-16 code units. */
+  /** Despite its name, Kafka compares this limit with the number of UTF-16 code units. */
   offsetMetadataMaxBytes: { name: 'offset.metadata.max.bytes', default: 4096 },
   offsetsRetentionMinutes: { name: 'offsets.retention.minutes', default: 7 * 24 * 60 },
   offsetsRetentionCheckIntervalMs: { name: 'offsets.retention.check.interval.ms', default: 600_000 },
   /** Limits how long any write of the coordinator waits for its commit. */
   offsetsCommitTimeoutMs: { name: 'offsets.commit.timeout.ms', default: 5000 },
-  /** -1 ends a batch when the host takes the effects. */
+  /** With -1, a batch is closed as soon as the host takes the effects. */
   appendLingerMs: { name: 'group.coordinator.append.linger.ms', default: -1 },
   consumerSessionTimeoutMs: { name: 'group.consumer.session.timeout.ms', default: 45_000 },
   consumerHeartbeatIntervalMs: { name: 'group.consumer.heartbeat.interval.ms', default: 5000 },

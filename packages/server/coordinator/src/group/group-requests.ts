@@ -17,7 +17,7 @@ export interface GroupRequestContext {
 /** One group of an OffsetFetch request. */
 export interface GroupOffsetFetch {
   readonly group: protocol.OffsetFetchRequestGroup;
-  /** Whether to read and wait for uncommitted writes, and to refuse offsets of open transactions. */
+  /** Whether to read and wait for uncommitted writes, and to reject offsets of open transactions. */
   readonly requireStable: boolean;
 }
 

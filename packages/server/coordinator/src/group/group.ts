@@ -8,7 +8,7 @@ import type { ErrorCode, ListedGroup } from '@skarab/protocol';
 import type { OffsetAndMetadata } from './offsets/offset-and-metadata.ts';
 import type { GroupRecord } from './records/group-record.ts';
 
-/** By the names that ListGroups filters with. */
+/** The group types, named as in the filter of ListGroups. */
 export type GroupType = 'classic' | 'consumer' | 'share' | 'streams';
 
 /** The member that commits offsets, as its request identifies it. */
@@ -30,11 +30,11 @@ export interface Group {
   /** The name of the state in ListGroups. */
   readonly stateName: string;
   asListedGroup(): ListedGroup;
-  /** Returns NONE, or the error that refuses the commit. */
+  /** Returns NONE, or the error that rejects the commit. */
   validateOffsetCommit(origin: CommitOrigin): ErrorCode;
-  /** Returns NONE, or the error of one partition, which refuses the whole commit. Call it after `validateOffsetCommit`. */
+  /** Returns NONE, or the error of one partition, which rejects the whole commit. Call it after `validateOffsetCommit`. */
   validatePartitionCommit(origin: CommitOrigin, topicId: Uuid, partition: number, topic: string): ErrorCode;
-  /** Returns NONE, or the error that refuses the fetch. */
+  /** Returns NONE, or the error that rejects the fetch. */
   validateOffsetFetch(memberId: string | null, memberEpoch: number, isCommittedRead: boolean): ErrorCode;
   validateOffsetDelete(): ErrorCode;
   validateDeleteGroup(): ErrorCode;

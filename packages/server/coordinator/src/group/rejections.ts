@@ -1,11 +1,11 @@
 /**
- * Refusals that consumer, share and streams groups have in common.
+ * Rejections that consumer, share and streams groups have in common.
  */
 import { ErrorCode } from '@skarab/protocol';
 import { type Rejection, rejected } from '../runtime/decision.ts';
 import type { Group, GroupType } from './group.ts';
 
-/** Refuses a request for a group that is missing or not of the expected type. */
+/** Rejects a request for a group that is missing or not of the expected type. */
 export function wrongGroup(group: Group | undefined, groupId: string, expected: GroupType): Rejection {
   const problem = group === undefined ? 'not found' : `is not a ${expected} group`;
   return rejected(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} ${problem}.`);
@@ -22,7 +22,7 @@ export function fullGroup(type: GroupType, maxSize: number): Rejection {
   );
 }
 
-/** Refuses a member whose epoch differs from the one that the coordinator knows. */
+/** Rejects a member whose epoch differs from the one that the coordinator knows. */
 export function fencedEpoch(type: GroupType, received: number, known: number): Rejection {
   const comparison = received < known ? 'smaller' : 'greater';
   return rejected(

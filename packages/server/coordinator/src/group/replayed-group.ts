@@ -1,15 +1,14 @@
 /**
  * Finds, creates and removes the groups of replayed records.
  *
- * Compaction keeps the last record of each key, and any of the earlier ones. So a record may meet a state that it never met when it was written,
- * such as a group of another type whose tombstones are gone. The record is right then, because it is newer.
+ * Compaction keeps the last record of each key, and any of the earlier ones. So a record may be replayed onto a state that differs from the one when it was written, such as a group of another type whose tombstones are gone. The record then wins, because it is newer.
  */
 import type { Timeline } from '../runtime/timeline.ts';
 import type { Group } from './group.ts';
 import { ModernGroup } from './modern-group.ts';
 import type { ShardDependencies } from './shard-dependencies.ts';
 
-/** The parts of a shard that change when records are replayed. */
+/** The shard dependencies that change when records are replayed. */
 export type ReplayDependencies = Pick<ShardDependencies, 'registry' | 'timeline' | 'topics'>;
 
 /** A record whose key names a group; a null value is a tombstone. */

@@ -16,7 +16,7 @@ export abstract class Coordinator<S extends CoordinatorShard<U>, U, E> {
   #effects: (E | RuntimeEffect)[] = [];
   #isShutDown = false;
 
-  /** True after `shutdown`: requests must be refused. */
+  /** True after `shutdown`: requests must be rejected. */
   protected get isShutDown(): boolean {
     return this.#isShutDown;
   }

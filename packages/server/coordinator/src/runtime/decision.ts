@@ -1,5 +1,5 @@
 /**
- * The outcome of a decider: records to append with a response that waits for them, or a refusal.
+ * The outcome of a decider: records to append with a response that waits for them, or a rejection.
  *
  * Shape: decider and replayer. Source: org.apache.kafka.coordinator.common.runtime.CoordinatorResult.
  */
@@ -40,7 +40,7 @@ export function decided<R, U>(records: readonly U[], response: R): Decision<R, U
   return { kind: 'decision', records, response, replayRecords: true, isAtomic: true, onWritten: null };
 }
 
-/** Like `decided`, but without a response and in as many batches as needed. */
+/** Like `decided`, but without a response, and the records may be split over several batches. */
 export function decidedInParts<U>(records: readonly U[]): Decision<null, U> {
   return { kind: 'decision', records, response: null, replayRecords: true, isAtomic: false, onWritten: null };
 }

@@ -64,7 +64,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
   #open: PendingBatch | null = null;
   #inFlight: InFlightAppend[] = [];
   #load: PartitionLoad | null = null;
-  /** Append IDs below this one belong to an earlier load. */
+  /** Append IDs below this one belong to an earlier load of the partition. */
   #firstAppendId = 0;
 
   constructor(partition: number, leaderEpoch: number, options: ContextOptions<S, U>) {
@@ -322,7 +322,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
   onAppendFailed(appendId: number, error: ErrorCode, nowMs: number): void {
     if (this.#state !== 'active' || appendId < this.#firstAppendId) return;
     const index = this.#inFlight.findIndex((batch) => batch.appendId === appendId);
-    // Already reverted together with an earlier batch.
+    // The batch was already reverted together with an earlier one.
     if (index < 0) return;
     const { baseOffset } = this.#inFlight[index]!;
     this.#options.logger.warn({ partition: this.partition, baseOffset, error }, 'append to the coordinator log failed');

@@ -29,7 +29,7 @@ export function acquire(
   const run = { ...acquisition, maxRecords, inFlightRecords, batches: fetched.batches, nowMs };
   archiveStale(inFlightRecords, acquisition.fetchOffset, first.baseOffset);
   const baseOffset = adjustedBase(inFlightRecords, first.baseOffset);
-  // Only records in flight may be acquired, and the fetch did not return them: they are gone from the log.
+  // At the limit of record locks, only records already in flight may be acquired. The fetch returned none of them, so they are gone from the log.
   if (lastOffset < baseOffset) return nothingAcquired;
   const inFlight = inFlightRecords.batches.range(Math.min(first.baseOffset, baseOffset), lastOffset);
   if (inFlight.length === 0)
@@ -48,7 +48,7 @@ function limits(
 ): { maxRecords: number; lastOffset: number } {
   const allowed = Math.min(maxRecords, inFlightRecords.settings.maxRecordLocks - inFlightRecords.inFlightRecordCount);
   if (allowed > 0 || fetchOffset > inFlightRecords.endOffset) return { maxRecords: allowed, lastOffset };
-  // No more records may be in flight, but those already in flight may be available again.
+  // The limit of record locks is reached, so acquire only among the records already in flight, which may be available again.
   const before = inFlightRecords.endOffset - fetchOffset + 1;
   return { maxRecords: Math.min(maxRecords, before), lastOffset: Math.min(lastOffset, inFlightRecords.endOffset) };
 }

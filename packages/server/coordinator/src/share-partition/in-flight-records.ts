@@ -1,5 +1,5 @@
 /**
- * The ledger of a share partition: its start and end offsets, and the states of the offsets in flight.
+ * The delivery state of a share partition: its start and end offsets, and the states of the offsets in flight.
  *
  * ```
  *   completed │ startOffset … in flight: available, acquired, acknowledged, archived … endOffset │ not fetched yet
@@ -25,7 +25,7 @@ export interface SharePartitionSettings {
   readonly renewAcknowledgeEnable: boolean;
 }
 
-/** Gaps between the batches loaded from the persisted state can be acquired from `startOffset`, until a record after `endOffset` is acquired. */
+/** The offset range in which the batches loaded from the persisted state may have gaps. Gaps from `startOffset` on can be acquired until a record after `endOffset` is acquired. */
 export interface GapWindow {
   readonly endOffset: number;
   startOffset: number;

@@ -1,5 +1,5 @@
 /**
- * Restores a share partition's ledger from its persisted state.
+ * Restores a share partition's in-flight records from its persisted state.
  *
  * Source: SharePartition.maybeInitialize.
  */
@@ -25,7 +25,7 @@ export interface PersistedState {
   readonly stateBatches: readonly PersistedBatch[];
 }
 
-/** Adds the persisted batches to the ledger. Returns a problem if they are invalid. */
+/** Adds the persisted batches to the in-flight records. Returns a problem if they are invalid. */
 export function restoreLedger(
   inFlightRecords: InFlightRecords,
   startOffset: number,

@@ -56,7 +56,7 @@ export type ChangeCompletion = (problem: ShareProblem | null) => void;
 
 interface PendingWrite {
   readonly changes: readonly StateChange[];
-  /** Null for expired locks, whose changes are never reverted. */
+  /** Called when the write has finished. Null for expired locks, whose changes are never reverted. */
   readonly complete: ChangeCompletion | null;
 }
 

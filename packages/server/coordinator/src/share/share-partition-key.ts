@@ -1,7 +1,7 @@
 /**
  * The key under which the share coordinator stores the state of one topic partition for one share group.
  *
- * Its text form, `groupId:topicId:partition`, is the key in FindCoordinator requests and the input of the partition hash.
+ * Its string form, `groupId:topicId:partition`, is the key in FindCoordinator requests and the input of the partition hash.
  * Source: org.apache.kafka.server.share.SharePartitionKey.
  */
 import { isUuid, type Uuid } from '@skarab/base';
@@ -14,7 +14,7 @@ export interface SharePartitionKey {
   readonly partition: number;
 }
 
-/** Parses the text form; null if it is invalid. Parsed from the right, since a group ID may contain colons. */
+/** Parses the string form; null if it is invalid. Parsed from the right, since a group ID may contain colons. */
 export function parseSharePartitionKey(text: string): SharePartitionKey | null {
   // Java's split drops empty parts at the end.
   const parts = text.replace(/:+$/, '').split(':');
@@ -26,7 +26,7 @@ export function parseSharePartitionKey(text: string): SharePartitionKey | null {
   return number > 0x7fffffff || number < -0x80000000 ? null : { groupId, topicId, partition: number };
 }
 
-/** A request has one group, whose ID may be long, and thousands of partitions. */
+/** Caches the hash of the last group ID, because a request has one group, whose ID may be long, and thousands of partitions. */
 let lastGroup = { id: '', hash: 0 };
 
 /** Returns the partition of `__share_group_state` that stores the state of `key`. */

@@ -28,7 +28,7 @@ export interface SharePartitionState {
   /** The highest epochs seen; requests with lower ones are fenced. The state epoch is null until there is a snapshot. */
   readonly leaderEpoch: number;
   readonly stateEpoch: number | null;
-  /** Updates since the last snapshot that was written because of their number. */
+  /** The number of updates since the last snapshot that the update limit triggered. */
   readonly updateCount: number;
 }
 
@@ -37,7 +37,7 @@ export class ShareStateShard implements CoordinatorShard<ShareRecord> {
   readonly topics: ShareTopicsView;
   readonly redundantOffsets: RedundantOffsets;
   readonly #timeline: Timeline;
-  /** By group, then by `partitionOf`. Not by one text: a group ID may have 32,767 characters, and V8 hashes long strings by their length alone. */
+  /** The states by group, then by `partitionOf`. A single string key would be slow: a group ID may have 32,767 characters, and V8 hashes long strings by their length alone. */
   readonly #groups: TimelineMap<string, TimelineMap<string, SharePartitionState>>;
 
   constructor(environment: ShardEnvironment<ShareRecord>, config: ShareCoordinatorConfig, topics: ShareTopicsView) {
@@ -80,7 +80,7 @@ export class ShareStateShard implements CoordinatorShard<ShareRecord> {
       offset: offsetFromSnapshot(value),
       leaderEpoch: Math.max(before?.leaderEpoch ?? value.leaderEpoch, value.leaderEpoch),
       stateEpoch: Math.max(before?.stateEpoch ?? value.stateEpoch, value.stateEpoch),
-      // Only a snapshot that was written because of the number of updates resets the count.
+      // Only a snapshot that the update limit triggered resets the count.
       updateCount: updateCount >= this.config.snapshotUpdateRecordsPerSnapshot ? 0 : updateCount,
     };
   }

@@ -13,7 +13,7 @@ import type { MarkerResult } from './transaction-effects.ts';
 import { completed, type TransactionMetadata } from './transaction-metadata.ts';
 import { isPrepared } from './transaction-state.ts';
 
-/** The producer or the coordinator was superseded, and its successor ends the transaction. */
+/** Marker errors that mean that the producer or the coordinator was superseded. The successor then ends the transaction. */
 const fencedErrors: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.INVALID_PRODUCER_EPOCH,
   ErrorCode.TRANSACTION_COORDINATOR_FENCED,
@@ -47,7 +47,7 @@ function startMarkers(deps: TransactionDependencies, transactionalId: string, no
   const { store, markers } = deps;
   const metadata = store.getCommitted(transactionalId);
   if (metadata === undefined || !isPrepared(metadata.state) || markers.has(transactionalId, metadata)) return;
-  // Its completion is in the log. Once that is committed, further markers could end the next transaction.
+  // The completion is already in the log. Once that is committed, further markers could end the next transaction.
   if (store.getNewest(transactionalId) !== metadata) return;
   store.dropFailedFence(transactionalId);
   markers.begin(transactionalId, metadata);
@@ -117,7 +117,7 @@ function scheduleCompletion(
 ): void {
   deps.timers.schedule(markersTimer(transactionalId), atMs, null, (nowMs) => {
     const verdict = completeTransaction(deps, transactionalId, metadata, nowMs);
-    // An earlier attempt has timed out, but its record is in the log.
+    // Nothing is left to write if an earlier attempt timed out but its record is in the log.
     if (verdict === nothing) deps.markers.end(transactionalId, metadata);
     return verdict;
   });

@@ -83,7 +83,7 @@ function nextProducer(
   if (expected === null) return { producerId, producerEpoch: producerEpoch + 1, lastProducerEpoch: NO_PRODUCER_EPOCH };
   if (producerEpoch === NO_PRODUCER_EPOCH || isCurrent)
     return { producerId, producerEpoch: producerEpoch + 1, lastProducerEpoch: producerEpoch };
-  // A repeated request whose response was lost.
+  // The request is a retry whose first response was lost.
   if (expected.producerEpoch === lastProducerEpoch) return { producerId, producerEpoch, lastProducerEpoch };
   return ErrorCode.PRODUCER_FENCED;
 }

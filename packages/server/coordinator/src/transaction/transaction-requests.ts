@@ -24,7 +24,7 @@ export interface InitProducerIdCall {
   readonly timeoutMs: number;
   /** The producer's previous ID and epoch; null when it starts (KIP-360). */
   readonly expected: ProducerIdAndEpoch | null;
-  /** KIP-939 */
+  /** Whether the producer asks for two-phase commit (KIP-939). */
   readonly enableTwoPhaseCommit: boolean;
   readonly keepPreparedTransaction: boolean;
 }

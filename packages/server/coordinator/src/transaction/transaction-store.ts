@@ -20,7 +20,7 @@ export interface TransactionView {
 
 export class TransactionStore {
   readonly #byId: TimelineMap<string, TransactionMetadata>;
-  /** The epochs of fences that could not be written. */
+  /** By transactional ID, the producer epochs that fence a producer but could not be written. */
   readonly #failedFences = new Map<string, number>();
 
   constructor(timeline: Timeline) {

@@ -65,7 +65,7 @@ export function keepBounds(log: PartitionLog, replaced: PartitionLog): void {
 export function alignFuture(future: PartitionLog, log: PartitionLog): void {
   const endOffset = Math.min(future.logEndOffset, log.logEndOffset);
   const commonEndOffset = future.state.epochs.commonEndOffset(log.state.epochs, endOffset);
-  // A future log also starts over if a power loss may have destroyed its producer state for the remote records.
+  // With remote records, the future log always starts over, because a power loss may have destroyed its producer state for them.
   const hasRemote = log.localStartOffset > log.logStartOffset;
   if (commonEndOffset <= future.logStartOffset || hasRemote) future.truncateFullyAndStartAt(log.logStartOffset);
   else if (commonEndOffset < future.logEndOffset) future.truncateTo(commonEndOffset);

@@ -35,7 +35,7 @@ export function deleteOldSegments(state: LogState, confirmedOffset: number): num
   const [bytes, ms] = config.copiesToRemote
     ? [config.localRetentionBytes, config.localRetentionMs]
     : [config.retentionBytes, config.retentionMs];
-  // If the log does not copy to remote storage, a deletion raises the log start offset past its remote segments. Local retention must not decide that.
+  // Without copying, a deletion raises the log start offset past the remote segments. So retention by time is skipped: the age of a local segment says nothing about theirs.
   const passesRemote = !config.copiesToRemote && state.localStartOffset > state.logStartOffset;
   const bySize = deleteBeyondSize(state, bytes, confirmedOffset);
   return deleted + bySize + (passesRemote ? 0 : deleteOlder(state, ms, confirmedOffset));

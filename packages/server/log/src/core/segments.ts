@@ -50,7 +50,7 @@ export class LogSegments {
     this.#sorted = this.#sorted.toSpliced(isReplacing ? index : index + 1, isReplacing ? 1 : 0, segment);
   }
 
-  /** Removes a segment; returns whether it was present. */
+  /** Removes a segment, if it is present. */
   remove(segment: LogSegment): void {
     this.#inactiveBytes = null;
     this.#sorted = this.#sorted.filter((other) => other !== segment);

@@ -34,7 +34,7 @@ import { scramKeys } from './scram-keys.ts';
 /** Name of the task that fences brokers with expired sessions. */
 const FENCING = 'maybeFenceStaleBroker';
 
-/** The responses about voters contain no addresses, so the listener is irrelevant. */
+/** The listener name is irrelevant for voter changes, because their responses contain no addresses. */
 const NO_LISTENER = { listener: '' };
 
 /** First versions with a strict mutation quota (KIP-599). */
@@ -102,7 +102,7 @@ export class Controller implements ControllerApi {
   claim(epoch: number): void {
     const { clock, logger, bootstrap, nodeId } = this.#options;
     this.#epoch = epoch;
-    // The previous process also contained the broker of this node, so its old session has ended.
+    // On the first activation after a start, the session of this node's own broker has ended, because it ran in the previous process.
     this.#state.activate(clock.monotonicMs(), this.#isStarting ? nodeId : null);
     this.#isStarting = false;
     const decision = activationRecords(this.#state, bootstrap, this.#deciders.configuration.staticMinIsr);
@@ -268,7 +268,7 @@ export class Controller implements ControllerApi {
   removeRaftVoter: ControllerApi['removeRaftVoter'] = ({ requestVersion }, request) =>
     this.#options.raft.handle(ApiKey.REMOVE_RAFT_VOTER, request, { ...NO_LISTENER, apiVersion: requestVersion });
 
-  /** What clients have used of their mutation quotas while this controller was active. */
+  /** Returns the usage of the mutation quotas, as measured while this controller was active. */
   mutationUsage(): Iterable<MutationUsage> {
     return this.#mutationQuotas.usage(this.#options.clock.monotonicMs());
   }
@@ -342,7 +342,7 @@ export class Controller implements ControllerApi {
   #unexpected(error: unknown): ApiError {
     if (error instanceof ApiError) return error;
     if (this.#epoch === null) return this.#notController();
-    // Permissions that are not known yet, upon which the caller tries again.
+    // A retriable error is expected: it means that an authorization decision is pending, and the caller tries again.
     const isExpected = error instanceof KafkaError && error.retriable;
     if (!isExpected) this.#options.logger.error({ error }, 'controller operation failed');
     return new ApiError(ErrorCode.UNKNOWN_SERVER_ERROR, null, { cause: error });

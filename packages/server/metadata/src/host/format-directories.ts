@@ -44,7 +44,7 @@ const SALT_BYTES = 32;
 
 /**
  * Formats all unformatted directories and prints the output of Kafka's tool.
- * Errors: rejects with a `KafkaError` that has Kafka's text; directories that were already formatted remain so.
+ * Errors: rejects with a `KafkaError` that has Kafka's message; directories that were already formatted remain so.
  */
 export async function formatDirectories(
   environment: FormatEnvironment,

@@ -179,7 +179,7 @@ export class MetadataNode implements RaftListener {
     });
   }
 
-  /** What clients have used of their mutation quotas while the controller of this node was active. */
+  /** The usage of the mutation quotas, as measured while this node's controller was active. */
   get mutationUsage(): Iterable<MutationUsage> {
     return this.#controller.mutationUsage();
   }
@@ -301,7 +301,7 @@ export class MetadataNode implements RaftListener {
     }
   }
 
-  // RaftListener.
+  // The `RaftListener` implementation starts here. This is the first offset that has not been applied.
 
   get nextOffset(): number {
     return this.#state.stableImage.provenance.lastContainedOffset + 1;

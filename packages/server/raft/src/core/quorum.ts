@@ -35,7 +35,7 @@ export interface ReplicaOptions {
   readonly config: QuorumConfig;
   /** False for replicas that never vote; they may fetch before their log is flushed. */
   readonly canBecomeVoter: boolean;
-  /** Nodes to request the leader from. */
+  /** The nodes that are asked for the current leader. */
   readonly bootstrapServers: readonly NodeAddress[];
   readonly random: Random;
 }
@@ -122,10 +122,10 @@ export class Quorum {
     return !this.options.canBecomeVoter || this.durableOffset >= this.log.endOffset;
   }
 
-  /** Whether another replica's log, with this last epoch and end offset, is at least as long as this one, or as it was. */
+  /** Whether another replica's log, with this last epoch and end offset, is at least as up to date as this one. After `hasLostRecords`, it must also have the lost records. */
   isUpToDate(lastEpoch: number, endOffset: number): boolean {
     const { log } = this;
-    // Of two voters, both have acknowledged each committed record, so the other one is complete unless it is empty too.
+    // In a quorum of two, both voters have acknowledged every committed record. So the other log is complete, unless it is empty too.
     if (this.hasLostRecords && (this.history.voters.size !== 2 || endOffset === 0)) return false;
     return lastEpoch > log.lastEpoch || (lastEpoch === log.lastEpoch && endOffset >= log.endOffset);
   }

@@ -24,7 +24,7 @@ export type RaftEffect =
   | { readonly kind: 'appendFetched'; readonly epoch: number; readonly records: Uint8Array }
   /** Remove all records from `offset` on; they are not in the leader's log. */
   | { readonly kind: 'truncate'; readonly offset: number }
-  /** The leader's log differs from `offset` on, which is before `committedOffset`. It has another history, so the node must stop. */
+  /** The leader's log diverges at `offset`, which is below `committedOffset`. It belongs to a different cluster history, so this node must stop. */
   | { readonly kind: 'reportOtherHistory'; readonly offset: number; readonly committedOffset: number }
   /** A replica that had lost committed records has all of them again. */
   | { readonly kind: 'reportCaughtUp' }

@@ -104,7 +104,7 @@ export function respondToVoterChange(
   change.token = null;
 }
 
-/** Builds the response to AddRaftVoter or RemoveRaftVoter; `message` defaults to Kafka's text for the error. */
+/** Builds the response to AddRaftVoter or RemoveRaftVoter; `message` defaults to Kafka's message for the error. */
 export function voterChangeResponse(
   kind: PendingVoterChange['kind'],
   errorCode: ErrorCode,

@@ -1,12 +1,9 @@
 /**
  * `committed-offset`: an offset up to which the metadata log was committed and durable. JVM Kafka ignores the file.
  *
- * A replica does not know the high watermark after a start. Without this file, it could not tell damage from an append that
- * a crash has interrupted, nor another history from a divergence. It would then apply old configurations, such as a
- * retention that has long been extended.
+ * A replica does not know the high watermark after a start. Without this file, it could not distinguish corruption from an append that a crash interrupted, or a reformatted quorum from a normal divergence. It would then apply old configurations, such as a retention that has long been extended.
  *
- * The file is overwritten in place after each commit, and never synced: committed records stay committed, so an old value
- * is still true. Shape: the offset twice, so that a torn write is recognized; or `unknown` after the whole log was lost.
+ * The file is overwritten in place after each commit, and never synced: committed records stay committed, so an old value is still true. Shape: the offset twice, so that a torn write is recognized; or `unknown` after the whole log was lost.
  */
 import { Buffer } from 'node:buffer';
 import { StateError } from '@skarab/base';
@@ -33,7 +30,7 @@ export class CommittedOffsetFile {
   readonly #file: StorageFile;
   /** The log has all committed records before this offset. */
   #offset = 0;
-  /** True while the file describes records that the log lacks. It must then stay as it is, for the next start. */
+  /** True while the stored offset is beyond the end of the log. The file must then stay unchanged, so that the next start also detects the loss. */
   #isAhead = false;
 
   constructor(storage: Storage, directory: string) {

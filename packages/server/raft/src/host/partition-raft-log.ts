@@ -83,7 +83,7 @@ class PartitionRaftLog implements RaftLog {
     assert(result.errorCode === ErrorCode.NONE, `the metadata log rejected fetched batches: ${result.errorMessage}`);
     assert(result.firstOffset === this.#endOffset, 'fetched batches must start at the log end offset');
     this.#endOffset = result.lastOffset + 1;
-    // Votes depend on the epochs, which are only updated when the batches are written.
+    // Write synchronously, because votes depend on the log's epochs, which are updated only when batches are written.
     this.#host.writer.writeNow(this.#log);
   }
 

@@ -22,7 +22,7 @@ import {
 /** Bytes read at a time. */
 const READ_SIZE = 1024 * 1024;
 
-/** A voter that has lost committed records or its vote must not rejoin under the same replica key, because the quorum counts on both. */
+/** The remedy in error messages. A voter that has lost committed records or its vote must not rejoin under the same replica key, because the quorum relies on both. */
 const REFORMAT = 'reformat this node; a voter must first be removed from the quorum, and added back afterwards';
 
 export interface SnapshotFileWriter {

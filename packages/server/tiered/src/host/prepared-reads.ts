@@ -52,7 +52,7 @@ const SENDING_MS = 1000;
 /** Expired entries are removed this much later even if nothing needs their memory. */
 const IDLE_MS = 5000;
 const CHECK_MS = 50;
-/** A failure is reported after this delay, because clients retry immediately after an error. */
+/** A failed or empty read is reported after this delay, because clients retry immediately. */
 const FAILURE_DELAY_MS = 250;
 const WARNING_INTERVAL_MS = 10_000;
 

@@ -214,7 +214,7 @@ test('decompression fails for a frame that is short or long, and ends if other b
   for (const size of [length - 1, length + 1]) await assert.rejects(decompressInto([frame], [new Uint8Array(size)]));
   await assert.rejects(decompressInto([frame.subarray(0, -9)], [new Uint8Array(length)]));
   const target = Buffer.alloc(length);
-  // Versions of Node differ in whether they refuse these bytes. The call must end, and not use them.
+  // Versions of Node differ in whether they reject these bytes. The call must end, and not use them.
   await decompressInto([Buffer.concat([frame, Buffer.from('rest')]), Buffer.from('other bytes')], [target]).catch(() =>
     target.set(PLUGIN_SAMPLE.log),
   );

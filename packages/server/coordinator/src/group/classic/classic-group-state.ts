@@ -12,7 +12,7 @@
  * Source: org.apache.kafka.coordinator.group.classic.ClassicGroupState.
  */
 
-/** By the names that ListGroups returns. */
+/** The states, named as ListGroups returns them. */
 export type ClassicGroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
 
 const previousStates: Readonly<Record<ClassicGroupState, readonly ClassicGroupState[]>> = {

@@ -336,7 +336,7 @@ export class ClassicGroup implements Group {
   validateOffsetCommit(origin: CommitOrigin): ErrorCode {
     const { memberId, groupInstanceId, generationIdOrMemberEpoch: generationId, isTransactional } = origin;
     if (this.#state === 'Dead') return ErrorCode.COORDINATOR_NOT_AVAILABLE;
-    // An admin client, or a consumer that assigns partitions to itself.
+    // A commit without a generation comes from an admin client, or from a consumer that assigns partitions to itself.
     if (generationId < 0 && this.isEmpty) return ErrorCode.NONE;
     if (generationId >= 0 || memberId !== '' || groupInstanceId !== null) {
       const error = this.validateMember(memberId, groupInstanceId);

@@ -65,7 +65,7 @@ export class ClassicMember {
     return protocol.metadata;
   }
 
-  /** Whether a parked request stands in for heartbeats. A new member can be removed even while its JoinGroup is parked. */
+  /** Whether the member needs no heartbeat because it has a parked request. A new member can be removed even while its JoinGroup is parked. */
   get hasSatisfiedHeartbeat(): boolean {
     return !this.isNew && (this.awaitingJoin !== null || this.awaitingSync !== null);
   }

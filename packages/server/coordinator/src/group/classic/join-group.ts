@@ -20,7 +20,7 @@ import { maybePrepareRebalance, type RebalanceDependencies } from './rebalance.t
 import { startSession } from './session.ts';
 import { replaceStaticMember } from './static-member.ts';
 
-/** The parts of a shard that a joining member needs. */
+/** The shard dependencies that a joining member needs. */
 export type JoinDependencies = RebalanceDependencies & Pick<ShardDependencies, 'random'>;
 
 /** Decides a JoinGroup for a classic group, for a missing group, or for an empty group of another type. */
@@ -70,10 +70,7 @@ function joinClassicGroup(deps: JoinDependencies, group: ClassicGroup, joining: 
   return memberId === '' ? joinNewMember(deps, group, joining) : joinExistingMember(deps, group, joining);
 }
 
-/**
- * Whether the group has room for a member. In the first phase of a rebalance, only members that have rejoined count: this is how a group above its
- * limit loses the members that rejoin last.
- */
+/** Whether the group has room for a member. In the first phase of a rebalance, only members that have rejoined count. So a group above its size limit drops the members that rejoin last. */
 function acceptsJoiningMember(group: ClassicGroup, memberId: string, maxSize: number): boolean {
   const member = group.members.get(memberId);
   if (group.isIn('Empty', 'Dead')) return true;
@@ -122,12 +119,12 @@ function joinExistingMember(
       return rejoin(deps, group, joining, `Member ${memberId} is joining group ${during}`);
     case 'CompletingRebalance':
     case 'Stable': {
-      // The leader rejoins to have partitions reassigned, which need not show in its metadata.
+      // A leader that rejoins always triggers a rebalance: it may want partitions reassigned although its metadata is unchanged.
       if (group.state === 'Stable' && group.isLeader(memberId))
         return rejoin(deps, group, joining, `Leader ${memberId} re-joining group ${during}`);
       if (!member.matches(request.protocols))
         return rejoin(deps, group, joining, `Updating metadata for member ${memberId} ${during}`);
-      // The member has not received the response, and requests the current generation again.
+      // The member probably missed the previous response, so it gets the current generation again.
       joining.reply.send(group.joinResponse(memberId));
       return nothing;
     }

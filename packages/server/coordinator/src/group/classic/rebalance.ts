@@ -11,7 +11,7 @@ import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { ClassicGroup } from './classic-group.ts';
 import { endSession, renewSession, type SessionDependencies } from './session.ts';
 
-/** The parts of a shard that a rebalance needs. */
+/** The shard dependencies that a rebalance needs. */
 export type RebalanceDependencies = SessionDependencies & Pick<ShardDependencies, 'registry' | 'config' | 'logger'>;
 
 function joinKey(groupId: string): string {
@@ -120,7 +120,7 @@ export function completeJoinPhase(
   if (group.isEmpty) {
     deps.logger.info({ groupId, generationId }, 'group is now empty');
     return checkpointed([group.toRecord()], null, (error) => {
-      // Without the record, the previous generation would return after a failover, and time out.
+      // A failed write is only logged. After a failover, the previous generation would then be loaded, and its members would time out.
       if (error !== ErrorCode.NONE)
         deps.logger.warn({ groupId, error: errorName(error) }, 'failed to write empty metadata of group');
     });

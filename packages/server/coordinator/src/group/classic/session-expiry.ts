@@ -31,7 +31,7 @@ export function expireSession(
     : completeIfAllJoined(deps, group, nowMs);
 }
 
-/** Unlike a member that leaves, an expired session can end an initial rebalance before its delay. */
+/** Completes the join phase if all remaining members have joined. Unlike a LeaveGroup, an expired session can end an initial rebalance before its delay. */
 function completeIfAllJoined(
   deps: RebalanceDependencies,
   group: ClassicGroup,

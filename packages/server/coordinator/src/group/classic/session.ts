@@ -9,7 +9,7 @@ import type { ShardDependencies } from '../shard-dependencies.ts';
 import { ClassicGroup } from './classic-group.ts';
 import type { ClassicMember } from './classic-member.ts';
 
-/** The parts of a shard that sessions of classic members need. */
+/** The shard dependencies that sessions of classic members need. */
 export type SessionDependencies = Pick<ShardDependencies, 'timers' | 'onClassicSessionExpired'>;
 
 function sessionKey(groupId: string, memberId: string): string {

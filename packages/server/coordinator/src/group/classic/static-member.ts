@@ -1,10 +1,7 @@
 /**
- * Decides the JoinGroup of a static member that has restarted (KIP-345): it gets its place back under a new member ID, if possible without a
- * rebalance.
+ * Decides the JoinGroup of a static member that has restarted (KIP-345): it replaces its old incarnation under a new member ID, if possible without a rebalance.
  *
- * In a stable group whose protocol stays the same, only the new ID is checkpointed; if that write fails, the old ID is restored. The leader of a
- * stable group must not assign partitions again. From version 9 on, the response says so (skipAssignment, KIP-814); older versions get the ID of
- * the old leader instead. Source: GroupMetadataManager.updateStaticMemberThenRebalanceOrCompleteJoin.
+ * In a stable group whose protocol stays the same, only the new ID is checkpointed; if that write fails, the old ID is restored. The leader of a stable group must not assign partitions again. From version 9 on, the response says so (skipAssignment, KIP-814); older versions get the ID of the old leader instead. Source: GroupMetadataManager.updateStaticMemberThenRebalanceOrCompleteJoin.
  */
 import { assert } from '@skarab/base';
 import { ErrorCode, type JoinGroupResponse } from '@skarab/protocol';
@@ -34,7 +31,7 @@ export function replaceStaticMember(
   assert(groupInstanceId !== null, 'only a static member is replaced');
   const oldLeaderId = group.leaderId;
   const member = group.replaceStaticMember(groupInstanceId, oldMemberId, newMemberId);
-  // The session timer of the old ID will find no member.
+  // The old ID's session timer need not be cancelled, because it will find no member.
   renewSession(deps, group, member, nowMs);
   const { protocols, rebalanceTimeoutMs, sessionTimeoutMs } = member;
   const before: MemberBefore = { oldMemberId, oldLeaderId, protocols, rebalanceTimeoutMs, sessionTimeoutMs };
@@ -47,7 +44,7 @@ export function replaceStaticMember(
       return maybePrepareRebalance(deps, group, reason, nowMs);
     }
     case 'CompletingRebalance': {
-      // The leader may be assigning partitions to the old ID at this moment.
+      // Rebalance again, because the leader may be assigning partitions to the old ID at this moment.
       const reason = `Updating metadata for static member ${newMemberId} with instance id ${groupInstanceId}; ${clientReason}`;
       return prepareRebalance(deps, group, reason, nowMs);
     }

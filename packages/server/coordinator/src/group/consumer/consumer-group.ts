@@ -23,13 +23,13 @@ import { decrement, increment, TopicSubscriptions } from './subscription-counts.
 import { type SubscriptionType, subscriptionTypeOf } from './subscription-type.ts';
 import { TargetAssignments } from './target-assignments.ts';
 
-/** By the names that ListGroups returns. */
+/** The states, named as ListGroups returns them. */
 type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable';
 
 /** The topics that a regular expression matches. */
 interface ResolvedRegex {
   readonly topics: readonly string[];
-  /** Version of the metadata. */
+  /** The version of the cluster metadata that the expression was matched against. */
   readonly version: number;
   /** When the resolution started. */
   readonly timestampMs: number;
@@ -163,7 +163,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
     this.#subscriptionType.set(type);
   }
 
-  /** Another member has the same instance ID if compaction has removed the tombstone of the earlier one. */
+  /** Removes a member's instance ID, unless another member has it. That happens if compaction has removed the earlier member's tombstone. */
   #forgetInstance(instanceId: string, { memberId }: ConsumerMember): void {
     if (this.staticMembers.get(instanceId) === memberId) this.staticMembers.delete(instanceId);
   }

@@ -15,7 +15,7 @@ import { areSameProtocols, copyProtocols, type MemberProtocol } from '../classic
 import { epochsByPartition, hasSameFields, type ReconcilingMember } from '../reconciling-member.ts';
 import { type EpochAssignment, isSameEpochAssignment, NO_PARTITIONS } from './assignment.ts';
 
-/** How far a member has reached its target assignment, with the numbers of the records. */
+/** How far a member has reached its target assignment. The numbers are those stored in records. */
 export const MemberState = {
   /** The member has the target assignment of its epoch. */
   STABLE: 0,
@@ -23,7 +23,7 @@ export const MemberState = {
   UNREVOKED_PARTITIONS: 1,
   /** The member waits for partitions that other members have not revoked. */
   UNRELEASED_PARTITIONS: 2,
-  /** A state of a later version. */
+  /** A state that was written by a later Kafka version. */
   UNKNOWN: 127,
 } as const;
 export type MemberState = (typeof MemberState)[keyof typeof MemberState];

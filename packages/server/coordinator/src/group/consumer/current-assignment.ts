@@ -31,7 +31,7 @@ interface Reconciliation {
   partitionEpoch(topicId: Uuid, partition: number): number;
 }
 
-/** Returns the member after its next step, or the same member if there is none. Refuses a member that must rejoin. */
+/** Returns the member after its next step, or the same member if there is none. Rejects a member that must rejoin. */
 export function nextAssignment(reconciliation: Reconciliation): ConsumerMember | Rejection {
   const { member, targetEpoch, hasSubscriptionChanged, owned } = reconciliation;
   switch (member.state) {

@@ -62,7 +62,7 @@ function describeMember(member: ConsumerMember, target: Assignment, image: Clust
   });
 }
 
-/** A member is responsible for partitions until it has revoked them. */
+/** Returns the partitions that a member still owns: those assigned, and those pending revocation. */
 function responsibility({ assignedPartitions, partitionsPendingRevocation }: ConsumerMember): Assignment {
   const partitions = new Map<Uuid, number[]>();
   for (const assignment of [assignedPartitions, partitionsPendingRevocation])

@@ -23,7 +23,7 @@ import type { ConsumerMember } from './consumer-member.ts';
 import { embeddedVersion, writeAssignment } from './embedded-protocol.ts';
 import { isDowngradeEnabled } from './migration-policy.ts';
 
-/** The parts of a shard that the conversion to a classic group needs. */
+/** The shard dependencies that the conversion to a classic group needs. */
 export type DowngradeDependencies = RebalanceDependencies & Pick<ShardDependencies, 'topics'>;
 /** Whether the group becomes a classic group when these members leave. */
 export function canDowngradeWithout(

@@ -12,7 +12,7 @@ import { canDowngradeWithout, type DowngradeDependencies, downgradeWithout } fro
 import { endTimers, type MemberTimerDependencies } from './sessions.ts';
 import { increment, type TopicSubscriptions } from './subscription-counts.ts';
 
-/** The parts of a shard that the removal of members needs. */
+/** The shard dependencies that the removal of members needs. */
 export type FencingDependencies = DowngradeDependencies & MemberTimerDependencies;
 
 /** Removes distinct members, and responds with `response`. */

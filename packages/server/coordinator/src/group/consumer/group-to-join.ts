@@ -42,7 +42,7 @@ export function existingConsumerGroup(
   return group instanceof ConsumerGroup ? group : wrongGroup(group, groupId, 'consumer');
 }
 
-/** Refuses a new member if the group is full. */
+/** Rejects a new member if the group is full. */
 export function refuseFull(
   { config }: Pick<ShardDependencies, 'config'>,
   group: ConsumerGroup,

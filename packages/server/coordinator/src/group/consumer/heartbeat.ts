@@ -29,7 +29,7 @@ import { subscribeMember } from './subscribe-member.ts';
 import { maybeUpdateSubscriptionMetadata } from './subscription-metadata.ts';
 import { maybeUpdateTargetAssignment, type TargetDependencies } from './target-assignment.ts';
 
-/** The parts of a shard that members of a consumer group need. */
+/** The shard dependencies that members of a consumer group need. */
 export type HeartbeatDependencies = FencingDependencies & TargetDependencies & Pick<ShardDependencies, 'random'>;
 
 /**

@@ -1,5 +1,5 @@
 /**
- * Decides how a member leaves a consumer group: for good, or, if it is static, for now.
+ * Decides how a member leaves a consumer group: permanently, or temporarily if it is static.
  *
  * Source: GroupMetadataManager.consumerGroupLeave, consumerGroupStaticMemberGroupLeave.
  */
@@ -38,7 +38,7 @@ export function leaveConsumerGroup(
   return fenceMembers(deps, group, [member], newConsumerGroupHeartbeatResponse({ memberId, memberEpoch }), nowMs);
 }
 
-/** Keeps the member and its partitions. Their epoch becomes 0, as if the next member with the instance ID had always owned them. */
+/** Lets a static member leave temporarily, keeping its partitions. Their epoch becomes 0, as if the next member with this instance ID had always owned them. */
 function leaveForAWhile(
   { groupId }: ConsumerGroup,
   member: ConsumerMember,

@@ -8,7 +8,7 @@ import type { ConsumerGroup } from './consumer-group.ts';
 import type { ConsumerMember } from './consumer-member.ts';
 import { decrement, increment } from './subscription-counts.ts';
 
-/** The iteration order of Kafka's timeline table for the two existing assignors. */
+/** Sorts the assignors in descending order by name. For the two existing assignors, that is the iteration order of Kafka's timeline hash table. */
 function inTableOrder(counts: Iterable<[string, number]>): [string, number][] {
   return [...counts].sort(([a], [b]) => (a > b ? -1 : 1));
 }

@@ -17,9 +17,9 @@ import { compileTopicRegex, type TopicRegex } from './topic-regex.ts';
 
 /** The cost of one slice, about a millisecond. Matching a name costs 1, and more if the expression and the name are long. */
 const COST_PER_SLICE = 500;
-/** The product of the lengths of an expression and a name that costs 1. */
+/** A match costs 1 for each this many units of (expression length × topic name length). */
 const PRODUCT_PER_COST = 1024;
-/** How often undecided topics are checked again. */
+/** How often topics with a pending authorization decision are checked again. */
 const DECISION_INTERVAL_MS = 100;
 
 interface Resolution {
@@ -31,16 +31,16 @@ interface Resolution {
   scan: Scan | null;
 }
 
-/** The topics as of the first slice. */
+/** The progress of matching the topics that existed at the first slice. */
 interface Scan {
   readonly startedMs: number;
   readonly image: ClusterImage;
   names: Iterator<string>;
-  /** Topics without a decision of `mayDescribe` yet. */
+  /** Topics for which `mayDescribe` has not decided yet. */
   undecided: string[];
 }
 
-/** The parts of a shard that a resolution needs. */
+/** The shard dependencies that a resolution needs. */
 export type ResolutionDependencies = Pick<ShardDependencies, 'timers' | 'registry' | 'topics' | 'logger'>;
 
 function keyOf(groupId: string): string {
@@ -63,7 +63,7 @@ export function startResolving(
   const compiled = new Map<string, TopicRegex>();
   for (const regex of regexes) {
     const result = compileTopicRegex(regex);
-    // The expressions of members have been compiled before; one from the log may have the syntax of a later version.
+    // Expressions from requests were validated earlier, but one loaded from the log may use the syntax of a later version.
     if (typeof result === 'string')
       deps.logger.error({ groupId, regex, problem: result }, 'cannot compile regular expression');
     else compiled.set(regex, result);

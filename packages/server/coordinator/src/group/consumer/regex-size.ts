@@ -1,13 +1,10 @@
-/**
- * Estimates the work of compiling an expression in the syntax of RE2 from its text alone, so that the same expression is
- * accepted or rejected on every machine. A count multiplies what it repeats: `(ab){100}` has the size of 200 characters.
- */
+/** Estimates the cost of compiling an RE2 expression from its source alone, so that the same expression is accepted or rejected on every machine. A repetition count multiplies what it repeats: `(ab){100}` has the size of 200 characters. */
 
-/** A quotation, a class, an escape, a count, or one character. */
+/** Matches one token: a `\Q…\E` quotation, a character class, an escape, a repetition count, or one character. */
 const TOKEN =
   /\\Q.*?(?:\\E|$)|\[\^?\]?(?:\[:\^?[a-z]+:\]|\\.|[^\]\\])*\]?|\\[pPx]\{[^}]*\}?|\\[pP].|\\.|\{(\d+)(?:,(\d*))?\}|./gs;
 
-/** A Unicode property has hundreds of ranges, and ignoring the case of a wide range visits thousands of characters. */
+/** The sizes of two expensive tokens. A Unicode property has hundreds of ranges, and a case-insensitive wide range visits thousands of characters. */
 const PROPERTY_SIZE = 50;
 const WIDE_RANGE_SIZE = 2000;
 
@@ -32,7 +29,7 @@ export function expandedSize(regex: string): number {
       group.total++;
       group.last++;
     } else add(sizeOf(token));
-    // No group is repeated less than once, and this keeps the numbers finite.
+    // Stop early to keep the numbers finite. The total can only grow, because every group counts at least once.
     if (group.total > Number.MAX_SAFE_INTEGER) return group.total;
   }
   return groups.reduce((sum, { total }) => sum + total, 0);

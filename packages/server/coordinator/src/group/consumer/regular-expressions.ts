@@ -21,7 +21,7 @@ const MIN_REFRESH_INTERVAL_MS = 10_000;
 /** How a member's regular expression has changed; 'resolved' if the topics of the new one are already known. */
 type RegexChange = 'none' | 'changed' | 'resolved';
 
-/** Records a changed expression, and starts a resolution if one is due. Refuses an invalid expression. */
+/** Records a changed expression, and starts a resolution if one is due. Rejects an invalid expression. */
 export function maybeUpdateRegexes(
   deps: ResolutionDependencies & Pick<ShardDependencies, 'config'>,
   group: ConsumerGroup,
@@ -71,7 +71,7 @@ function maybeResolve(
   const [last] = group.resolvedRegexes.values();
   const lastRefreshMs = last?.timestampMs ?? Number.NEGATIVE_INFINITY;
   if (nowMs <= lastRefreshMs + MIN_REFRESH_INTERVAL_MS) return;
-  // An unchanged expression is removed and added again, as in Kafka, which moves it to the end.
+  // Count the expressions after the change. As in Kafka, an unchanged one is removed and added again, which can move it to the end.
   const counts = new Map(group.regexCounts);
   const oldRegex = subscribedRegexOf(before);
   const newRegex = subscribedRegexOf(after);

@@ -8,7 +8,7 @@ import { TIMER_RETRY_BACKOFF_MS } from '../group-coordinator-config.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { ConsumerMember } from './consumer-member.ts';
 
-/** The parts of a shard that the timers of members need. */
+/** The shard dependencies that the timers of members need. */
 export type MemberTimerDependencies = Pick<ShardDependencies, 'timers' | 'onConsumerMemberOverdue'>;
 
 type MemberTimer = 'session-timeout' | 'rebalance-timeout' | 'consumer-group-join' | 'consumer-group-sync';
@@ -42,7 +42,7 @@ export function renewConsumerSession(
   schedule(deps, 'session-timeout', groupId, memberId, { nowMs, timeoutMs }, 'the member session expired');
 }
 
-/** Limits how long a member may take to revoke partitions, without which it cannot leave its epoch. */
+/** Starts the rebalance timeout within which a member must revoke its partitions. */
 export function awaitRevocation(
   deps: MemberTimerDependencies,
   groupId: string,

@@ -49,7 +49,7 @@ export function unknownInstance(instanceId: string): Rejection {
   return rejected(ErrorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`);
 }
 
-/** Refuses a member if its instance ID belongs to another member now. */
+/** Rejects a member if its instance ID belongs to another member now. */
 export function refuseFenced(member: ConsumerMember, memberId: string, instanceId: string): Rejection | null {
   if (member.memberId === memberId) return null;
   return rejected(

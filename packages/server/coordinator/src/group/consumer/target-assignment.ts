@@ -35,7 +35,7 @@ interface GroupChange {
   readonly after: ConsumerMember;
 }
 
-/** The parts of a shard that target assignments need. */
+/** The shard dependencies that target assignments need. */
 export type TargetDependencies = Pick<ShardDependencies, 'groupConfigs' | 'assignors' | 'topics' | 'logger'>;
 /** Returns the member's target after the change; adds the records of a new target assignment to `records`. */
 export function maybeUpdateTargetAssignment(

@@ -25,7 +25,7 @@ export interface TopicRegex {
   readonly isGivenUp: boolean;
 }
 
-/** Compiling takes some microseconds for each unit of `expandedSize`. This lets an expression list a thousand names. */
+/** The largest accepted `expandedSize`. Compiling takes a few microseconds per unit, and this limit lets an expression list a thousand names. */
 const MAX_EXPANDED_SIZE = 40_000;
 const MAX_MATCH_CPU_MS = 50;
 /** An expression with at most this number of instructions matches any name without delay. */

@@ -28,7 +28,7 @@ import { isUpgradeEnabled } from './migration-policy.ts';
 import { newConsumerGroup } from './new-consumer-group.ts';
 import { endTimers, type MemberTimerDependencies, renewConsumerSession } from './sessions.ts';
 
-/** The parts of a shard that the conversion of a classic group needs. */
+/** The shard dependencies that the conversion of a classic group needs. */
 export type UpgradeDependencies = MemberTimerDependencies & Pick<ShardDependencies, 'config' | 'topics' | 'logger'>;
 
 /** Returns the converted group, which is temporary: the replay of `records` creates it in the shard. Parked requests fail and must be repeated. */
@@ -80,7 +80,7 @@ function convert({ topics }: Pick<ShardDependencies, 'topics'>, classic: Classic
     const converted = convertMember(topics.image, classic.member(memberId), protocolName, generationId);
     if (typeof converted === 'string') return cannotUpgrade(groupId, converted);
     if ('kind' in converted) return converted;
-    // The leader has assigned a partition to two members.
+    // The group cannot be converted if the classic leader has assigned a partition to two members.
     if (group.partitionEpochs.isAnyOwned(converted.member.assignedPartitions))
       return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
     group.targets.set(memberId, converted.target);

@@ -12,7 +12,7 @@ export class CommitRecords {
   readonly #origin: CommitOrigin;
   readonly #maxMetadataLength: number;
   readonly records: OffsetCommitRecord[] = [];
-  /** The first error that refuses the whole commit, or NONE. */
+  /** The first error that rejects the whole commit, or NONE. */
   rejection: ErrorCode = ErrorCode.NONE;
 
   constructor(group: Group, origin: CommitOrigin, maxMetadataLength: number) {

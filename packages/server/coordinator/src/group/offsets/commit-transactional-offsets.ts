@@ -49,7 +49,7 @@ export function commitTransactionalOffsets(
   return decided(commit.records, newTxnOffsetCommitResponse({ topics }));
 }
 
-/** Producers know generations but no member epochs. */
+/** Maps an error for a transactional producer, which knows generations but not member epochs. */
 function forProducer(error: ErrorCode): ErrorCode {
   return error === ErrorCode.STALE_MEMBER_EPOCH ? ErrorCode.ILLEGAL_GENERATION : error;
 }

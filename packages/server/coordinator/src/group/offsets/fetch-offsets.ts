@@ -1,7 +1,7 @@
 /**
  * Handles OffsetFetch for one group.
  *
- * With `requireStable`, it reads the newest state, refuses partitions with an open transaction, and responds once the writes that it has read are
+ * With `requireStable`, it reads the newest state, rejects partitions with an open transaction, and responds once the writes that it has read are
  * committed. Otherwise it reads the committed state. An unknown group has no offsets, which is not an error.
  * Source: OffsetMetadataManager.fetchOffsets, fetchAllOffsets.
  */
@@ -24,7 +24,7 @@ import type { ByTopic } from './partition-table.ts';
 
 type GroupOffsets = ByTopic<OffsetAndMetadata> | undefined;
 
-/** Returns the offsets, or refuses a member that is unknown or has another epoch. */
+/** Returns the offsets, or rejects a member that is unknown or has another epoch. */
 export function fetchOffsets(
   { registry, offsets: store }: Pick<ShardDependencies, 'registry' | 'offsets'>,
   fetch: GroupOffsetFetch,

@@ -20,7 +20,7 @@ import type { TopicPermission, TopicsView } from './topics-view.ts';
 interface OffsetDeletePlan {
   /** The request for the coordinator, which checks the group even if no partition is left. */
   readonly forward: OffsetDeleteRequest;
-  /** Adds the refused partitions to the coordinator's response. */
+  /** Adds the rejected partitions to the coordinator's response. */
   finish(response: OffsetDeleteResponse): OffsetDeleteResponse;
 }
 

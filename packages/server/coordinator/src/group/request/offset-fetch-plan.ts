@@ -55,7 +55,7 @@ export function offsetFetchResponse(
 /** The request for one group, and the conversion of its response. */
 interface OffsetFetchPlan {
   readonly forward: OffsetFetchRequestGroup;
-  /** Adds the refused topics to the coordinator's response, and removes those that the client may not see. */
+  /** Adds the rejected topics to the coordinator's response, and removes those that the client may not see. */
   finish(response: OffsetFetchResponseGroup): OffsetFetchResponseGroup;
 }
 

@@ -1,6 +1,4 @@
-/**
- * How requests reach the shard of their group: the front validates them, forwards them, and shapes the responses.
- */
+/** The types through which requests reach the shard of their group: the router validates them, forwards them, and builds the responses. */
 import type { ErrorCode } from '@skarab/protocol';
 import type { CoordinatorRuntime } from '../../runtime/coordinator-runtime.ts';
 import type { Completion } from '../../runtime/partition-context.ts';
@@ -43,7 +41,7 @@ export function either<R>(
     response === null ? onError(error, message ?? null) : onResponse(response);
 }
 
-/** Like `either`, for a write: `refuse` receives the error that the client must see. */
+/** Like `either`, for a write: `reject` receives the error that the client must see. */
 export function whenWritten<R>(
   reply: Pick<Reply<R>, 'send'>,
   refuse: (error: ErrorCode, message: string | null) => void,

@@ -1,5 +1,5 @@
 /**
- * Refusals of heartbeats with invalid fields.
+ * Rejections of heartbeats with invalid fields.
  */
 import { ErrorCode } from '@skarab/protocol';
 import { type Rejection, rejected } from '../../runtime/decision.ts';
@@ -8,7 +8,7 @@ export function invalidRequest(message: string): Rejection {
   return rejected(ErrorCode.INVALID_REQUEST, message);
 }
 
-/** Refuses a field that is set but blank; `name` is the field's name in Kafka's messages. */
+/** Rejects a field that is set but blank; `name` is the field's name in Kafka's messages. */
 export function refuseBlank(name: string, text: string | null): Rejection | null {
   return text !== null && text.trim() === '' ? invalidRequest(`${name} can't be empty.`) : null;
 }

@@ -29,7 +29,7 @@ const LEAVE_BATCH_MIN_VERSION = 3;
 /** From this version on, SyncGroup must name the group's protocol. */
 const SYNC_PROTOCOL_MIN_VERSION = 5;
 
-/** Responds when the member's place in the group is settled. */
+/** Responds once the member has joined the group or has been rejected. */
 export function joinGroup(router: GroupRouter, call: Call<'joinGroup'>): void {
   const { context, request, nowMs } = call;
   const { groupId, memberId, sessionTimeoutMs } = request;

@@ -35,7 +35,7 @@ export function streamsGroupHeartbeat(router: GroupRouter, call: Call<'streamsGr
   );
 }
 
-/** Refuses features that the protocol has fields for, but Kafka 4.3.1 does not support. */
+/** Rejects features that the protocol has fields for, but Kafka 4.3.1 does not support. */
 function refuseUnsupported(request: StreamsGroupHeartbeatRequest): Rejection | null {
   if (request.instanceId !== null) return invalidRequest('Static membership is not yet supported.');
   if (request.taskOffsets !== null) return invalidRequest('TaskOffsets are not supported yet.');

@@ -31,7 +31,7 @@ import { areSameNames, hasSameAssignment, hasSameMetadata, newShareMember, type 
 import { missingStates, withInitializing } from './state-partitions.ts';
 import { maybeUpdateShareTarget } from './target-assignment.ts';
 
-/** The parts of a shard that members of a share group need. */
+/** The shard dependencies that members of a share group need. */
 type ShareHeartbeatDependencies = ShareSessionDependencies &
   Pick<ShardDependencies, 'timeline' | 'config' | 'initializationsSinceMs'>;
 
@@ -116,7 +116,7 @@ function stay(
   return decided(records, { response: responseOf(deps, request, before, next), toInitialize });
 }
 
-/** Returns the member, or a new one if it joins. Refuses an unknown member or epoch. */
+/** Returns the member, or a new one if it joins. Rejects an unknown member or epoch. */
 function memberBefore(
   { config }: Pick<ShardDependencies, 'config'>,
   group: ShareGroup,

@@ -8,7 +8,7 @@ import type { ShardDependencies } from '../shard-dependencies.ts';
 import { fenceShareMember, shareSessionKey } from './leave.ts';
 import { ShareGroup } from './share-group.ts';
 
-/** The parts of a shard that sessions of share group members need. */
+/** The shard dependencies that sessions of share group members need. */
 export type ShareSessionDependencies = Pick<
   ShardDependencies,
   'registry' | 'timers' | 'topics' | 'groupConfigs' | 'logger'

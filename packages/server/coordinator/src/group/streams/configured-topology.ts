@@ -31,7 +31,7 @@ export interface ConfiguredTopology {
   readonly problem: TopologyStatus | null;
 }
 
-/** Applies a topology to the topics of `image`. Refuses a topology that no topics could make valid. */
+/** Applies a topology to the topics of `image`. Rejects a topology that no topics could make valid. */
 export function configureTopology(topology: Topology, image: ClusterImage): ConfiguredTopology | Rejection {
   const { epoch } = topology;
   try {

@@ -29,7 +29,7 @@ interface TaskStep {
   readonly processes: TaskProcesses;
 }
 
-/** Returns the member after its next step, or the same member if there is none. Refuses a member that must rejoin. */
+/** Returns the member after its next step, or the same member if there is none. Rejects a member that must rejoin. */
 export function nextTasks(step: TaskStep): StreamsMember | Rejection {
   const { member, targetEpoch, owned } = step;
   switch (member.state) {

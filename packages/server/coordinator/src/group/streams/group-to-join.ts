@@ -43,7 +43,7 @@ export function streamsGroupToJoin(
   return new StreamsGroup(groupId, new Timeline());
 }
 
-/** Returns the member, or a new one if it joins. Refuses an unknown member or epoch. */
+/** Returns the member, or a new one if it joins. Rejects an unknown member or epoch. */
 export function findStreamsMember(
   group: StreamsGroup,
   request: StreamsGroupHeartbeatRequest,
@@ -54,7 +54,7 @@ export function findStreamsMember(
   if (member === undefined) return unknownMember(group.groupId, memberId);
   if (memberEpoch > member.memberEpoch) return fencedEpoch('streams', memberEpoch, member.memberEpoch);
   if (memberEpoch === member.memberEpoch) return member;
-  // The response with the current epoch may have been lost.
+  // Accept the previous epoch too, because the response with the current one may have been lost.
   const { active, standby, warmup } = member.assigned;
   const isRepeated =
     memberEpoch === member.previousMemberEpoch &&

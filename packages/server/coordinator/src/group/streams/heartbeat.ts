@@ -38,7 +38,7 @@ import { awaitInitialMembers, maybeUpdateTargetTasks, type TasksTarget } from '.
 import { hashOrderedTaskIds, isSameEpochTasks, type Tasks, taskSetOf, withoutEpochs } from './tasks.ts';
 import { updateTopology } from './update-topology.ts';
 
-/** The parts of a shard that members of a streams group need. */
+/** The shard dependencies that members of a streams group need. */
 type StreamsHeartbeatDependencies = StreamsSessionDependencies & Pick<ShardDependencies, 'config' | 'topics'>;
 /** Decides a heartbeat that has passed the validation of its fields. */
 export function streamsGroupHeartbeat(
@@ -110,7 +110,7 @@ function stayInGroup(
     status: status.map(({ code, detail }) => ({ statusCode: code, statusDetail: detail })),
     ...(hasNewTasks ? taskFieldsOf(next) : {}),
     partitionsByUserEndpoint: needsEndpoints ? endpoints : null,
-    // Replay will replace a new group by one with endpoint epoch 0.
+    // A new group reports endpoint epoch 0, because replay replaces the temporary group with a fresh one.
     endpointInformationEpoch: deps.registry.get(groupId) === undefined ? 0 : group.endpointEpoch,
   });
   return decided(records, { response, topicsToCreate });

@@ -9,7 +9,7 @@ import { fenceOverdueStreamsMember, rebalanceKey, sessionKey } from './fence.ts'
 import type { StreamsGroup } from './streams-group.ts';
 import { type StreamsMember, StreamsMemberState } from './streams-member.ts';
 
-/** The parts of a shard that the timers of members need. */
+/** The shard dependencies that the timers of members need. */
 export type StreamsSessionDependencies = Pick<ShardDependencies, 'registry' | 'timers' | 'groupConfigs' | 'logger'>;
 
 export function renewStreamsSession(
@@ -24,7 +24,7 @@ export function renewStreamsSession(
   );
 }
 
-/** Limits how long a member may take to revoke tasks, without which it cannot leave its epoch. */
+/** Starts the rebalance timeout within which a member must revoke its tasks. */
 export function awaitTaskRevocation(
   deps: Pick<ShardDependencies, 'registry' | 'timers' | 'logger'>,
   groupId: string,

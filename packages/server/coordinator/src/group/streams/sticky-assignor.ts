@@ -1,8 +1,7 @@
 /**
- * The assignor of streams groups: tasks stay with members that had them or their copies, as far as the load stays even.
+ * The assignor of streams groups: tasks stay with members that had them as active or standby tasks, as far as the load stays even.
  *
- * Active tasks are assigned first: to the previous owner, else to a member with a copy, else to the least loaded member. Standby tasks follow the
- * same order, but never go to a process that has the task already. Ties are broken by the order of Java's hash tables and heaps.
+ * Active tasks are assigned first: to the previous owner, else to a member with a standby, else to the least loaded member. Standby tasks follow the same order, but never go to a process that has the task already. Ties are broken by the order of Java's hash tables and heaps.
  * Source: org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor.
  */
 import { getOrInsert, PriorityQueue } from '@skarab/base';
@@ -160,7 +159,7 @@ class StickyAssignment {
       for (let copy = 0; copy < missing; copy++) if (!this.#giveToLeastLoaded(byLoad, task)) break;
   }
 
-  /** Assigns a copy to a member that had the task or a copy of it. */
+  /** Assigns a standby task to a member that previously had it as an active or standby task. */
   #giveBack(task: Task): boolean {
     return (
       this.#giveStandby(this.#hadActive.get(task.key), task) ||
@@ -186,7 +185,7 @@ class StickyAssignment {
       this.#totalQuota.onCount(process.addToLeastLoaded(task, false));
       isGiven = true;
     }
-    // Kafka returns the processes in reverse order.
+    // Put the processes back into the heap in reverse order, as Kafka does, because the order breaks ties.
     for (const process of tried.reverse()) byLoad.add(process);
     return isGiven;
   }

@@ -21,7 +21,7 @@ import { TaskProcesses } from './task-processes.ts';
 import { NO_TASKS, type Tasks } from './tasks.ts';
 import { requiredTopics, type Topology } from './topology.ts';
 
-/** By the names that ListGroups returns. */
+/** The states, named as ListGroups returns them. */
 type StreamsGroupState = 'Empty' | 'NotReady' | 'Assigning' | 'Reconciling' | 'Stable';
 /** Members must commit with this version or above. */
 const MEMBER_EPOCH_COMMIT_MIN_VERSION = 9;

@@ -11,7 +11,7 @@ import type {
 import { epochsByPartition, hasSameFields, type ReconcilingMember } from '../reconciling-member.ts';
 import { type EpochTaskSet, type EpochTasks, isSameEpochTasks, NO_EPOCH_TASKS, taskSetOf } from './tasks.ts';
 
-/** How far a member has reached its target tasks, with the numbers of the records. */
+/** How far a member has reached its target tasks. The numbers are those stored in records. */
 export const StreamsMemberState = {
   /** The member has the target tasks of its epoch. */
   STABLE: 1,
@@ -19,7 +19,7 @@ export const StreamsMemberState = {
   UNREVOKED_TASKS: 2,
   /** The member waits for tasks that other members have not revoked. */
   UNRELEASED_TASKS: 3,
-  /** A state of a later version. */
+  /** A state that was written by a later Kafka version. */
   UNKNOWN: 127,
 } as const;
 export type StreamsMemberState = (typeof StreamsMemberState)[keyof typeof StreamsMemberState];

@@ -35,7 +35,7 @@ interface StreamsChange {
   readonly standbyCount: number;
 }
 
-/** The assignment configuration with the number of standby tasks. */
+/** The name of the assignment configuration that holds the number of standby tasks. */
 export const STANDBY_COUNT = 'num.standby.replicas';
 
 function initialRebalanceKey(groupId: string): string {

@@ -15,7 +15,7 @@ export interface StateResult {
   readonly errorMessage: string | null;
 }
 
-/** Why the request for one partition is refused. */
+/** Why the request for one partition is rejected. */
 export interface StateProblem {
   readonly error: ErrorCode;
   readonly text: string | null;

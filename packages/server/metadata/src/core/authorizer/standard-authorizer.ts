@@ -44,7 +44,7 @@ export class StandardAuthorizer implements Authorizer {
     const { superUsers, allowsWithoutAcl } = this.#options;
     if (superUsers.has(formatPrincipal(action.principal))) return true;
     const index = this.#currentIndex();
-    // A denial would be final: a JVM node whose raft client gets CLUSTER_AUTHORIZATION_FAILED shuts down.
+    // Fail with an error that is not a denial: a JVM node shuts down if its raft client gets CLUSTER_AUTHORIZATION_FAILED.
     if (index === undefined) throw new ApiError(ErrorCode.UNKNOWN_SERVER_ERROR, 'the ACLs are not loaded yet');
     let isMentioned = false;
     let isAllowed = false;

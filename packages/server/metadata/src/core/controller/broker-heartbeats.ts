@@ -25,7 +25,7 @@ export interface BrokerIdAndEpoch {
 }
 
 interface Session extends BrokerIdAndEpoch {
-  /** Undefined for sessions assumed at activation. */
+  /** The time of the first heartbeat. Undefined for sessions that were assumed at activation. */
   readonly firstContactMs?: number;
   lastContactMs: number;
   /** Whether this controller has received a heartbeat. False for sessions assumed at activation, and for suspected ones until the next heartbeat. */

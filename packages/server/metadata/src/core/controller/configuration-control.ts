@@ -234,7 +234,7 @@ export class ConfigurationControl {
     return null;
   }
 
-  /** Only the broker knows its paths. Requests that bypass it may remove directories from the list, but not add any. */
+  /** Validates the list of cordoned directories. Only the broker knows its paths, so requests that bypass it may remove directories but not add any. */
   #reasonNotCordonable(value: string | null, current: string | undefined, forwarded: boolean): ErrorValue | null {
     if (!isCordonedLogDirsSupported(this.#state.metadataVersion)) {
       return invalid(
@@ -261,7 +261,7 @@ export class ConfigurationControl {
   }
 }
 
-/** Configurations of brokers are written even if unchanged, because they make the broker reload the files that they refer to. */
+/** Whether a change needs a record. Broker configurations are written even if unchanged, because that makes the broker reload the files that they refer to. */
 function needsRecord(resource: ConfigResource, before: string | null, value: string | null): boolean {
   return before !== value || resource.type === ConfigResourceType.BROKER;
 }

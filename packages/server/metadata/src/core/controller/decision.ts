@@ -6,7 +6,7 @@
 import { defaultErrorMessage, ErrorCode } from '@skarab/protocol';
 import type { MetadataRecord } from '../record/metadata-record.ts';
 
-/** An expected failure: an error code and its text, or null if the response carries none. */
+/** An expected failure: an error code and its message, or null if the response carries none. */
 export interface ErrorValue {
   readonly code: ErrorCode;
   readonly message: string | null;
@@ -50,7 +50,7 @@ export function failure(code: ErrorCode, message: string | null = null): ErrorVa
   return { code, message };
 }
 
-/** Creates an error value with Kafka's default text for the code. */
+/** Creates an error value with Kafka's default message for the code. */
 export function standardFailure(code: ErrorCode): ErrorValue {
   return failure(code, defaultErrorMessage(code));
 }

@@ -25,7 +25,7 @@ export const ElectionType = { PREFERRED: 0, UNCLEAN: 1 } as const;
 
 /** Maximum number of elections per periodic run; the next run continues. */
 const MAX_ELECTIONS = 1000;
-/** For this long after a restart, DNS caches may keep clients and followers from finding a broker. */
+/** For this long after a broker's restart, stale DNS caches may keep clients and followers from reaching it. */
 const NEWCOMER_MS = 60_000;
 
 /** Decider of leader elections. */

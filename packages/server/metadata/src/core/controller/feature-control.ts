@@ -159,7 +159,7 @@ export class FeatureControl {
     return null;
   }
 
-  /** Returns Kafka's text if this node, a broker or a controller doesn't support the level, or a controller has not registered. */
+  /** Returns Kafka's message if this node, a broker or a controller doesn't support the level, or a controller has not registered. */
   #reasonNotSupported(name: string, level: number): string | null {
     const { nodeId, supported, quorumNodeIds } = this.#quorum;
     const local = reasonNotSupported(level, `Local controller ${nodeId}`, supported.get(name) ?? DISABLED_RANGE);

@@ -31,9 +31,9 @@ import { minLeaderEpochOf } from './min-leader-epoch.ts';
 
 /** First version of AlterPartition with broker epochs. */
 const BROKER_EPOCHS_VERSION = 3;
-/** Epoch of a member that is not checked. */
+/** The broker epoch of a proposed ISR member whose epoch must not be checked. */
 const NO_BROKER_EPOCH = -1n;
-/** Each epoch takes a record. A leader that needs more asks again. */
+/** The maximum number of leader epochs skipped per request, because each takes a record. A leader that needs more asks again. */
 const MAX_SKIPPED_EPOCHS = 100;
 
 /** Decider of AlterPartition. */

@@ -48,7 +48,7 @@ export class Leadership {
     isActive: (brokerId: number) => boolean = (brokerId) => this.#cluster.isActive(brokerId),
   ): MetadataRecord | null {
     const partition = topic.partitions[partitionId]!;
-    // A partition without a leader need not wait for the next election after its replica has got an online directory.
+    // If a replica of a leaderless partition moves to an online directory, it can be elected immediately.
     const { directory } = targets;
     const isBack = (id: number): boolean =>
       partition.leader === NO_LEADER &&

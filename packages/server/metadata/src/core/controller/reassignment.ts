@@ -26,7 +26,7 @@ export function tryCompleteReassignment(
 ): { readonly replicas: readonly number[]; readonly isr: readonly number[] } | null {
   const { removing } = reassignment;
   if (removing.length === 0 && reassignment.adding.length === 0) return null;
-  // A second reassignment may remove a replica that the first one adds. Kafka then waits for ever for it to be in the ISR that excludes it.
+  // A second reassignment may remove a replica that the first one adds, so exclude it. Kafka would wait forever for that replica to join the ISR.
   const adding = without(reassignment.adding, removing);
   const newIsr = without(isr, removing);
   const newReplicas = without(reassignment.replicas, removing);

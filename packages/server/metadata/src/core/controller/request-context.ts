@@ -10,7 +10,7 @@ import type { ErrorValue } from './decision.ts';
 /** Origin of a request, for an active controller in another process, which authorizes the request again. */
 export interface RequestOrigin {
   readonly principal: Principal;
-  /** IP address as text. */
+  /** IP address as a string. */
   readonly host: string;
   readonly clientId: string | null;
 }

@@ -1,7 +1,7 @@
 /**
  * Decides on CreateTopics: validates names, configurations and quotas, and assigns replicas.
  *
- * Each topic of a request succeeds or fails separately, but all records are written as one batch. Error codes and texts are Kafka's.
+ * Each topic of a request succeeds or fails separately, but all records are written as one batch. Error codes and messages are Kafka's.
  * Source: org.apache.kafka.controller.ReplicationControlManager, kafka.server.ControllerApis; KIP-464, KIP-525, KIP-599.
  */
 import { type Random, randomUuid, reasonInvalidTopicName, type Uuid } from '@skarab/base';
@@ -80,7 +80,7 @@ export class TopicCreation {
     const records: MetadataRecord[] = [];
     const results: CreatableTopicResult[] = [];
     for (const topic of accepted) {
-      // Two restored topics of one request could have the same ID.
+      // Restoring is allowed only in a request with one topic, because two restored topics could have the same ID.
       const created = this.#create(context, topic, accepted.length === 1 ? access : { ...access, mayRestore: false });
       if ('error' in created) results.push(failedResult(topic.name, created.error));
       else {

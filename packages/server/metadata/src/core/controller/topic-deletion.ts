@@ -123,7 +123,7 @@ function collect(
   return { names: names.single, ids: ids.single };
 }
 
-/** Texts that occurred once, and those that occurred more often. */
+/** Tracks which strings have occurred once, and which more often. */
 class DuplicateDetector {
   readonly single = new Set<string>();
   readonly repeated = new Set<string>();

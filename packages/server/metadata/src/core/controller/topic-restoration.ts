@@ -1,7 +1,7 @@
 /**
- * The extension of CreateTopics with which `skarab rebuild-tiered` brings back a topic from remote storage.
+ * The extension of CreateTopics with which `skarab rebuild-tiered` restores a topic from remote storage.
  *
- * The keys of its objects contain its former ID, and clients ignore a leader whose epoch is below that of a record.
+ * It sets the topic ID, because the object keys contain the former ID. It also sets the leader epoch, because clients ignore a leader whose epoch is below that of a record.
  */
 import type { Uuid } from '@skarab/base';
 import { RESTORE_LEADER_EPOCH, RESTORE_TOPIC_ID } from '@skarab/config';
@@ -27,7 +27,7 @@ export function planRestoration(
 ): Planned<Restoration> {
   const configs = topic.configs.filter(({ name }) => name !== RESTORE_TOPIC_ID && name !== RESTORE_LEADER_EPOCH);
   if (configs.length === topic.configs.length) return { plan: { topic, topicId: undefined, leaderEpoch: 0 } };
-  // The ID gives access to the remote records of the former topic.
+  // Choosing the ID needs an extra permission, because it gives access to the remote records of the former topic.
   if (access.mayRestore !== true)
     return {
       error: failure(

@@ -72,7 +72,7 @@ export class MetadataDelta {
     };
   }
 
-  // Each of these creates its part on first use.
+  // Each of these methods creates its sub-delta on first use.
 
   featuresDelta(): FeaturesDelta {
     this.features ??= new FeaturesDelta(this.image.features);

@@ -16,7 +16,7 @@ function formatRange(range: VersionRange): string {
   return range.min === range.max ? String(range.min) : `${range.min}-${range.max}`;
 }
 
-/** Returns Kafka's text if `who` doesn't support `level`, or null if it does. */
+/** Returns Kafka's message if `who` doesn't support `level`, or null if it does. */
 export function reasonNotSupported(level: number, who: string, range: VersionRange): string | null {
   if (rangeContains(range, level)) return null;
   return range.max === 0

@@ -2,7 +2,7 @@
 import { sharedHosts, sharesHost } from '@skarab/config';
 import type { MetadataImage } from '../image/metadata-image.ts';
 
-/** See `sharedHosts`. */
+/** Returns the hosts that several brokers share, as a number for each such broker ID. See `sharedHosts`. */
 export function hostsOf({ cluster }: MetadataImage): ReadonlyMap<number, number> {
   return sharedHosts(
     cluster.brokers.values().map(({ id, rack, listeners }) => {

@@ -15,7 +15,7 @@ export interface UsableBroker {
   readonly id: number;
   readonly rack: string | null;
   readonly fenced: boolean;
-  /** For a broker that shares its host with others, the number from `sharedHosts`. */
+  /** Identifies the broker's host if other brokers share it. The number comes from `sharedHosts`. */
   readonly host?: number | undefined;
 }
 
@@ -24,7 +24,7 @@ interface PlacementSpec {
   readonly replicationFactor: number;
 }
 
-/** Replica lists in partition order, or Kafka's text for an impossible placement. */
+/** Replica lists in partition order, or Kafka's message for an impossible placement. */
 type Placement =
   | { readonly ok: true; readonly assignments: readonly (readonly number[])[] }
   | { readonly ok: false; readonly reason: string };
@@ -51,7 +51,7 @@ export function placeReplicas(random: Random, spec: PlacementSpec, brokers: Iter
   return { ok: true, assignments };
 }
 
-/** Within a single rack, the hosts take the place of racks. */
+/** If all brokers are in one rack, treats each host as a rack. */
 function withHostsAsRacks(brokers: readonly UsableBroker[]): readonly UsableBroker[] {
   const isOneRack = brokers.every(({ rack }) => rack === brokers[0]!.rack);
   if (!isOneRack || brokers.every(({ host }) => host === undefined)) return brokers;

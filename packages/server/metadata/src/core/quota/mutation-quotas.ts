@@ -21,7 +21,7 @@ interface MutationQuota {
   throttleMs(nowMs: number): number;
 }
 
-/** What the clients that share a quota have used. */
+/** The usage of one mutation quota by the clients that share it. */
 export interface MutationUsage {
   /** Null if the quota is shared by all users. */
   readonly user: string | null;
@@ -35,10 +35,10 @@ export interface MutationUsage {
   readonly throttleMs: number;
 }
 
-/** The windows of all Kafka metrics without other ones. Source: org.apache.kafka.common.metrics.MetricConfig. */
+/** Kafka's default sample windows for metrics. Source: org.apache.kafka.common.metrics.MetricConfig. */
 const METRIC_WINDOWS = { count: 2, sizeMs: 30_000 };
 
-/** A token bucket that remembers what was taken from it. */
+/** A token bucket that also measures the rate at which permits are taken. */
 class MeasuredBucket extends TokenBucket {
   limit = 0;
   readonly taken = new SampledRate(METRIC_WINDOWS);

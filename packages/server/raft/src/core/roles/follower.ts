@@ -28,7 +28,7 @@ export class FollowerRole implements RoleBase {
   fetchDeadlineMs: number;
   /** When to check this replica's entry in the voter set next. */
   updateVotersAtMs: number;
-  /** With `kraft.version` 0: whether the leader has this voter's endpoints and versions. */
+  /** With `kraft.version` 0: whether the leader has received this voter's endpoints and versions. */
   hasUpdatedLeader = false;
   fetchingSnapshot: FetchingSnapshot | null = null;
   /** High watermark of the leader, as far as this log is known to match the leader's. */
@@ -79,7 +79,7 @@ export class FollowerRole implements RoleBase {
     this.#leaderGoneAtMs = Number.POSITIVE_INFINITY;
   }
 
-  /** True after a refused connection. The leader must then respond without delay, so that its return is noticed immediately. */
+  /** True after a refused connection. Fetches then ask the leader to respond without waiting, so that its return is noticed immediately. */
   get isLeaderSuspect(): boolean {
     return this.#refusals > 0;
   }

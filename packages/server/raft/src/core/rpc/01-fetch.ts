@@ -189,10 +189,9 @@ function truncate(quorum: Quorum, end: { readonly epoch: number; readonly offset
 }
 
 /**
- * True if the leader's log agrees with all that is committed here, given that it agrees up to `offset` at most.
+ * Returns whether truncating to `offset` keeps all records that are committed here.
  *
- * Otherwise the quorum has been formatted or restored. Waiting would not help: once that log has grown beyond this one in the
- * same epoch, nothing would show the difference any more.
+ * If not, the quorum has been reformatted or restored from a backup, and the node must stop. Waiting would not help: once the leader's log has grown beyond this one in the same epoch, nothing would show the difference any more.
  */
 function keepsCommitted(quorum: Quorum, offset: number): boolean {
   // Everything before the start of the log is in a snapshot.

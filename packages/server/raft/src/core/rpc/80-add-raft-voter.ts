@@ -48,7 +48,7 @@ export function handleAddRaftVoterRequest(
   const error = quorum.leaderRequestError(quorum.epoch);
   const { role, history, connections, nowMs } = quorum;
   if (error !== ErrorCode.NONE || role.kind !== 'leader') {
-    // Kafka sends no text with this error.
+    // Kafka sends no message with this error.
     const message = newAddRaftVoterResponse({ errorCode: error, errorMessage: null });
     return { apiKey: ApiKey.ADD_RAFT_VOTER, message };
   }

@@ -33,7 +33,7 @@ export function handleRemoveRaftVoterRequest(
   const error = quorum.leaderRequestError(quorum.epoch);
   const { role, history, nowMs } = quorum;
   if (error !== ErrorCode.NONE || role.kind !== 'leader') {
-    // Kafka sends no text with this error.
+    // Kafka sends no message with this error.
     const message = newRemoveRaftVoterResponse({ errorCode: error, errorMessage: null });
     return { apiKey: ApiKey.REMOVE_RAFT_VOTER, message };
   }

@@ -1,5 +1,5 @@
 /**
- * Kafka's texts for replicas and endpoints, as its tools print them.
+ * Kafka's messages for replicas and endpoints, as its tools print them.
  */
 import type { ReplicaKey } from '../replica-key.ts';
 import type { VoterEndpoint } from '../voter-set.ts';

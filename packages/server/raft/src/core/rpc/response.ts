@@ -68,7 +68,7 @@ function outcomeOf(quorum: Quorum, response: RaftResponse, source: NodeAddress):
   }
 }
 
-/** Handles the response to this node's request to add itself, or to remove its former self. `alreadyDone` means that the change exists. */
+/** Handles the response to this node's request to add itself, or to remove its former replica key. `alreadyDone` is the error that means that the change was already made. */
 function onAutoJoinResponse({ role, nowMs }: Quorum, errorCode: ErrorCode, alreadyDone: ErrorCode): Outcome {
   const isDone = errorCode === ErrorCode.NONE || errorCode === ErrorCode.REQUEST_TIMED_OUT || errorCode === alreadyDone;
   if (!isDone || role.kind !== 'follower') return 'backOff';

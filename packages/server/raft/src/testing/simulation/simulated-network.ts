@@ -27,11 +27,11 @@ export class SimulatedNetwork {
   readonly #processes = new Map<number, Reachable>();
   /** Cut links as `from>to`. */
   readonly #cuts = new Set<string>();
-  /** Probability that a message is lost. */
+  /** Probability that a message is lost, in thousandths. */
   lossPerMille = 0;
-  /** Probability that a request is delivered twice. */
+  /** Probability that a request is delivered twice, in thousandths. */
   duplicationPerMille = 0;
-  /** Probability that a message is slow. */
+  /** Probability that a message is slow, in thousandths. */
   slowPerMille = 0;
   /** Called for every delivered message. */
   onDelivery: (text: string) => void = () => {};

@@ -1,7 +1,7 @@
 /**
  * The state machine of a simulated replica: a hash over all records, which is also the content of its snapshots.
  *
- * All replicas enter their committed states into one shared book, which detects differences.
+ * All replicas report their committed states to one shared `CommittedStates`, which detects differences.
  */
 import type { Steps } from '@skarab/base';
 import type { CommittedBatch } from '../../core/committed-batch.ts';
