@@ -22,10 +22,10 @@ import { connectTo, waitForTopics } from '../../../../tests/harness/raw-client/b
 import type { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 import { type InMemoryNode, startInMemoryNode } from './in-memory-node.ts';
 
-const authority = new CertificateAuthority('test authority');
+const ca = new CertificateAuthority('test authority');
 
 async function start(t: TestContext, cores: number, properties: Record<string, string> = {}) {
-  const { cert, key } = authority.issue('broker');
+  const { cert, key } = ca.issue('broker');
   const [port, controllerPort, securePort] = [await freePort(), await freePort(), await freePort()];
   const listeners = `PLAINTEXT://127.0.0.1:${port},SSL://127.0.0.1:${securePort},CONTROLLER://127.0.0.1:${controllerPort}`;
   const own = {

@@ -7,9 +7,9 @@ import { Kafka, logLevel } from 'kafkajs';
 import { startInMemoryNode } from './in-memory-node.ts';
 
 test('a client produces and fetches over TLS', async (t) => {
-  const authority = new CertificateAuthority('test authority');
+  const testCa = new CertificateAuthority('test authority');
   const { transport } = new TlsAcceptor({
-    options: authority.issue('broker'),
+    options: testCa.issue('broker'),
     principalRules: 'DEFAULT',
     handshakeTimeoutMs: 5000,
     clock: systemClock,
@@ -21,7 +21,7 @@ test('a client produces and fetches over TLS', async (t) => {
   t.after(() => node.stop());
   const kafka = new Kafka({
     brokers: [`127.0.0.1:${node.port}`],
-    ssl: { ca: authority.cert, checkServerIdentity: () => undefined },
+    ssl: { ca: testCa.cert, checkServerIdentity: () => undefined },
     logLevel: logLevel.NOTHING,
   });
   const producer = kafka.producer();

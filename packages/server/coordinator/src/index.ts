@@ -35,7 +35,7 @@ export type {
   ShareStateResponse,
 } from './share/share-coordinator-requests.ts';
 export { parseSharePartitionKey, type SharePartitionKey } from './share/share-partition-key.ts';
-export { refuseShareStateRequest, shareStatePieces } from './share/share-state-operations.ts';
+export { shareStateErrorResponse, shareStatePieces } from './share/share-state-operations.ts';
 
 // Share partitions
 export type { AcknowledgementBatch } from './share-partition/acknowledge.ts';

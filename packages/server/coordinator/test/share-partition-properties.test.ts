@@ -127,16 +127,16 @@ test('rejects acknowledgements by members that have not acquired the records', (
   const batch = { baseOffset: 0, lastOffset: 3, producerId: -1, isTransactional: false, isAbortMarker: false, bytes };
   const wanted = { memberId: 'alice', isRecordLimit: false, batchSize: 4, maxRecords: 4, fetchOffset: 0 };
   assert.equal(partition.acquire(wanted, { batches: [batch], abortedTransactions: [] }, 0).count, 4);
-  const refusals: (string | undefined)[] = [];
+  const rejections: (string | undefined)[] = [];
   const acknowledge = (memberId: string, firstOffset: number, lastOffset: number): void => {
     const acknowledged = { firstOffset, lastOffset, acknowledgeTypes: [AcknowledgeType.ACCEPT] };
-    partition.acknowledge(memberId, [acknowledged], (problem) => refusals.push(problem?.message), 1);
+    partition.acknowledge(memberId, [acknowledged], (problem) => rejections.push(problem?.message), 1);
   };
   acknowledge('bob', 0, 3);
   // This splits the batch: from here on, records are checked one by one.
   acknowledge('alice', 0, 0);
   acknowledge('bob', 1, 1);
-  assert.deepEqual(refusals, ['Member is not the owner of batch record', 'Member is not the owner of offset']);
+  assert.deepEqual(rejections, ['Member is not the owner of batch record', 'Member is not the owner of offset']);
 });
 
 test('rejects the renewal of locks if share.renew.acknowledge.enable is false', () => {

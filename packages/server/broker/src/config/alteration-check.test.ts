@@ -14,7 +14,7 @@ const FILE = {
   'controller.quorum.voters': '2@localhost:9093',
 };
 const newBroker = () => new DynamicBrokerConfig(BrokerConfig.fromProperties(new Map(Object.entries(FILE))));
-const parts = {
+const deps = {
   mayAlterCluster: () => true,
   nodeId: 1,
   broker: newBroker(),
@@ -29,13 +29,13 @@ const brokerResource = (resourceName: string) => ({
 test('rejects configurations of other brokers, except on a controller', () => {
   const resources = ['1', '', '3', 'three'].map(brokerResource);
   assert.deepEqual(
-    [...checkAlterations(parts, resources)],
+    [...checkAlterations(deps, resources)],
     [
       [2, { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: 'Unexpected broker id, expected 1, but received 3' }],
       [3, { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: 'Node id must be an integer, but it is: three' }],
     ],
   );
-  assert.equal(checkAlterations({ ...parts, isController: true }, resources).size, 0);
+  assert.equal(checkAlterations({ ...deps, isController: true }, resources).size, 0);
 });
 
 /** Sets a name, or deletes it if there is no value. */
@@ -46,14 +46,14 @@ function alter(check: AlterationCheck, resourceName: string, name: string, value
 }
 
 test('rejects a restriction that would have no effect with INVALID_CONFIG and advice', () => {
-  const controller = { ...parts, isController: true };
+  const controller = { ...deps, isController: true };
   for (const [check, resource, name, value, advice] of [
-    [parts, '', 'max.connection.per.ip', '1', /Write max.connections.per.ip,/],
-    [parts, '1', 'max.connection.per.ip', '1', /Write max.connections.per.ip,/],
-    [parts, '1', 'listener.name.EXT.max.connections', '1', /Write listener.name.ext.max.connections,/],
-    [parts, '1', 'listener.name.ssl.ssl.client.auth', 'required', /Write listener.name.ext.ssl.client.auth,/],
-    [parts, '1', 'listener.name.elsewhere.max.connections', '1', /listeners \(ext, controller\)/],
-    [parts, '', 'delete.topics.enable', 'false', /Write delete.topic.enable,/],
+    [deps, '', 'max.connection.per.ip', '1', /Write max.connections.per.ip,/],
+    [deps, '1', 'max.connection.per.ip', '1', /Write max.connections.per.ip,/],
+    [deps, '1', 'listener.name.EXT.max.connections', '1', /Write listener.name.ext.max.connections,/],
+    [deps, '1', 'listener.name.ssl.ssl.client.auth', 'required', /Write listener.name.ext.ssl.client.auth,/],
+    [deps, '1', 'listener.name.elsewhere.max.connections', '1', /listeners \(ext, controller\)/],
+    [deps, '', 'delete.topics.enable', 'false', /Write delete.topic.enable,/],
     [controller, '3', 'max.connection.per.ip', '1', /Write max.connections.per.ip,/],
     [controller, '', 'listener.name.EXT.max.connections', '1', /Write listener.name.ext.max.connections,/],
   ] as const) {
@@ -63,9 +63,9 @@ test('rejects a restriction that would have no effect with INVALID_CONFIG and ad
   }
 
   for (const [check, resource, name] of [
-    [parts, '1', 'my.plugin.setting'],
-    [parts, '1', 'listener.name.ext.max.connections'],
-    [parts, '', 'listener.name.elsewhere.max.connections'],
+    [deps, '1', 'my.plugin.setting'],
+    [deps, '1', 'listener.name.ext.max.connections'],
+    [deps, '', 'listener.name.elsewhere.max.connections'],
     [controller, '3', 'listener.name.elsewhere.max.connections'],
   ] as const)
     assert.equal(alter(check, resource, name, '5'), undefined, name);
@@ -77,7 +77,7 @@ test('a stored restriction without effect can be deleted, and prevents neither o
     ['listener.name.ssl.ssl.client.auth', 'required'],
     ['max.connections', '7'],
   ]);
-  const check = { ...parts, broker: newBroker(), stored: () => stored };
+  const check = { ...deps, broker: newBroker(), stored: () => stored };
   check.broker.updateBroker(stored);
   assert.equal(check.broker.current.get('max.connections'), 7);
   assert.equal(alter(check, '1', 'max.connection.per.ip', null), undefined);

@@ -125,8 +125,8 @@ function checkBroker(
     return invalid(`Unexpected broker id, expected ${nodeId}, but received ${name}`);
   const altered = new Map(stored(name));
   for (const alteration of resource.configs) {
-    const refusal = alter(altered, alteration);
-    if (refusal !== undefined) return refusal;
+    const rejection = alter(altered, alteration);
+    if (rejection !== undefined) return rejection;
   }
   const perBroker = name !== '';
   return outcomeOf(

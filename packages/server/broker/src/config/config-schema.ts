@@ -21,7 +21,7 @@ import {
 } from '@skarab/config';
 import type { ConfigLayers, ConfigSchema } from '@skarab/metadata';
 import { ErrorCode } from '@skarab/protocol';
-import { reasonToRefuseConfigs } from '../tiering/metadata-topic-rules.ts';
+import { reasonToRejectConfigs } from '../tiering/metadata-topic-rules.ts';
 
 /** Returns the schema of a node with the configuration `broker`. */
 export function buildConfigSchema(broker: DynamicBrokerConfig): ConfigSchema {
@@ -70,7 +70,7 @@ function problemOf(
         return { errorCode: ErrorCode.INVALID_REQUEST, message: 'Default topic resources are not allowed.' };
       const invalid = reasonInvalidTopicName(name);
       if (invalid !== null) return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, message: invalid };
-      const message = name === REMOTE_LOG_METADATA_TOPIC ? reasonToRefuseConfigs(configs, existing) : null;
+      const message = name === REMOTE_LOG_METADATA_TOPIC ? reasonToRejectConfigs(configs, existing) : null;
       if (message !== null) return { errorCode: ErrorCode.INVALID_CONFIG, message };
       return validateTopicConfigs(configs, broker.current, existing);
     }

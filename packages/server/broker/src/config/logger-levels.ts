@@ -40,14 +40,14 @@ interface LoggerAlterationDependencies {
 /** Alters all levels of a resource, or none if one alteration is invalid. */
 export function alterLoggerLevels(deps: LoggerAlterationDependencies, resource: ResourceAlteration): AlterationOutcome {
   const { nodeId, levels, mayAlter, validateOnly } = deps;
-  if (!mayAlter()) return refuse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'Cluster authorization failed.');
+  if (!mayAlter()) return reject(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'Cluster authorization failed.');
   const { resourceName } = resource;
   if (!/^[+-]?\d+$/.test(resourceName)) return invalid(`Node id must be an integer, but it is: ${resourceName}`);
   if (Number(resourceName) !== nodeId)
     return invalid(`Unexpected node id. Expected ${nodeId}, but received ${Number(resourceName)}`);
   for (const alteration of resource.configs) {
-    const refusal = refusalOf(levels, alteration);
-    if (refusal !== undefined) return refusal;
+    const rejection = validateAlteration(levels, alteration);
+    if (rejection !== undefined) return rejection;
   }
   if (!validateOnly)
     for (const { name, value, configOperation } of resource.configs)
@@ -55,12 +55,15 @@ export function alterLoggerLevels(deps: LoggerAlterationDependencies, resource: 
   return { errorCode: ErrorCode.NONE, errorMessage: null };
 }
 
-function refusalOf(levels: LogLevels, { name, value, configOperation }: Alteration): AlterationOutcome | undefined {
+function validateAlteration(
+  levels: LogLevels,
+  { name, value, configOperation }: Alteration,
+): AlterationOutcome | undefined {
   switch (configOperation) {
     case AlterationKind.SET:
       if (!levels.has(name)) return unknown(name);
       if ((LOGGER_LEVELS as readonly (string | null)[]).includes(value)) return undefined;
-      return refuse(
+      return reject(
         ErrorCode.INVALID_CONFIG,
         `Cannot set the log level of ${name} to ${value} as it is not a supported log level. ` +
           `Valid log levels are ${[...LOGGER_LEVELS].sort().join(', ')}`,
@@ -79,9 +82,9 @@ function refusalOf(levels: LogLevels, { name, value, configOperation }: Alterati
   }
 }
 
-function refuse(errorCode: ErrorCode, errorMessage: string): AlterationOutcome {
+function reject(errorCode: ErrorCode, errorMessage: string): AlterationOutcome {
   return { errorCode, errorMessage };
 }
 
-const invalid = (text: string): AlterationOutcome => refuse(ErrorCode.INVALID_REQUEST, text);
-const unknown = (name: string): AlterationOutcome => refuse(ErrorCode.INVALID_CONFIG, `Logger ${name} does not exist!`);
+const invalid = (text: string): AlterationOutcome => reject(ErrorCode.INVALID_REQUEST, text);
+const unknown = (name: string): AlterationOutcome => reject(ErrorCode.INVALID_CONFIG, `Logger ${name} does not exist!`);

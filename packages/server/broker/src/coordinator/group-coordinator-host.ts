@@ -136,7 +136,7 @@ export class GroupCoordinatorHost {
   }
 
   /** Returns the error response for a request that the handler rejects itself. */
-  refuse<K extends GroupRequestKind>(
+  reject<K extends GroupRequestKind>(
     kind: K,
     request: GroupRequest<K>,
     errorCode: ErrorCode,

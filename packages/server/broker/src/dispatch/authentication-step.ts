@@ -25,7 +25,7 @@ type Respond = (response: ResponseChunks | null) => void;
 
 export interface ApiFrameHandler extends FrameHandler {
   /** Returns the response that rejects a request as a whole, without handling it; null if its API has no such response. */
-  refusal?(connection: PeerConnection, frame: Buffer, errorCode: ErrorCode): ResponseChunks | null;
+  rejectionResponse?(connection: PeerConnection, frame: Buffer, errorCode: ErrorCode): ResponseChunks | null;
 }
 
 export class AuthenticationStep implements FrameHandler {
@@ -76,10 +76,11 @@ export class AuthenticationStep implements FrameHandler {
         respond(response);
         return;
       }
-      const refusal = isOutOfOrder && this.#apis.refusal?.(connection, frame, ErrorCode.ILLEGAL_SASL_STATE);
+      const rejectionResponse =
+        isOutOfOrder && this.#apis.rejectionResponse?.(connection, frame, ErrorCode.ILLEGAL_SASL_STATE);
       this.#clock.after(sasl.failureDelayMs, () => {
         connection.closeWhenIdle();
-        respond(refusal ?? response);
+        respond(rejectionResponse ?? response);
       });
     };
     try {

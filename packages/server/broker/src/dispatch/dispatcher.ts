@@ -19,7 +19,7 @@ import type { Authorizer } from '@skarab/security';
 import type { MetricsRegistry } from '@skarab/telemetry';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
 import type { AnyApiHandler } from './api-handler.ts';
-import { withoutEmptyReasons } from './empty-reasons.ts';
+import { withoutEmptyErrorMessages } from './empty-error-messages.ts';
 import { RequestContext } from './request-context.ts';
 import { RequestLog } from './request-log.ts';
 import { RequestMetrics } from './request-metrics.ts';
@@ -132,12 +132,14 @@ export class Dispatcher implements FrameHandler {
   }
 
   /** Returns the response that rejects a request as a whole, without handling it; null if its API has no such response. */
-  refusal(connection: PeerConnection, frame: Buffer, errorCode: ErrorCode): ResponseChunks | null {
+  rejectionResponse(connection: PeerConnection, frame: Buffer, errorCode: ErrorCode): ResponseChunks | null {
     const decoded = this.#decode(connection, frame, () => {});
     if (decoded === undefined) return null;
     const { api, request, context } = decoded;
     const message = api.handler.failure?.(request, errorCode, context, null) ?? null;
-    return message === null ? null : this.#encode(api.handler, context, withoutEmptyReasons(api.handler.api, message));
+    return message === null
+      ? null
+      : this.#encode(api.handler, context, withoutEmptyErrorMessages(api.handler.api, message));
   }
 
   #handlerOf(frame: Buffer): AnyApiHandler | undefined {

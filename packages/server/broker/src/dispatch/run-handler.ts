@@ -8,7 +8,7 @@ import { KafkaError, type Logger, stackOf } from '@skarab/base';
 import type { ResponseChunks } from '@skarab/network';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AnyApiHandler } from './api-handler.ts';
-import { withoutEmptyReasons } from './empty-reasons.ts';
+import { withoutEmptyErrorMessages } from './empty-error-messages.ts';
 import type { RequestContext } from './request-context.ts';
 import { DecisionPending } from './request-decisions.ts';
 
@@ -35,7 +35,7 @@ export function runHandler(handled: HandledRequest, onResponse: OnResponse): voi
   const respond = (message: object | null): void => {
     let chunks: ResponseChunks | null;
     try {
-      chunks = message === null ? null : encode(withoutEmptyReasons(handler.api, message));
+      chunks = message === null ? null : encode(withoutEmptyErrorMessages(handler.api, message));
     } catch (error) {
       // Wrap the encoder's error, whose code might blame the client although the request was valid.
       fail(new Error('response cannot be encoded', { cause: error }));
@@ -71,7 +71,9 @@ function errorResponse(handled: HandledRequest, error: unknown): ResponseChunks 
   const text = error instanceof ApiError ? textOf(error) : null;
   try {
     const message = handler.failure?.(request, code, context, text);
-    return message === undefined || message === null ? message : encode(withoutEmptyReasons(handler.api, message));
+    return message === undefined || message === null
+      ? message
+      : encode(withoutEmptyErrorMessages(handler.api, message));
   } catch (second) {
     log(handled, second, 'the error response cannot be encoded either');
     return undefined;

@@ -9,9 +9,9 @@ import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host
 import { groupHandler } from './group-handler.ts';
 
 export const offsetCommitHandler = (groups: GroupCoordinatorHost, topics: TopicsView) =>
-  groupHandler(offsetCommitApi, 'offsetCommit', groups, async (context, request, refuse) => {
+  groupHandler(offsetCommitApi, 'offsetCommit', groups, async (context, request, reject) => {
     if (!context.isAuthorized('READ', 'GROUP', request.groupId)) {
-      return refuse(ErrorCode.GROUP_AUTHORIZATION_FAILED);
+      return reject(ErrorCode.GROUP_AUTHORIZATION_FAILED);
     }
     const plan = planOffsetCommit(request, context.apiVersion, topics, (topic) =>
       context.isAuthorized('READ', 'TOPIC', topic),

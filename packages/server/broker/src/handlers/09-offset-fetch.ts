@@ -17,19 +17,19 @@ import { handleEach } from '../dispatch/handle-each.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 
 export function offsetFetchHandler(groups: GroupCoordinatorHost, topics: TopicsView): HandlerOf<typeof offsetFetchApi> {
-  const refuse = (
+  const reject = (
     context: RequestContext,
     group: OffsetFetchRequestGroup,
     requireStable: boolean,
     errorCode: ErrorCode,
-  ) => groups.refuse('offsetFetch', { group, requireStable }, errorCode, context.apiVersion);
+  ) => groups.reject('offsetFetch', { group, requireStable }, errorCode, context.apiVersion);
   const fetchGroup = async (
     context: RequestContext,
     group: OffsetFetchRequestGroup,
     requireStable: boolean,
   ): Promise<OffsetFetchResponseGroup> => {
     if (!context.isAuthorized('DESCRIBE', 'GROUP', group.groupId)) {
-      return refuse(context, group, requireStable, ErrorCode.GROUP_AUTHORIZATION_FAILED);
+      return reject(context, group, requireStable, ErrorCode.GROUP_AUTHORIZATION_FAILED);
     }
     const plan = planOffsetFetch(group, context.apiVersion, topics, (topic) =>
       context.isAuthorized('DESCRIBE', 'TOPIC', topic),
@@ -45,14 +45,14 @@ export function offsetFetchHandler(groups: GroupCoordinatorHost, topics: TopicsV
         context,
         requested,
         (group) => fetchGroup(context, group, requireStable),
-        (group, errorCode) => refuse(context, group, requireStable, errorCode),
+        (group, errorCode) => reject(context, group, requireStable, errorCode),
       );
       return offsetFetchResponse(fetched, context.apiVersion);
     },
     failure: (request, errorCode, context) =>
       offsetFetchResponse(
         offsetFetchGroups(request, context.apiVersion).map((group) =>
-          refuse(context, group, request.requireStable, errorCode),
+          reject(context, group, request.requireStable, errorCode),
         ),
         context.apiVersion,
       ),

@@ -112,8 +112,8 @@ function deleteBefore(
   if (!log.config.delete && log.config.compact) return failed(requested, ErrorCode.POLICY_VIOLATION);
   const offset = Number(requested.offset) === HIGH_WATERMARK ? log.highWatermark : Number(requested.offset);
   if (offset < 0) return failed(requested, ErrorCode.OFFSET_OUT_OF_RANGE);
-  const refusal = partition.deleteRecordsBefore(offset);
-  if (refusal !== ErrorCode.NONE) return failed(requested, refusal);
+  const rejection = partition.deleteRecordsBefore(offset);
+  if (rejection !== ErrorCode.NONE) return failed(requested, rejection);
   const lowWatermark = partition.lowWatermark.offset;
   const isPending = lowWatermark < offset;
   const result = {

@@ -28,25 +28,25 @@ const NO_SEQUENCE = -1;
 
 export function txnOffsetCommitHandler(deps: TxnOffsetCommitDependencies): HandlerOf<typeof txnOffsetCommitApi> {
   const { groups, topics } = deps;
-  const refuse = (
+  const reject = (
     context: RequestContext,
     commit: TxnOffsetCommitRequest,
     errorCode: ErrorCode,
   ): TxnOffsetCommitResponse =>
-    groups.refuse('txnOffsetCommit', { commit, verificationGuard: null }, errorCode, context.apiVersion);
+    groups.reject('txnOffsetCommit', { commit, verificationGuard: null }, errorCode, context.apiVersion);
   return {
     api: txnOffsetCommitApi,
     handle: async (context, request) => {
       if (!context.isAuthorized('WRITE', 'TRANSACTIONAL_ID', request.transactionalId))
-        return refuse(context, request, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+        return reject(context, request, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
       if (!context.isAuthorized('READ', 'GROUP', request.groupId))
-        return refuse(context, request, ErrorCode.GROUP_AUTHORIZATION_FAILED);
+        return reject(context, request, ErrorCode.GROUP_AUTHORIZATION_FAILED);
       const plan = planTxnOffsetCommit(request, context.apiVersion, topics, (topic) =>
         context.isAuthorized('READ', 'TOPIC', topic),
       );
       return plan.finish(plan.forward === null ? null : await commit(deps, context, plan.forward));
     },
-    failure: (request, errorCode, context) => refuse(context, request, errorCode),
+    failure: (request, errorCode, context) => reject(context, request, errorCode),
   };
 }
 
@@ -68,5 +68,5 @@ async function commit(
   if (errorCode === ErrorCode.NONE)
     return groups.send('txnOffsetCommit', context, { commit: request, verificationGuard: guard });
   const commitOf = { commit: request, verificationGuard: null };
-  return groups.refuse('txnOffsetCommit', commitOf, writeErrorToResponse(errorCode), context.apiVersion);
+  return groups.reject('txnOffsetCommit', commitOf, writeErrorToResponse(errorCode), context.apiVersion);
 }

@@ -24,10 +24,10 @@ export function createDelegationTokenHandler(
       const { principal, apiVersion } = context;
       const owner = tokenOwner(request, principal);
       const errorCode = reasonForbidden(context, owner);
-      if (errorCode !== ErrorCode.NONE) return refusal(errorCode, owner, principal, apiVersion);
+      if (errorCode !== ErrorCode.NONE) return rejection(errorCode, owner, principal, apiVersion);
       return controller.createDelegationToken(controllerContext(context), request);
     },
-    failure: (_request, errorCode, { apiVersion }) => refusal(errorCode, ANONYMOUS, ANONYMOUS, apiVersion),
+    failure: (_request, errorCode, { apiVersion }) => rejection(errorCode, ANONYMOUS, ANONYMOUS, apiVersion),
   };
 }
 
@@ -38,7 +38,7 @@ function reasonForbidden(context: RequestContext, owner: Principal): ErrorCode {
   return mayCreate ? ErrorCode.NONE : ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED;
 }
 
-function refusal(
+function rejection(
   errorCode: ErrorCode,
   owner: Principal,
   requester: Principal,

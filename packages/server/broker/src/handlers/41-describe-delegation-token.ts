@@ -21,13 +21,13 @@ export function describeDelegationTokenHandler(
   metadata: Pick<MetadataCache, 'image'>,
   hmac: TokenHmac | null,
 ): HandlerOf<typeof describeDelegationTokenApi> {
-  const refuse = (errorCode: ErrorCode): DescribeDelegationTokenResponse =>
+  const reject = (errorCode: ErrorCode): DescribeDelegationTokenResponse =>
     newDescribeDelegationTokenResponse({ errorCode });
   return {
     api: describeDelegationTokenApi,
     handle: (context, request) => {
-      if (!mayRequestTokens(context)) return refuse(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
-      if (hmac === null) return refuse(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED);
+      if (!mayRequestTokens(context)) return reject(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
+      if (hmac === null) return reject(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED);
       const tokens = describeDelegationTokens(metadata.image.delegationTokens, request, {
         hmac,
         requestVersion: context.apiVersion,
@@ -38,6 +38,6 @@ export function describeDelegationTokenHandler(
       });
       return newDescribeDelegationTokenResponse({ tokens });
     },
-    failure: (_request, errorCode) => refuse(errorCode),
+    failure: (_request, errorCode) => reject(errorCode),
   };
 }

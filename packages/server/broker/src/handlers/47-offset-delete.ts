@@ -7,9 +7,9 @@ import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host
 import { groupHandler } from './group-handler.ts';
 
 export const offsetDeleteHandler = (groups: GroupCoordinatorHost, topics: TopicsView) =>
-  groupHandler(offsetDeleteApi, 'offsetDelete', groups, async (context, request, refuse) => {
+  groupHandler(offsetDeleteApi, 'offsetDelete', groups, async (context, request, reject) => {
     if (!context.isAuthorized('DELETE', 'GROUP', request.groupId)) {
-      return refuse(ErrorCode.GROUP_AUTHORIZATION_FAILED);
+      return reject(ErrorCode.GROUP_AUTHORIZATION_FAILED);
     }
     const plan = planOffsetDelete(request, topics, (topic) => context.isAuthorized('READ', 'TOPIC', topic));
     return plan.finish(await groups.send('offsetDelete', context, plan.forward));

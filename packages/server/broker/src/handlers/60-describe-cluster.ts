@@ -60,14 +60,14 @@ export function describeClusterHandler(deps: DescribeClusterDependencies): Handl
 }
 
 function mismatch(requested: number, described: 'brokers' | 'controllers', version: number): DescribeClusterResponse {
-  const refusal = (errorCode: ErrorCode, errorMessage: string): DescribeClusterResponse =>
+  const rejection = (errorCode: ErrorCode, errorMessage: string): DescribeClusterResponse =>
     newDescribeClusterResponse({ errorCode: version === 0 ? ErrorCode.INVALID_REQUEST : errorCode, errorMessage });
   if (requested !== ENDPOINT_BROKERS && requested !== ENDPOINT_CONTROLLERS) {
-    return refusal(ErrorCode.UNSUPPORTED_ENDPOINT_TYPE, `Unsupported endpoint type ${requested}`);
+    return rejection(ErrorCode.UNSUPPORTED_ENDPOINT_TYPE, `Unsupported endpoint type ${requested}`);
   }
-  const [here, wanted] = described === 'brokers' ? ['BROKER', 'CONTROLLER'] : ['CONTROLLER', 'BROKER'];
-  return refusal(
+  const [actual, wanted] = described === 'brokers' ? ['BROKER', 'CONTROLLER'] : ['CONTROLLER', 'BROKER'];
+  return rejection(
     ErrorCode.MISMATCHED_ENDPOINT_TYPE,
-    `The request was sent to an endpoint of type ${here}, but we wanted an endpoint of type ${wanted}`,
+    `The request was sent to an endpoint of type ${actual}, but we wanted an endpoint of type ${wanted}`,
   );
 }

@@ -10,11 +10,11 @@ import { groupHandler } from './group-handler.ts';
 
 /** Walk: group-heartbeat 1 — authorizes and passes the request to the group coordinator. */
 export const consumerGroupHeartbeatHandler = (groups: GroupCoordinatorHost, isEnabled: () => boolean) =>
-  groupHandler(consumerGroupHeartbeatApi, 'consumerGroupHeartbeat', groups, (context, request, refuse) => {
-    if (!isEnabled()) return refuse(ErrorCode.UNSUPPORTED_VERSION);
-    if (!context.isAuthorized('READ', 'GROUP', request.groupId)) return refuse(ErrorCode.GROUP_AUTHORIZATION_FAILED);
+  groupHandler(consumerGroupHeartbeatApi, 'consumerGroupHeartbeat', groups, (context, request, reject) => {
+    if (!isEnabled()) return reject(ErrorCode.UNSUPPORTED_VERSION);
+    if (!context.isAuthorized('READ', 'GROUP', request.groupId)) return reject(ErrorCode.GROUP_AUTHORIZATION_FAILED);
     const topics = request.subscribedTopicNames ?? [];
     if (!topics.every((topic) => context.isAuthorized('DESCRIBE', 'TOPIC', topic)))
-      return refuse(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      return reject(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     return groups.send('consumerGroupHeartbeat', context, request);
   });

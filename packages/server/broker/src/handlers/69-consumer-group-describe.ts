@@ -17,8 +17,8 @@ import { describeAuthorizedGroups } from './authorized-groups.ts';
 import { groupHandler } from './group-handler.ts';
 
 export const consumerGroupDescribeHandler = (coordinator: GroupCoordinatorHost, isEnabled: () => boolean) =>
-  groupHandler(consumerGroupDescribeApi, 'consumerGroupDescribe', coordinator, async (context, request, refuse) => {
-    if (!isEnabled()) return refuse(ErrorCode.UNSUPPORTED_VERSION);
+  groupHandler(consumerGroupDescribeApi, 'consumerGroupDescribe', coordinator, async (context, request, reject) => {
+    if (!isEnabled()) return reject(ErrorCode.UNSUPPORTED_VERSION);
     const groups = await describeAuthorizedGroups(context, request, {
       describe: async (groupIds) =>
         (await coordinator.send('consumerGroupDescribe', context, { ...request, groupIds })).groups,

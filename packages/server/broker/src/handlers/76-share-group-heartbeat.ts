@@ -9,12 +9,12 @@ import type { ShareConsumers } from '../share/share-consumers.ts';
 import { groupHandler } from './group-handler.ts';
 
 export const shareGroupHeartbeatHandler = (groups: GroupCoordinatorHost, consumers: ShareConsumers) =>
-  groupHandler(shareGroupHeartbeatApi, 'shareGroupHeartbeat', groups, (context, request, refuse) => {
+  groupHandler(shareGroupHeartbeatApi, 'shareGroupHeartbeat', groups, (context, request, reject) => {
     const { groupId, memberId } = request;
     const errorCode = consumers.checkMember(groupId, memberId, (group) => context.isAuthorized('READ', 'GROUP', group));
-    if (errorCode !== ErrorCode.NONE) return refuse(errorCode);
+    if (errorCode !== ErrorCode.NONE) return reject(errorCode);
     const topics = request.subscribedTopicNames ?? [];
     if (!topics.every((topic) => context.isAuthorized('DESCRIBE', 'TOPIC', topic)))
-      return refuse(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      return reject(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     return groups.send('shareGroupHeartbeat', context, request);
   });

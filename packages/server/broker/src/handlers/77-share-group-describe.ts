@@ -18,8 +18,8 @@ import { describeAuthorizedGroups } from './authorized-groups.ts';
 import { groupHandler } from './group-handler.ts';
 
 export const shareGroupDescribeHandler = (coordinator: GroupCoordinatorHost, consumers: ShareConsumers) =>
-  groupHandler(shareGroupDescribeApi, 'shareGroupDescribe', coordinator, async (context, request, refuse) => {
-    if (!consumers.isEnabled) return refuse(ErrorCode.UNSUPPORTED_VERSION);
+  groupHandler(shareGroupDescribeApi, 'shareGroupDescribe', coordinator, async (context, request, reject) => {
+    if (!consumers.isEnabled) return reject(ErrorCode.UNSUPPORTED_VERSION);
     const groups = await describeAuthorizedGroups(context, request, {
       describe: async (groupIds) =>
         (await coordinator.send('shareGroupDescribe', context, { ...request, groupIds })).groups,

@@ -57,7 +57,7 @@ export function shareFetchHandler(consumers: ShareConsumers, quotas: ClientQuota
         ),
         hasAcknowledgements: parseAcknowledgements(consumers, request).some(({ batches }) => batches.length > 0),
       });
-      if (typeof fetch === 'number') return refuseSession(consumers, fetch, maxWaitMs);
+      if (typeof fetch === 'number') return rejectSession(consumers, fetch, maxWaitMs);
       // The share session has already been updated, so await the authorization here instead of running the handler again.
       await context.whenDecided('READ', 'TOPIC', () =>
         [...partitions, ...fetch.session.partitions].flatMap(({ topic }) => topic ?? []),
@@ -96,7 +96,7 @@ function failed(errorCode: ErrorCode): ShareFetchResponse {
 }
 
 /** Responds to a member above the limit of sessions only after `maxWaitMs`, so that it does not retry all the time. */
-function refuseSession(
+function rejectSession(
   { purgatory }: ShareConsumers,
   error: ErrorCode,
   maxWaitMs: number,
@@ -172,7 +172,7 @@ class ShareFetchCall {
     const rejected: ShareFetchResult[] = [];
     const readable: TopicIdPartition[] = [];
     for (const at of session.partitions) {
-      const errorCode = this.#refusalOf(at);
+      const errorCode = this.#validateAlteration(at);
       if (errorCode === ErrorCode.NONE) readable.push(at);
       else rejected.push({ at, errorCode, records: EMPTY_BYTES, acquired: [] });
     }
@@ -192,7 +192,7 @@ class ShareFetchCall {
     return [...results, ...rejected];
   }
 
-  #refusalOf(at: TopicIdPartition): ErrorCode {
+  #validateAlteration(at: TopicIdPartition): ErrorCode {
     if (at.topic === null) return ErrorCode.UNKNOWN_TOPIC_ID;
     if (!this.#context.isAuthorized('READ', 'TOPIC', at.topic)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
     return this.#consumers.exists(at) ? ErrorCode.NONE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;

@@ -17,8 +17,8 @@ import { groupHandler } from './group-handler.ts';
 import { topologyTopics } from './topology-topics.ts';
 
 export const streamsGroupDescribeHandler = (coordinator: GroupCoordinatorHost, isEnabled: () => boolean) =>
-  groupHandler(streamsGroupDescribeApi, 'streamsGroupDescribe', coordinator, async (context, request, refuse) => {
-    if (!isEnabled()) return refuse(ErrorCode.UNSUPPORTED_VERSION);
+  groupHandler(streamsGroupDescribeApi, 'streamsGroupDescribe', coordinator, async (context, request, reject) => {
+    if (!isEnabled()) return reject(ErrorCode.UNSUPPORTED_VERSION);
     const groups = await describeAuthorizedGroups(context, request, {
       describe: async (groupIds) =>
         (await coordinator.send('streamsGroupDescribe', context, { ...request, groupIds })).groups,

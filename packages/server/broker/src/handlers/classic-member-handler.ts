@@ -12,9 +12,9 @@ export function classicMemberHandler<K extends MemberRequestKind>(
   kind: K,
   groups: GroupCoordinatorHost,
 ): ApiHandler<GroupRequest<K>, GroupResponse<K>> {
-  return groupHandler(api, kind, groups, (context, request, refuse) =>
+  return groupHandler(api, kind, groups, (context, request, reject) =>
     context.isAuthorized('READ', 'GROUP', request.groupId)
       ? groups.send(kind, context, request)
-      : refuse(ErrorCode.GROUP_AUTHORIZATION_FAILED),
+      : reject(ErrorCode.GROUP_AUTHORIZATION_FAILED),
   );
 }

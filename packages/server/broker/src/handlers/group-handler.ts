@@ -12,11 +12,11 @@ export function groupHandler<K extends GroupRequestKind>(
   handle: (
     context: RequestContext,
     request: GroupRequest<K>,
-    refuse: (errorCode: ErrorCode) => GroupResponse<K>,
+    reject: (errorCode: ErrorCode) => GroupResponse<K>,
   ) => GroupResponse<K> | Promise<GroupResponse<K>>,
 ): ApiHandler<GroupRequest<K>, GroupResponse<K>> {
   const failure = (request: GroupRequest<K>, errorCode: ErrorCode, context: RequestContext): GroupResponse<K> =>
-    groups.refuse(kind, request, errorCode, context.apiVersion);
+    groups.reject(kind, request, errorCode, context.apiVersion);
   return {
     api,
     failure,

@@ -1,8 +1,8 @@
 import {
-  refuseShareStateRequest,
   type ShareStateRequest,
   type ShareStateRequestKind,
   type ShareStateResponse,
+  shareStateErrorResponse,
 } from '@skarab/coordinator';
 import { type Api, ErrorCode } from '@skarab/protocol';
 import type { ShareCoordinatorHost } from '../coordinator/share-coordinator-host.ts';
@@ -19,7 +19,7 @@ export function shareStateHandler<K extends ShareStateRequestKind>(
     handle: (context, request) =>
       context.isAuthorizedForCluster('CLUSTER_ACTION')
         ? shares.send(kind, request)
-        : refuseShareStateRequest(kind, request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED),
-    failure: (request, errorCode) => refuseShareStateRequest(kind, request, errorCode),
+        : shareStateErrorResponse(kind, request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED),
+    failure: (request, errorCode) => shareStateErrorResponse(kind, request, errorCode),
   };
 }

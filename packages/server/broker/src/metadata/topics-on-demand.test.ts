@@ -27,11 +27,11 @@ function setUp() {
     whenSettled: () => settled,
   };
   let handled = 0;
-  const parts = { metadata: new MetadataCache(), creation, whenVisible: () => Promise.resolve(), clock };
+  const deps = { metadata: new MetadataCache(), creation, whenVisible: () => Promise.resolve(), clock };
   const apis = [metadataApi, consumerGroupHeartbeatApi, findCoordinatorApi];
   const handlers = withTopicsOnDemand(
     apis.map((api) => ({ api, handle: () => ({ handled: ++handled }) }) as AnyApiHandler),
-    parts,
+    deps,
   );
   const context = {
     isAuthorized: (_operation: string, _type: string, name: string) => name !== 'secret',

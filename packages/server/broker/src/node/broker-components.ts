@@ -47,9 +47,9 @@ async function withReplicas(options: BrokerOptions, loaded: BrokerLogs): Promise
   const { logs } = loaded;
   const framePool = openFramePool(FRAME_POOL_BYTES);
   const requests = new BrokerRequests(controller, config.current.nodeId);
-  const links = newLinks(options);
+  const interNodeChannels = createInterNodeChannels(options);
   const lifecycle = newLifecycle(options, loaded, requests);
-  const tiering = await openTiering({ ...options, ...loaded, requests, links });
+  const tiering = await openTiering({ ...options, ...loaded, requests, interNodeChannels });
   const replication = new BrokerReplication({
     ...loaded,
     isNewNode: options.isNewNode,
@@ -57,19 +57,19 @@ async function withReplicas(options: BrokerOptions, loaded: BrokerLogs): Promise
     controller,
     requests,
     lifecycle,
-    links,
+    interNodeChannels,
     remote: tiering?.manager,
     frameMemory: framePool,
     clock,
     logger,
   });
   logs.host.listener = replication;
-  return { ...loaded, framePool, requests, links, lifecycle, replication, tiering };
+  return { ...loaded, framePool, requests, interNodeChannels, lifecycle, replication, tiering };
 }
 
 function withCoordinators(options: BrokerOptions, components: ReplicaDependencies): CoordinatorDependencies {
   const { config, clock, dataClock = clock, random, logger } = options;
-  const { metadata, requests, links, lifecycle, replication } = components;
+  const { metadata, requests, interNodeChannels, lifecycle, replication } = components;
   const purgatory = new Purgatory(dataClock);
   const producerIds = new ProducerIds(() => requests.allocateProducerIds(lifecycle.brokerEpoch));
   const autoTopicCreation = new AutoTopicCreation(
@@ -86,7 +86,7 @@ function withCoordinators(options: BrokerOptions, components: ReplicaDependencie
     purgatory,
     producerIds,
     autoTopicCreation,
-    links,
+    interNodeChannels,
     clock: dataClock,
     random,
     logger,
@@ -147,7 +147,12 @@ function newClientMetrics({ clientMetricsUrl: url, config, ...options }: BrokerO
 }
 
 /** Creates the connections to other brokers. */
-function newLinks({ config, logins = new LoginContexts(), tls, ...options }: BrokerOptions): InterNodeChannels {
+function createInterNodeChannels({
+  config,
+  logins = new LoginContexts(),
+  tls,
+  ...options
+}: BrokerOptions): InterNodeChannels {
   const dialer = tls.dialerTo(config.current.listeners.interBroker.name);
   return new InterNodeChannels('brokers', { ...options, config: () => config.current, logins, dialer });
 }

@@ -57,7 +57,7 @@ interface CoordinatorDependencies {
   readonly producerIds: ProducerIds;
   readonly autoTopicCreation: AutoTopicCreation;
   /** For connections to other brokers. */
-  readonly links: InterNodeChannels;
+  readonly interNodeChannels: InterNodeChannels;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -299,7 +299,7 @@ function hasShareGroups(image: MetadataImage): boolean {
 }
 
 function peersFor(
-  { config, newestImage, links }: CoordinatorDependencies,
+  { config, newestImage, interNodeChannels }: CoordinatorDependencies,
   name: string,
   maxInFlight = 1,
 ): NodeChannels {
@@ -307,7 +307,7 @@ function peersFor(
   const clientId = `${name}-${current.nodeId}`;
   const purpose = { clientId, maxInFlight, requestTimeoutMs: current.get('request.timeout.ms'), reconnect: RECONNECT };
   const listenerName = current.listeners.interBroker.name;
-  return links.channels(purpose, (brokerId) =>
+  return interNodeChannels.channels(purpose, (brokerId) =>
     newestImage().cluster.brokers.get(brokerId)?.listeners.get(listenerName),
   );
 }

@@ -34,7 +34,7 @@ interface BrokerReplicationOptions {
   readonly controller: ControllerApi;
   readonly requests: BrokerRequests;
   readonly lifecycle: BrokerLifecycle;
-  readonly links: InterNodeChannels;
+  readonly interNodeChannels: InterNodeChannels;
   readonly remote: ReplicationEnvironment['remote'];
   /** Memory for the responses of leaders. */
   readonly frameMemory: FrameMemory;
@@ -183,7 +183,7 @@ export class BrokerReplication implements LogListener {
   }
 
   #createFetcher(leaderId: number, fetcherId: number): FetcherHost {
-    const { config, logs, lifecycle, clock, links, frameMemory, logger } = this.#options;
+    const { config, logs, lifecycle, clock, interNodeChannels, frameMemory, logger } = this.#options;
     const { current } = config;
     const requestTimeoutMs = current.get('replica.socket.timeout.ms');
     const purpose = {
@@ -195,7 +195,7 @@ export class BrokerReplication implements LogListener {
       frameMemory,
       receiveBufferBytes: socketBufferBytes(current, 'replica.socket.receive.buffer.bytes'),
     };
-    const channel = links.channelTo(purpose, leaderId, () => this.#addressOf(leaderId));
+    const channel = interNodeChannels.channelTo(purpose, leaderId, () => this.#addressOf(leaderId));
     return new FetcherHost({
       nodeId: current.nodeId,
       brokerEpoch: () => lifecycle.brokerEpoch,

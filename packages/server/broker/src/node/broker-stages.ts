@@ -55,7 +55,7 @@ export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'd
 export interface ReplicaDependencies extends BrokerLogs {
   readonly framePool: FramePool;
   readonly requests: BrokerRequests;
-  readonly links: InterNodeChannels;
+  readonly interNodeChannels: InterNodeChannels;
   readonly lifecycle: BrokerLifecycle;
   readonly replication: BrokerReplication;
   /** undefined unless tiered storage is enabled. */

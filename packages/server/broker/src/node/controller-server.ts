@@ -47,7 +47,8 @@ export class ControllerServer {
       handler: {
         overlaps: () => false,
         handle: (connection, frame, respond) => this.#dispatcher?.handle(connection, frame, respond),
-        refusal: (connection, frame, errorCode) => this.#dispatcher?.refusal(connection, frame, errorCode) ?? null,
+        rejectionResponse: (connection, frame, errorCode) =>
+          this.#dispatcher?.rejectionResponse(connection, frame, errorCode) ?? null,
         onClosed: (connection) => this.#dispatcher?.onClosed(connection),
       },
       framePool: this.#framePool,

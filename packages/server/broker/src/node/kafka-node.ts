@@ -89,7 +89,7 @@ export class KafkaNode {
   /** undefined for a node without the broker role. */
   readonly broker: BrokerServer | undefined;
   readonly #tls: NodeTls;
-  readonly #lifetime: NodeLifecycle;
+  readonly #lifecycle: NodeLifecycle;
 
   /**
    * Starts the node that `config` describes. If that fails, nothing is left running.
@@ -100,12 +100,12 @@ export class KafkaNode {
     const { clock = systemClock, random = systemRandom } = options;
     const logger = LevelledLogger.over(options.logger);
     checkRestrictions(config);
-    const lifetime = new NodeLifecycle(clock, logger);
-    const storage = options.storage ?? openStorage(config, lifetime);
+    const lifecycle = new NodeLifecycle(clock, logger);
+    const storage = options.storage ?? openStorage(config, lifecycle);
     const identity = await identifyDirectories({ storage, clock, random }, config);
     const dynamicConfig = new DynamicBrokerConfig(config, options.configProviders);
     const metrics = new MetricsRegistry();
-    const onFailed = (error: unknown): void => lifetime.fail(error);
+    const onFailed = (error: unknown): void => lifecycle.fail(error);
     const threads =
       cores < MIN_CORES_FOR_THREADS
         ? undefined
@@ -126,29 +126,29 @@ export class KafkaNode {
       logger,
       ...(listen !== undefined && { listen }),
     };
-    lifetime.onStop(() => threads?.stop());
-    lifetime.onStop(() => tls.stop());
+    lifecycle.onStop(() => threads?.stop());
+    lifecycle.onStop(() => tls.stop());
     const limits = { maxMs: config.get('server.max.startup.time.ms'), signal: options.signal };
-    const components = await lifetime.start(() => startComponents(options, environment, lifetime), limits);
-    return new KafkaNode(environment, components, lifetime);
+    const components = await lifecycle.start(() => startComponents(options, environment, lifecycle), limits);
+    return new KafkaNode(environment, components, lifecycle);
   }
 
   private constructor(
     { clusterId, metrics, tls }: NodeEnvironment,
     { metadata, broker }: NodeComponents,
-    lifetime: NodeLifecycle,
+    lifecycle: NodeLifecycle,
   ) {
     this.clusterId = clusterId;
     this.metrics = metrics;
     this.metadata = metadata;
     this.broker = broker;
     this.#tls = tls;
-    this.#lifetime = lifetime;
+    this.#lifecycle = lifecycle;
   }
 
   /** Settles when the node has stopped; rejects after a fatal error. */
   get ended(): Promise<void> {
-    return this.#lifetime.ended;
+    return this.#lifecycle.ended;
   }
 
   /** `host:port` of every broker listener, as advertised. */
@@ -169,7 +169,7 @@ export class KafkaNode {
 
   /** What `/readyz` reports: why the node does not serve, or cannot take over from another node yet. Undefined if it is ready. */
   get reasonNotReady(): string | undefined {
-    return this.#lifetime.reasonNotReady();
+    return this.#lifecycle.reasonNotReady();
   }
 
   /** Creates a topic unless it exists. Resolves once clients can use it. Errors: `ApiError`. */
@@ -195,7 +195,7 @@ export class KafkaNode {
 
   /** Controlled shutdown; a second call waits for the first. */
   stop(): Promise<void> {
-    return this.#lifetime.stop();
+    return this.#lifecycle.stop();
   }
 }
 
@@ -207,35 +207,35 @@ interface NodeComponents {
 async function startComponents(
   options: KafkaNodeOptions,
   environment: NodeEnvironment,
-  lifetime: NodeLifecycle,
+  lifecycle: NodeLifecycle,
 ): Promise<NodeComponents> {
   const { processRoles, logDirs, metadataLogDir } = environment.config.current;
-  const releaseMetadata = lockMetadata(environment, lifetime);
-  await startObservability(options, environment, lifetime);
-  const quorum = await joinQuorum(environment, lifetime);
+  const releaseMetadata = lockMetadata(environment, lifecycle);
+  await startObservability(options, environment, lifecycle);
+  const quorum = await joinQuorum(environment, lifecycle);
   let broker: BrokerServer | undefined;
   if (processRoles.has('broker')) {
     // The broker locks all its log directories itself.
     if (logDirs.includes(metadataLogDir)) releaseMetadata();
-    broker = await startBroker(environment, quorum, lifetime, options);
+    broker = await startBroker(environment, quorum, lifecycle, options);
   }
-  lifetime.reasonNotReady = nodeReadiness(environment, quorum.metadata, broker, options.nameService);
+  lifecycle.reasonNotReady = nodeReadiness(environment, quorum.metadata, broker, options.nameService);
   // Start the DNS lookups now, so that the first readiness probe finds their results.
-  if (options.observability !== undefined) lifetime.reasonNotReady();
+  if (options.observability !== undefined) lifecycle.reasonNotReady();
   return { metadata: quorum.metadata, broker };
 }
 
 /** Opens the storage. With one directory, small writes are synchronous, which is faster. With several, all writes are asynchronous, so that a slow disk cannot block the others. */
-function openStorage({ processRoles, logDirs, metadataLogDir }: BrokerConfig, lifetime: NodeLifecycle): Storage {
+function openStorage({ processRoles, logDirs, metadataLogDir }: BrokerConfig, lifecycle: NodeLifecycle): Storage {
   const directories = [...new Set([metadataLogDir, ...logDirs])];
   if (directories.length === 1 || !processRoles.has('broker')) return new DiskStorage();
   const storage = separateDisks(directories);
-  lifetime.onStop(() => storage.stop());
+  lifecycle.onStop(() => storage.stop());
   return storage;
 }
 
 /** Locks the metadata log directory against other processes, even during a start that later fails. Errors: `StateError`. */
-function lockMetadata({ storage, config }: NodeEnvironment, lifetime: NodeLifecycle): () => void {
+function lockMetadata({ storage, config }: NodeEnvironment, lifecycle: NodeLifecycle): () => void {
   const { metadataLogDir } = config.current;
   const release = storage.lock(metadataLogDir, LOCK_FILE);
   if (release === null) {
@@ -248,14 +248,14 @@ function lockMetadata({ storage, config }: NodeEnvironment, lifetime: NodeLifecy
     if (isHeld) release();
     isHeld = false;
   };
-  lifetime.onStop(releaseOnce);
+  lifecycle.onStop(releaseOnce);
   return releaseOnce;
 }
 
 async function startBroker(
   environment: NodeEnvironment,
   { metadata, controller, isQuorumPossible }: NodeQuorum,
-  lifetime: NodeLifecycle,
+  lifecycle: NodeLifecycle,
   { intercept, dataClock, clientMetricsUrl, traces, topicsOnDemand = false }: KafkaNodeOptions,
 ): Promise<BrokerServer> {
   const broker = await BrokerServer.create({
@@ -267,14 +267,14 @@ async function startBroker(
     unsubscribe: (publisher) => metadata.remove(publisher),
     kraftVersion: () => metadata.kraftVersion,
     isQuorumPossible,
-    onFatal: (error) => lifetime.fail(error),
+    onFatal: (error) => lifecycle.fail(error),
     topicsOnDemand,
     traces,
     ...(intercept !== undefined && { intercept }),
     ...(dataClock !== undefined && { dataClock }),
     ...(clientMetricsUrl !== undefined && { clientMetricsUrl }),
   });
-  lifetime.onStop(() => broker.stop());
+  lifecycle.onStop(() => broker.stop());
   await broker.bind();
   controller.onHeartbeatConnectionLost = () => broker.sendHeartbeat();
   await broker.start();
@@ -284,21 +284,21 @@ async function startBroker(
 async function startObservability(
   { observability, config: { listeners } }: KafkaNodeOptions,
   { metrics, logger }: NodeEnvironment,
-  lifetime: NodeLifecycle,
+  lifecycle: NodeLifecycle,
 ): Promise<void> {
   if (observability === undefined) return;
   // Imported on demand: HTTP and process metrics cost several megabytes.
   const { observabilityServer, watchEventLoop, watchProcess } = await import('../observability/index.ts');
-  lifetime.onStop(watchEventLoop(metrics));
-  lifetime.onStop(watchProcess(metrics));
+  lifecycle.onStop(watchEventLoop(metrics));
+  lifecycle.onStop(watchProcess(metrics));
   const server = observabilityServer({
     ...observability,
     ownHosts: [...listeners.advertisedBroker, ...listeners.advertisedController].flatMap(({ host }) => host || []),
     metrics,
-    reasonNotReady: () => lifetime.reasonNotReady(),
+    reasonNotReady: () => lifecycle.reasonNotReady(),
     logger,
   });
   await server.start();
-  lifetime.onStop(() => server.stop(OBSERVABILITY_GRACE_MS));
+  lifecycle.onStop(() => server.stop(OBSERVABILITY_GRACE_MS));
   logger.info({ port: server.port }, 'serving /metrics, /healthz and /readyz');
 }

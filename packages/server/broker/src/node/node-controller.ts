@@ -18,7 +18,7 @@ interface NodeControllerOptions {
   readonly metadata: MetadataNode;
   /** The controller of this node. */
   readonly own: ControllerApi;
-  readonly links: InterNodeChannels;
+  readonly interNodeChannels: InterNodeChannels;
   readonly config: () => BrokerConfig;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -81,7 +81,7 @@ export class NodeController implements MetadataPublisher {
     timeoutMs: number,
     { attemptTimeoutMs = options.config().get('controller.socket.timeout.ms'), onLost }: ChannelSettings = {},
   ): ActiveControllerChannel {
-    const { metadata, links, config, clock, logger } = options;
+    const { metadata, interNodeChannels, config, clock, logger } = options;
     const { nodeId } = config();
     const purpose = {
       clientId: `${name}-${nodeId}`,
@@ -97,7 +97,7 @@ export class NodeController implements MetadataPublisher {
         if (active === undefined) return undefined;
         return { nodeId: active.nodeId, address: { host: active.host, port: active.port } };
       },
-      channelTo: (peerId, address) => links.channelTo(purpose, peerId, address),
+      channelTo: (peerId, address) => interNodeChannels.channelTo(purpose, peerId, address),
       attemptTimeoutMs,
       timeoutMs,
       retryBackoffMs: RETRY_BACKOFF_MS,

@@ -7,27 +7,27 @@ import { NodeLifecycle } from './node-lifecycle.ts';
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 test('stops the parts in reverse order, whether or not one fails', async () => {
-  const lifetime = new NodeLifecycle(new ManualClock(0), silentLogger);
+  const lifecycle = new NodeLifecycle(new ManualClock(0), silentLogger);
   const stopped: string[] = [];
-  lifetime.onStop(() => void stopped.push('first'));
-  lifetime.onStop(() => Promise.reject(new Error('broken')));
-  lifetime.onStop(() => void stopped.push('last'));
-  await Promise.all([lifetime.stop(), lifetime.stop()]);
+  lifecycle.onStop(() => void stopped.push('first'));
+  lifecycle.onStop(() => Promise.reject(new Error('broken')));
+  lifecycle.onStop(() => void stopped.push('last'));
+  await Promise.all([lifecycle.stop(), lifecycle.stop()]);
   assert.deepEqual(stopped, ['last', 'first']);
-  await lifetime.ended;
+  await lifecycle.ended;
 });
 
 for (const outcome of ['succeeds', 'fails']) {
   test(`stops parts that start after the time limit, when the late start ${outcome}`, async () => {
     const clock = new ManualClock(0);
-    const lifetime = new NodeLifecycle(clock, silentLogger);
+    const lifecycle = new NodeLifecycle(clock, silentLogger);
     const stopped: string[] = [];
     const slow = Promise.withResolvers<void>();
-    const started = lifetime.start(
+    const started = lifecycle.start(
       async () => {
-        lifetime.onStop(() => void stopped.push('early'));
+        lifecycle.onStop(() => void stopped.push('early'));
         await slow.promise;
-        lifetime.onStop(() => void stopped.push('late'));
+        lifecycle.onStop(() => void stopped.push('late'));
         if (outcome === 'fails') throw new Error('no quorum');
       },
       { maxMs: 1000 },

@@ -34,22 +34,28 @@ const DENIAL_INTERVAL_MS = 10_000;
 const RAFT_RECONNECT = { initialMs: 20, maxMs: 500 };
 
 /** Resolves once the committed metadata is loaded and the quorum has a leader. Errors: `CorruptDataError`, `StateError`, `StorageError`, `TransportError`. */
-export async function joinQuorum(environment: NodeEnvironment, lifetime: NodeLifecycle): Promise<NodeQuorum> {
+export async function joinQuorum(environment: NodeEnvironment, lifecycle: NodeLifecycle): Promise<NodeQuorum> {
   const { config, dialer, clock } = environment;
   const { nodeId } = config.current;
-  const controllerServer = await bindController(environment, lifetime);
-  const links = linksToControllers(environment);
+  const controllerServer = await bindController(environment, lifecycle);
+  const interNodeChannels = linksToControllers(environment);
   const traffic = new ChannelTraffic();
   const transport = newRaftChannels(environment, traffic);
   const metadata = await openNodeMetadata({
     ...environment,
     endpoints: controllerServer?.advertised() ?? [],
     transport,
-    onFault: (error) => lifetime.fail(error),
+    onFault: (error) => lifecycle.fail(error),
   });
   addQuorumMetrics(environment.metrics, () => metadata.quorum, traffic, clock);
-  const own = controllerServer === undefined ? metadata.controller : watchController(environment, metadata, lifetime);
-  const controller = new NodeController({ ...environment, config: () => config.current, metadata, own, links });
+  const own = controllerServer === undefined ? metadata.controller : watchController(environment, metadata, lifecycle);
+  const controller = new NodeController({
+    ...environment,
+    config: () => config.current,
+    metadata,
+    own,
+    interNodeChannels,
+  });
   const quorumProbe = new QuorumProbe({
     nodeId,
     voterCount: () => metadata.voterIds.length,
@@ -58,9 +64,9 @@ export async function joinQuorum(environment: NodeEnvironment, lifetime: NodeLif
     clock,
   });
   const isQuorumPossible = (): Promise<boolean> => quorumProbe.isQuorumPossible();
-  lifetime.onStop(() => transport.close());
-  lifetime.onStop(() => metadata.close(isQuorumPossible));
-  lifetime.onStop(() => controller.close());
+  lifecycle.onStop(() => transport.close());
+  lifecycle.onStop(() => metadata.close(isQuorumPossible));
+  lifecycle.onStop(() => controller.close());
   const failureDetector = new BrokerFailureDetector(metadata, dialer, clock);
   transport.onForbidden = denialLog(environment);
   transport.onRefused = (peerId) => failureDetector.suspectRegistered(peerId);
@@ -70,7 +76,7 @@ export async function joinQuorum(environment: NodeEnvironment, lifetime: NodeLif
   if (controllerServer !== undefined) {
     const onSuspected = (broker: BrokerIdAndEpoch): void => failureDetector.suspect(broker);
     const initialCheck = new InitialHeartbeatCheck(nodeId, metadata, onSuspected, clock);
-    lifetime.onStop(() => initialCheck.stop());
+    lifecycle.onStop(() => initialCheck.stop());
     metadata.install(initialCheck);
     // Open the listeners now, because other voters need responses to elect a leader.
     controllerServer.open(metadata, own, onSuspected);
@@ -82,12 +88,12 @@ export async function joinQuorum(environment: NodeEnvironment, lifetime: NodeLif
 /** Returns undefined for a node without the controller role. */
 async function bindController(
   environment: NodeEnvironment,
-  lifetime: NodeLifecycle,
+  lifecycle: NodeLifecycle,
 ): Promise<ControllerServer | undefined> {
   if (!environment.config.current.processRoles.has('controller')) return undefined;
   const server = new ControllerServer(environment);
   await server.bind();
-  lifetime.onStop(() => server.stop());
+  lifecycle.onStop(() => server.stop());
   return server;
 }
 
@@ -95,7 +101,7 @@ async function bindController(
 function watchController(
   { config, metrics, clock, logger }: NodeEnvironment,
   metadata: MetadataNode,
-  lifetime: NodeLifecycle,
+  lifecycle: NodeLifecycle,
 ): ControllerApi {
   const { current } = config;
   const controllerMetrics = new ControllerMetrics(metrics, {
@@ -113,15 +119,15 @@ function watchController(
     clock,
     logger: logger.child({ component: 'controller' }),
   });
-  lifetime.onStop(() => performance.stop());
+  lifecycle.onStop(() => performance.stop());
   const clusterLogger = logger.child({ component: 'cluster' });
   const isActive = (): boolean => metadata.leader.leaderId === current.nodeId;
   const events = new ClusterEvents({ isActive, clock, logger: clusterLogger });
   metadata.install(events);
-  lifetime.onStop(() => events.stop());
+  lifecycle.onStop(() => events.stop());
   const oneHostWarning = new OneHostWarning({ image: () => metadata.image, isActive, clock, logger: clusterLogger });
   metadata.install(oneHostWarning);
-  lifetime.onStop(() => oneHostWarning.stop());
+  lifecycle.onStop(() => oneHostWarning.stop());
   return withChangeLog(events.withHeartbeats(performance.timed(metadata.controller)), clusterLogger);
 }
 
@@ -153,12 +159,12 @@ function denialLog({ clock, logger }: NodeEnvironment): (nodeId: number) => void
 
 function newRaftChannels(environment: NodeEnvironment, traffic: ChannelTraffic): RaftChannels {
   const { config } = environment;
-  const links = linksToControllers(environment, (dialer) => traffic.counted(dialer));
+  const interNodeChannels = linksToControllers(environment, (dialer) => traffic.counted(dialer));
   const purpose = {
     clientId: `raft-${config.current.nodeId}`,
     maxInFlight: RAFT_MAX_IN_FLIGHT,
     requestTimeoutMs: config.current.get('controller.quorum.request.timeout.ms'),
     reconnect: RAFT_RECONNECT,
   };
-  return new RaftChannels((nodeId, address) => links.channelTo(purpose, nodeId, address), traffic);
+  return new RaftChannels((nodeId, address) => interNodeChannels.channelTo(purpose, nodeId, address), traffic);
 }

@@ -80,16 +80,16 @@ export class AdvertisedNameCheck {
   }
 
   #reasonFor(name: string, elapsedMs: number): string | undefined {
-    const place = this.#now.get(name);
+    const resolution = this.#now.get(name);
     const before = this.#before.get(name);
-    if (place === undefined) return `the node is looking up its name ${name}`;
-    if (place === before) return undefined;
+    if (resolution === undefined) return `the node is looking up its name ${name}`;
+    if (resolution === before) return undefined;
     const limit = `waiting for DNS until ${GIVE_UP_MS / 1000} s after the start`;
-    if (place === NOWHERE) return `the name ${name} does not resolve yet; ${limit}`;
+    if (resolution === NOWHERE) return `the name ${name} does not resolve yet; ${limit}`;
     if (before === undefined && this.#options.isNewCluster) return undefined;
-    if (place === ELSEWHERE) return `the name ${name} does not resolve to this machine yet; ${limit}`;
+    if (resolution === ELSEWHERE) return `the name ${name} does not resolve to this machine yet; ${limit}`;
     if (elapsedMs >= CACHES_EXPIRED_MS) return undefined;
-    return `the name ${name} has the new address ${place}; waiting for DNS caches until ${CACHES_EXPIRED_MS / 1000} s after the start`;
+    return `the name ${name} has the new address ${resolution}; waiting for DNS caches until ${CACHES_EXPIRED_MS / 1000} s after the start`;
   }
 
   /** Looks up one name at a time, because each lookup occupies a thread of the pool. */
@@ -110,13 +110,13 @@ export class AdvertisedNameCheck {
   #settle(): void {
     const { storage, directory, logger } = this.#options;
     this.#isSettled = true;
-    const changed = [...this.#now].filter(([name, place]) => place !== this.#before.get(name));
+    const changed = [...this.#now].filter(([name, resolution]) => resolution !== this.#before.get(name));
     if (changed.length === 0) return;
-    for (const [name, place] of changed) {
-      if (place === ELSEWHERE || place === NOWHERE)
+    for (const [name, resolution] of changed) {
+      if (resolution === ELSEWHERE || resolution === NOWHERE)
         logger.info({ name }, 'an advertised name does not resolve to this machine; readiness no longer waits for it');
     }
-    const text = [...this.#now].map(([name, place]) => `${name} ${place}\n`).join('');
+    const text = [...this.#now].map(([name, resolution]) => `${name} ${resolution}\n`).join('');
     storage
       .replaceFileDurably(`${directory}/${FILE}`, Buffer.from(text))
       .catch((error) => logger.warn({ error: String(error) }, `cannot write ${FILE}; the next start may wait for DNS`));
@@ -125,6 +125,6 @@ export class AdvertisedNameCheck {
   #read(): Map<string, string> {
     const { storage, directory } = this.#options;
     const text = Buffer.from(storage.readFile(`${directory}/${FILE}`) ?? []).toString();
-    return new Map(Array.from(text.matchAll(/^(\S+) (\S+)$/gm), ([, name, place]) => [name!, place!]));
+    return new Map(Array.from(text.matchAll(/^(\S+) (\S+)$/gm), ([, name, resolution]) => [name!, resolution!]));
   }
 }

@@ -268,10 +268,10 @@ export class ReplicaManager {
     if (!isDamaged && !isLastCopyOnMissingDisk(replica, logs, nodeId)) return false;
 
     // If another replica is alive, an unclean election should choose that one, because it still has its log.
-    const hasRival = replica.registration.replicas.some(
+    const hasOtherLiveReplica = replica.registration.replicas.some(
       (id) => id !== nodeId && environment.aliveBrokerEpoch(id) !== undefined,
     );
-    if (!hasGap && (isReplacement || (configFor(topic).uncleanLeaderElectionEnable && !hasRival))) {
+    if (!hasGap && (isReplacement || (configFor(topic).uncleanLeaderElectionEnable && !hasOtherLiveReplica))) {
       logger.warn({ topic, partition }, 'the last complete copy of a partition is lost, starting without its records');
       return false;
     }

@@ -10,7 +10,7 @@ import { tcpDialer } from '@skarab/connections';
 import { CertificateAuthority } from '@skarab/network/testing';
 import { NodeTls } from './node-tls.ts';
 
-const authority = new CertificateAuthority('authority');
+const ca = new CertificateAuthority('authority');
 const CHECK_MS = 1_000;
 
 function setUp(t: TestContext, more: Record<string, string> = {}) {
@@ -18,7 +18,7 @@ function setUp(t: TestContext, more: Record<string, string> = {}) {
   t.after(() => rmSync(directory, { recursive: true }));
   const file = join(directory, 'broker.pem');
   const write = (name: string): void => {
-    const { key, cert } = authority.issue(name, ['localhost']);
+    const { key, cert } = ca.issue(name, ['localhost']);
     writeFileSync(file, key + cert);
   };
   write('broker');

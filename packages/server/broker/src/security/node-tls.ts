@@ -12,7 +12,7 @@ import type { Dialer } from '@skarab/connections';
 import { type Acceptor, TlsAcceptor, type TlsSettings, type TransportFactory } from '@skarab/network';
 import { loadKeyStore, loadTrustStore, StoreFiles, stateOfFile } from '@skarab/security';
 import type { OnAuthenticated } from '../dispatch/authentication-step.ts';
-import { LinkTls } from './link-tls.ts';
+import { InterNodeTls } from './inter-node-tls.ts';
 import { ListenerTls } from './listener-tls.ts';
 import type { TlsUse } from './tls-use.ts';
 
@@ -34,7 +34,7 @@ const EXPIRY_NOTICE_MS = 14 * DAY_MS;
 export class NodeTls {
   readonly #options: NodeTlsOptions;
   readonly #uses: TlsUse[] = [];
-  readonly #links = new Map<string, LinkTls>();
+  readonly #outgoing = new Map<string, InterNodeTls>();
   readonly #files = new StoreFiles();
   /** The remaining steps of a `reload` in progress. */
   #reloading: Generator<void> | undefined;
@@ -82,14 +82,14 @@ export class NodeTls {
   dialerTo(listener: string): Dialer {
     const { current } = this.#options.config;
     if (!isSecured(current.listeners.securityProtocols.get(listener))) return this.#options.dialer;
-    let link = this.#links.get(listener);
-    if (link === undefined) {
+    let tls = this.#outgoing.get(listener);
+    if (tls === undefined) {
       this.#noteFilesOf(listener);
-      link = new LinkTls(listener, current, this.#files.read);
-      this.#links.set(listener, link);
-      this.#add(link);
+      tls = new InterNodeTls(listener, current, this.#files.read);
+      this.#outgoing.set(listener, tls);
+      this.#add(tls);
     }
-    return link.dialer;
+    return tls.dialer;
   }
 
   /** Reads all keys and certificates again, in the next turns of the event loop. Where that fails, the previous ones remain in use. */

@@ -8,12 +8,12 @@
 import type { Logger } from '@skarab/base';
 import { BatchPerBroker, type NodeChannels } from '@skarab/connections';
 import {
-  refuseShareStateRequest,
   type SharePartitionRequest,
   type SharePartitionResult,
   type ShareStateRequest,
   type ShareStateRequestKind,
   type ShareStateResponse,
+  shareStateErrorResponse,
 } from '@skarab/coordinator';
 import {
   type Api,
@@ -70,7 +70,7 @@ function batchesOf<K extends ShareStateRequestKind>(
       return await peers.send(brokerId, apis[kind], request);
     } catch (error) {
       logger.debug({ brokerId, error: String(error) }, 'cannot send a request to the share coordinator');
-      return refuseShareStateRequest(kind, request, ErrorCode.NETWORK_EXCEPTION);
+      return shareStateErrorResponse(kind, request, ErrorCode.NETWORK_EXCEPTION);
     }
   };
   return new BatchPerBroker({
@@ -116,7 +116,7 @@ function resultsIn<K extends ShareStateRequestKind>({
 
 /** The result for a partition that is missing in the response: a retriable error. */
 function missingResult<K extends ShareStateRequestKind>(kind: K, request: StateRequest<K>): SharePartitionResult<K> {
-  const response = refuseShareStateRequest(
+  const response = shareStateErrorResponse(
     kind,
     buildShareStateRequest(request, request.data),
     ErrorCode.NETWORK_EXCEPTION,

@@ -7,7 +7,6 @@
 import { backoffMs, type Clock, type Logger, sleep, stackOf } from '@skarab/base';
 import {
   type PersistedState,
-  refuseShareStateRequest,
   type SharePartitionKey,
   type SharePartitionRequest,
   type SharePartitionResult,
@@ -16,6 +15,7 @@ import {
   type ShareStateResponse,
   type StatesToDelete,
   type StatesToInitialize,
+  shareStateErrorResponse,
   type WriteStateEffect,
 } from '@skarab/coordinator';
 import { ErrorCode } from '@skarab/protocol';
@@ -141,7 +141,7 @@ export class SharePersister {
   ): Promise<SharePartitionResult<K>> {
     const { nodeId, local, remote, leaderOf, logger } = this.#options;
     const request = buildShareStateRequest(key, data);
-    const fail = (errorCode: ErrorCode) => onlyResult(refuseShareStateRequest(kind, request, errorCode))!;
+    const fail = (errorCode: ErrorCode) => onlyResult(shareStateErrorResponse(kind, request, errorCode))!;
     try {
       const leader = leaderOf(local.partitionFor(key)) ?? -1;
       if (leader === -1) return fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);

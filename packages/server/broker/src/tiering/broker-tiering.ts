@@ -34,7 +34,7 @@ export interface BrokerTieringOptions
       'config' | 'clusterId' | 'storage' | 'objectStore' | 'metrics' | 'clock' | 'random' | 'logger'
     > {
   readonly requests: BrokerRequests;
-  readonly links: InterNodeChannels;
+  readonly interNodeChannels: InterNodeChannels;
 }
 
 /** The broker components that exist only once it serves clients. */
@@ -224,7 +224,7 @@ export class BrokerTiering {
   }
 
   #newChannels(role: string): NodeChannels {
-    const { config, links, metadata } = this.#options;
+    const { config, interNodeChannels, metadata } = this.#options;
     const { current } = config;
     const purpose = {
       clientId: `__remote_log_metadata_client_${current.nodeId}_${role}`,
@@ -233,7 +233,9 @@ export class BrokerTiering {
       reconnect: RECONNECT,
     };
     const listenerName = current.listeners.interBroker.name;
-    return links.channels(purpose, (id) => metadata.newestImage.cluster.brokers.get(id)?.listeners.get(listenerName));
+    return interNodeChannels.channels(purpose, (id) =>
+      metadata.newestImage.cluster.brokers.get(id)?.listeners.get(listenerName),
+    );
   }
 }
 

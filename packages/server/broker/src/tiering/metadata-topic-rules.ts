@@ -8,7 +8,7 @@ export const KEEP_ALL = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'ret
 export const NO_UNCLEAN_ELECTION = { 'unclean.leader.election.enable': 'false' } as const;
 
 /** Returns why the metadata topic must not get new configurations; null if it may. `existing` are the previous ones. */
-export function reasonToRefuseConfigs(configs: Configs, existing: Configs): string | null {
+export function reasonToRejectConfigs(configs: Configs, existing: Configs): string | null {
   const required = { ...KEEP_ALL, ...NO_UNCLEAN_ELECTION };
   for (const name of Object.keys(required) as (keyof typeof required)[]) {
     const [before, after, safe] = [existing.get(name), configs.get(name), required[name]].map((text) =>
@@ -17,8 +17,8 @@ export function reasonToRefuseConfigs(configs: Configs, existing: Configs): stri
     // JVM Kafka may create the topic with a retention time. It has no effect here, and rejecting it would keep those brokers from starting.
     const isCreation = existing.size === 0 && name === 'retention.ms';
     // An explicit unclean election setting is allowed: after the last copy is lost, an operator needs it to bring the partition back and rebuild it.
-    const isConsent = name in NO_UNCLEAN_ELECTION && configs.has(name);
-    if (after !== before && after !== safe && !isCreation && !isConsent)
+    const isExplicitOverride = name in NO_UNCLEAN_ELECTION && configs.has(name);
+    if (after !== before && after !== safe && !isCreation && !isExplicitOverride)
       return `The topic ${REMOTE_LOG_METADATA_TOPIC} must have ${name}=${safe}, or brokers would no longer find their remote segments.`;
   }
   return null;

@@ -250,10 +250,13 @@ test('sends a consumer to the replica in its rack, which rejects offsets and epo
     highWatermark: 1n,
     size: 0,
   });
-  const here = await fetchFrom(leader, `rack-${leader}`);
-  assert.deepEqual([here.preferredReadReplica, here.size > 0], [-1, true]);
-  const there = await fetchFrom(other, `rack-${other}`);
-  assert.deepEqual([there.preferredReadReplica, there.highWatermark, there.size], [-1, 1n, here.size]);
+  const fromLeader = await fetchFrom(leader, `rack-${leader}`);
+  assert.deepEqual([fromLeader.preferredReadReplica, fromLeader.size > 0], [-1, true]);
+  const fromFollower = await fetchFrom(other, `rack-${other}`);
+  assert.deepEqual(
+    [fromFollower.preferredReadReplica, fromFollower.highWatermark, fromFollower.size],
+    [-1, 1n, fromLeader.size],
+  );
   assert.equal((await fetchFrom(leader, 'rack-9')).preferredReadReplica, -1);
   assert.equal((await fetchFrom(other, '', { fetchOffset: 5n })).errorCode, ErrorCode.OFFSET_OUT_OF_RANGE);
   assert.equal((await fetchFrom(other, '', { currentLeaderEpoch: 7 })).errorCode, ErrorCode.UNKNOWN_LEADER_EPOCH);

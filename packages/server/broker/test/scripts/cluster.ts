@@ -140,8 +140,11 @@ async function logDirs(r: Recorder, dataDir: string): Promise<void> {
     (path: string, settled = true) =>
     ({ results }: DescribeLogDirsResponse): boolean =>
       results.every(({ logDir, topics }) => {
-        const here = topics.find(({ name }) => name === topic)?.partitions ?? [];
-        return here.length === (logDir === path ? 1 : 0) && (!settled || here.every(({ isFutureKey }) => !isFutureKey));
+        const partitions = topics.find(({ name }) => name === topic)?.partitions ?? [];
+        return (
+          partitions.length === (logDir === path ? 1 : 0) &&
+          (!settled || partitions.every(({ isFutureKey }) => !isFutureKey))
+        );
       });
   // A broker chooses the first directory itself, so the replica is moved to a known one.
   await r.prepare(alter, 2, moveTo(`${dataDir}/a`));

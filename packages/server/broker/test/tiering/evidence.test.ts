@@ -189,13 +189,13 @@ test('continues after its remote segments as a sole replica that has lost its di
   tiered.store.script = () => 'error';
   await whileDown(tiered, 1, (disk) => disk.remove(directory));
   await tiered.simulation.pass(500);
-  const refused = [
+  const rejected = [
     await tiered.run(tiered.send([valueAt(0, 'early')])),
     await tiered.fetch(5),
     await tiered.listOffset(LATEST),
   ];
   assert.deepEqual(
-    refused.map(({ errorCode }) => errorCode),
+    rejected.map(({ errorCode }) => errorCode),
     Array(3).fill(ErrorCode.KAFKA_STORAGE_ERROR),
   );
 

@@ -13,7 +13,7 @@ import {
   newSyncGroupResponse,
 } from '@skarab/protocol';
 import type { CoordinatorShard, ReplaySource, ShardEnvironment } from '../runtime/coordinator-shard.ts';
-import { type Decision, decided, decidedInParts } from '../runtime/decision.ts';
+import { type Decision, decided, decidedNonAtomically } from '../runtime/decision.ts';
 import { ClassicGroup } from './classic/classic-group.ts';
 import { prepareRebalance } from './classic/rebalance.ts';
 import { renewSession } from './classic/session.ts';
@@ -188,7 +188,10 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
   onTopicsDeleted(topics: readonly DeletedTopic[]): Decision<null, GroupRecord> {
     const topicIds = new Set(topics.map(({ id }) => id));
     const { offsets } = this.deps;
-    return decidedInParts([...deletedTopicTombstones(offsets, topics), ...withoutDeletedTopics(this.deps, topicIds)]);
+    return decidedNonAtomically([
+      ...deletedTopicTombstones(offsets, topics),
+      ...withoutDeletedTopics(this.deps, topicIds),
+    ]);
   }
 
   #scheduleExpiration(nowMs: number): void {
@@ -208,6 +211,6 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
     }
     if (records.length > 0) this.deps.logger.info({ count: records.length }, 'expired offsets and empty groups');
     this.#scheduleExpiration(nowMs);
-    return decidedInParts(records);
+    return decidedNonAtomically(records);
   }
 }

@@ -5,7 +5,7 @@ import { ErrorCode, errorName } from '@skarab/protocol';
 import { buildBatch, RecordBatch } from '@skarab/records';
 import { CoordinatorRuntime } from './coordinator-runtime.ts';
 import type { CoordinatorShard, ReplaySource, ShardEnvironment } from './coordinator-shard.ts';
-import { answered, checkpointed, decided, decidedInParts, nothing, rejected } from './decision.ts';
+import { answered, checkpointed, decided, decidedNonAtomically, nothing, rejected } from './decision.ts';
 import type { LoadEffect, RuntimeEffect } from './effects.ts';
 import { TimelineMap } from './timeline-map.ts';
 
@@ -285,7 +285,7 @@ test('a full batch is appended immediately; atomic writes stay in one batch, oth
   load();
   runtime.write(0, () => decided(['a', 'b'], null), note('two'), 1);
   runtime.write(0, () => decided(['c', 'd'], null), note('two'), 1);
-  runtime.write(0, () => decidedInParts(['e', 'f', 'g', 'h', 'i']), note('five'), 1);
+  runtime.write(0, () => decidedNonAtomically(['e', 'f', 'g', 'h', 'i']), note('five'), 1);
   runtime.write(0, () => decided(['1', '2', '3', '4', '5'], null), note('too many'), 1);
   assert.deepEqual(appendsOf(take()), [
     '2 0: a@1 b@1',

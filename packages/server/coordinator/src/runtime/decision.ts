@@ -41,7 +41,7 @@ export function decided<R, U>(records: readonly U[], response: R): Decision<R, U
 }
 
 /** Like `decided`, but without a response, and the records may be split over several batches. */
-export function decidedInParts<U>(records: readonly U[]): Decision<null, U> {
+export function decidedNonAtomically<U>(records: readonly U[]): Decision<null, U> {
   return { kind: 'decision', records, response: null, replayRecords: true, isAtomic: false, onWritten: null };
 }
 

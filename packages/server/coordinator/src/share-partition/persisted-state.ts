@@ -26,7 +26,7 @@ export interface PersistedState {
 }
 
 /** Adds the persisted batches to the in-flight records. Returns a problem if they are invalid. */
-export function restoreLedger(
+export function restoreInFlightRecords(
   inFlightRecords: InFlightRecords,
   startOffset: number,
   stateBatches: readonly PersistedBatch[],

@@ -17,7 +17,7 @@ import { type Acquired, type Acquisition, nothingAcquired } from './acquisition.
 import { moveToLogStart } from './archive.ts';
 import type { FetchedRecords } from './fetched-records.ts';
 import { InFlightRecords, type SharePartitionSettings, type StateChange } from './in-flight-records.ts';
-import { type PersistedState, restoreLedger } from './persisted-state.ts';
+import { type PersistedState, restoreInFlightRecords } from './persisted-state.ts';
 import { persisterProblem } from './persister-problem.ts';
 import { isTerminal, RecordState } from './record-state.ts';
 import { planRelease, releaseExpired } from './release.ts';
@@ -141,7 +141,7 @@ export class SharePartition {
     const start = state.startOffset === -1 ? this.#options.resetOffset() : state.startOffset;
     if (typeof start !== 'number') return start;
     this.#stateEpoch = state.stateEpoch;
-    return restoreLedger(this.#inFlightRecords, start, state.stateBatches);
+    return restoreInFlightRecords(this.#inFlightRecords, start, state.stateBatches);
   }
 
   /** Acquires fetched records for a member. */

@@ -26,7 +26,7 @@ import type {
   ShareStateResponse,
 } from './share-coordinator-requests.ts';
 import { partitionForSharePartition, type SharePartitionKey } from './share-partition-key.ts';
-import { refuseShareStateRequest, shareStateOperations } from './share-state-operations.ts';
+import { shareStateErrorResponse, shareStateOperations } from './share-state-operations.ts';
 import { ShareStateShard, type ShareTopicsView } from './share-state-shard.ts';
 
 /** Send the response of the request with this token. */
@@ -99,7 +99,7 @@ export class ShareCoordinator extends Coordinator<ShareStateShard, ShareRecord, 
       !operation.skipsEmptyTopics && request.topics.some(({ partitions }) => partitions.length === 0);
     if (this.isShutDown) {
       const text = 'Share coordinator is not available.';
-      respond(refuseShareStateRequest(kind, request, ErrorCode.COORDINATOR_NOT_AVAILABLE, text));
+      respond(shareStateErrorResponse(kind, request, ErrorCode.COORDINATOR_NOT_AVAILABLE, text));
     } else if (request.groupId === '' || request.topics.length === 0 || hasEmptyTopic)
       respond({ results: [] } as ShareStateResponse<K>);
     else this.#handleTopics(kind, request, respond, nowMs);

@@ -85,9 +85,9 @@ export function shareStatePieces<K extends ShareStateRequestKind>(
 ): ShareStateRequest<K>[] {
   const { groupId, topics } = request;
   const count = topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
-  const isRefused =
+  const isRejected =
     !shareStateOperations[kind].skipsEmptyTopics && topics.some(({ partitions }) => partitions.length === 0);
-  if (count <= size || isRefused) return [request];
+  if (count <= size || isRejected) return [request];
   return topics.flatMap(({ topicId, partitions }) =>
     Array.from({ length: Math.ceil(partitions.length / size) }, (_, i) => {
       const piece = { topicId, partitions: partitions.slice(i * size, (i + 1) * size) };
@@ -97,7 +97,7 @@ export function shareStatePieces<K extends ShareStateRequestKind>(
 }
 
 /** Returns the response that fails every partition of a request; `text` defaults to Kafka's message for the error. */
-export function refuseShareStateRequest<K extends ShareStateRequestKind>(
+export function shareStateErrorResponse<K extends ShareStateRequestKind>(
   kind: K,
   request: ShareStateRequest<K>,
   error: ErrorCode,

@@ -3,7 +3,7 @@
  *
  * Shape: decider. Source: TransactionCoordinator.abortTimedOutTransactions.
  */
-import { type Decision, decidedInParts } from '../runtime/decision.ts';
+import { type Decision, decidedNonAtomically } from '../runtime/decision.ts';
 import { startAllMarkers } from './complete-transaction.ts';
 import { fenceAndAbort } from './fence-and-abort.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
@@ -26,7 +26,7 @@ export function abortTimedOut(deps: TransactionDependencies, nowMs: number): Dec
     listeners.push(verdict.onWritten);
   }
   return {
-    ...decidedInParts(records),
+    ...decidedNonAtomically(records),
     onWritten: (error, endMs) => {
       for (const listener of listeners) listener?.(error, endMs);
     },

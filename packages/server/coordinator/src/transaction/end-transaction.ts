@@ -51,7 +51,7 @@ function endWithoutEpochBump(deps: TransactionDependencies, call: EndTransaction
     return decideEnd(deps, transactionalId, after, noProducer(ErrorCode.NONE));
   }
   if (hasOutcome(metadata, isCommit)) return answered(noProducer(ErrorCode.NONE));
-  return refuseState(deps, call, metadata);
+  return rejectInvalidState(deps, call, metadata);
 }
 
 function endWithEpochBump(deps: TransactionDependencies, call: EndTransactionCall, nowMs: number): EndVerdict {
@@ -80,7 +80,7 @@ function endWithEpochBump(deps: TransactionDependencies, call: EndTransactionCal
   }
   // A client that does not know whether its transaction has begun aborts it to be safe.
   if (!isCommit && !(isEnded && isRepeated)) return bumpAndEnd(deps, call, metadata, nowMs);
-  return refuseState(deps, call, metadata);
+  return rejectInvalidState(deps, call, metadata);
 }
 
 function bumpAndEnd(
@@ -101,7 +101,7 @@ function hasOutcome(metadata: TransactionMetadata, isCommit: boolean): boolean {
   return metadata.state === (isCommit ? 'CompleteCommit' : 'CompleteAbort');
 }
 
-function refuseState(
+function rejectInvalidState(
   deps: TransactionDependencies,
   { transactionalId, isCommit }: EndTransactionCall,
   { state }: TransactionMetadata,

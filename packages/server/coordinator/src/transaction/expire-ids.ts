@@ -3,7 +3,7 @@
  *
  * Shape: decider. Source: kafka.coordinator.transaction.TransactionStateManager.removeExpiredTransactionalIds.
  */
-import { type Decision, decidedInParts } from '../runtime/decision.ts';
+import { type Decision, decidedNonAtomically } from '../runtime/decision.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
 import { recordOf, type TransactionDependencies } from './transaction-dependencies.ts';
 import { mayExpire } from './transaction-state.ts';
@@ -17,5 +17,5 @@ export function expireIds(deps: TransactionDependencies, nowMs: number): Decisio
     records.push(recordOf(deps, transactionalId, null));
   }
   if (records.length > 0) deps.logger.info({ count: records.length }, 'expired transactional IDs');
-  return decidedInParts(records);
+  return decidedNonAtomically(records);
 }

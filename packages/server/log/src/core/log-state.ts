@@ -106,18 +106,18 @@ export class LogState {
   preparedTruncation: PreparedTruncation | undefined;
   #reportedDamage = '';
 
-  constructor(parts: LogStateOptions, environment: LogEnvironment) {
-    this.topicPartition = parts.topicPartition;
-    this.name = `${parts.topicPartition.topic}-${parts.topicPartition.partition}`;
-    this.directory = parts.directory;
-    this.config = parts.config;
-    this.topicId = parts.topicId;
-    this.epochs = parts.epochs;
-    this.producers = parts.producers;
-    this.snapshots = parts.snapshots;
-    this.onRolled = parts.onRolled;
-    this.onTruncated = parts.onTruncated;
-    this.#allowsBackgroundWrites = parts.allowsBackgroundWrites;
+  constructor(options: LogStateOptions, environment: LogEnvironment) {
+    this.topicPartition = options.topicPartition;
+    this.name = `${options.topicPartition.topic}-${options.topicPartition.partition}`;
+    this.directory = options.directory;
+    this.config = options.config;
+    this.topicId = options.topicId;
+    this.epochs = options.epochs;
+    this.producers = options.producers;
+    this.snapshots = options.snapshots;
+    this.onRolled = options.onRolled;
+    this.onTruncated = options.onTruncated;
+    this.#allowsBackgroundWrites = options.allowsBackgroundWrites;
     this.environment = environment;
     this.tail = new LogTail(environment.tailCache, () => (this.unfinishedWrites === 0 ? this.writtenEndOffset : 0));
     this.lastFlushMs = environment.clock.nowMs();

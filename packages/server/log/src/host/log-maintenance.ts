@@ -29,7 +29,7 @@ export interface MaintenanceIntervals {
 }
 
 /** Kafka 4.3.1's defaults, except for `flushCheckMs`. */
-export const defaultUpkeepIntervals: MaintenanceIntervals = {
+export const defaultMaintenanceIntervals: MaintenanceIntervals = {
   retentionCheckMs: 5 * 60_000,
   flushCheckMs: 1000,
   recoveryPointCheckpointMs: 60_000,

@@ -19,7 +19,7 @@ import { loadDirectory } from './load-directory.ts';
 import { LogDirectories } from './log-directories.ts';
 import { LogDirectory } from './log-directory.ts';
 import { LogHost } from './log-host.ts';
-import { defaultUpkeepIntervals, LogMaintenance, type MaintenanceOwner } from './log-maintenance.ts';
+import { defaultMaintenanceIntervals, LogMaintenance, type MaintenanceOwner } from './log-maintenance.ts';
 import type { CreateLogOptions, LogManagerOptions } from './log-manager-options.ts';
 import { LogMoves } from './log-moves.ts';
 import { LogTable } from './log-table.ts';
@@ -101,7 +101,7 @@ export class LogManager implements MaintenanceOwner {
 
   /** Starts retention, compaction, periodic flushes and checkpoints. All logs must have the current configuration of their topics. */
   start(): void {
-    this.#maintenance = new LogMaintenance(this, { ...defaultUpkeepIntervals, ...this.#options.intervals });
+    this.#maintenance = new LogMaintenance(this, { ...defaultMaintenanceIntervals, ...this.#options.intervals });
     this.#cleaner?.start();
   }
 

@@ -179,10 +179,11 @@ export class LogMoves {
     const other = logs.get(log.name);
     if (other !== undefined) checkSameTopic(log, other);
     // If both logs end at the same offset, one may still be an incomplete manual copy.
-    const isBetter = (rival: PartitionLog): boolean =>
-      isAhead(log, rival) ||
-      (!isAhead(rival, log) &&
-        (log.size > rival.size || (log.size === rival.size && !isAssigned(rival, directories.get(rival.logDir)!.id))));
+    const isBetter = (candidate: PartitionLog): boolean =>
+      isAhead(log, candidate) ||
+      (!isAhead(candidate, log) &&
+        (log.size > candidate.size ||
+          (log.size === candidate.size && !isAssigned(candidate, directories.get(candidate.logDir)!.id))));
     const [kept, replaced] = other === undefined || isBetter(other) ? [log, other] : [other, log];
     const isRedundant = replaced !== undefined && includes(kept, replaced);
     // Adopt the other log's start offset only if it results from a deletion of records, not from missing segments.

@@ -15,7 +15,7 @@ import type { BrokerIdAndEpoch } from '../core/controller/broker-heartbeats.ts';
 import { alterClientQuotas } from '../core/controller/client-quota-control.ts';
 import type { ControllerState } from '../core/controller/controller-state.ts';
 import type { Deciders } from '../core/controller/deciders.ts';
-import { type Decision, decide, refuse } from '../core/controller/decision.ts';
+import { type Decision, decide, reject } from '../core/controller/decision.ts';
 import type { DelegationTokenControl } from '../core/controller/delegation-token-control.ts';
 import { allocateProducerIds } from '../core/controller/producer-id-control.ts';
 import { listReassignments } from '../core/controller/reassignments.ts';
@@ -298,7 +298,7 @@ export class Controller implements ControllerApi {
   #inTime<T>(timeoutMs: number, makeDecision: () => Decision<T>): () => Decision<T> {
     const { clock } = this.#options;
     const deadlineMs = clock.monotonicMs() + timeoutMs;
-    return () => (clock.monotonicMs() < deadlineMs ? makeDecision() : refuse(ErrorCode.REQUEST_TIMED_OUT));
+    return () => (clock.monotonicMs() < deadlineMs ? makeDecision() : reject(ErrorCode.REQUEST_TIMED_OUT));
   }
 
   /**
@@ -336,7 +336,7 @@ export class Controller implements ControllerApi {
 
   #whenCommitted<T>(offset: number, response: T): Promise<T> {
     if (offset === -1) return Promise.resolve(response);
-    return new Promise((resolve, reject) => this.#pending.add(offset, () => resolve(response), reject));
+    return new Promise((resolve, fail) => this.#pending.add(offset, () => resolve(response), fail));
   }
 
   #unexpected(error: unknown): ApiError {

@@ -69,7 +69,7 @@ export class RemoteLogManager {
 
   /** Must be called with all replicas of the broker when topics, leaders or configurations have changed. */
   setReplicas(replicas: Iterable<TieredReplica>): void {
-    const parts = {
+    const deps = {
       environment: this.#environment,
       metadata: this.#metadata,
       transfers: this.transfers,
@@ -83,7 +83,7 @@ export class RemoteLogManager {
       if (!replica.log.config.isTiered && !replica.log.config.deletesRemote) continue;
       const known = this.#find(replica);
       if (known !== undefined) gone.delete(known);
-      const partition = known ?? new TieredPartition(replica, parts);
+      const partition = known ?? new TieredPartition(replica, deps);
       this.#partitions.set(keyOf(partition.at), partition);
       partition.applyRole();
     }

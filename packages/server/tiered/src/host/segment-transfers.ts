@@ -16,9 +16,9 @@ import { repeat } from './repeated-task.ts';
 
 const QUOTA_CHECK_MS = 50;
 /** How many segments of other partitions are looked up to verify that the configured store is the right one. */
-const WITNESSES = 3;
+const MAX_PROBED_SEGMENTS = 3;
 /** Limits the search for those segments, because each of thousands of partitions runs it before its first copy. */
-const WITNESS_CANDIDATES = 100;
+const MAX_PROBE_CANDIDATES = 100;
 /** The number of concurrent deletions per partition. The same number of failures ends a retention round. */
 const DELETIONS_PER_GROUP = 20;
 
@@ -152,7 +152,7 @@ export class SegmentTransfers {
   async #requireOwnStore(at: TopicIdPartition, signal: AbortSignal): Promise<void> {
     const { store } = this.#environment;
     const keys: string[] = [];
-    for (const segment of this.#witnesses(at)) {
+    for (const segment of this.#segmentsToProbe(at)) {
       keys.push(store.keysOf(segment)[0]!);
       if (await store.has(keys.at(-1)!, signal)) return;
     }
@@ -164,7 +164,7 @@ export class SegmentTransfers {
   }
 
   /** Yields the last and the first segment of a partition, and then the newest ones of other partitions. */
-  *#witnesses(at: TopicIdPartition): Generator<RemoteSegment> {
+  *#segmentsToProbe(at: TopicIdPartition): Generator<RemoteSegment> {
     const table = this.#metadata.partitionFor(at)?.state.tableOf(at);
     const own = table?.lastFinished;
     if (own !== undefined) yield own;
@@ -175,7 +175,9 @@ export class SegmentTransfers {
       .map(({ lastFinished }) => lastFinished)
       .filter((segment) => segment !== undefined)
       .filter(({ id, topicId }) => id !== own?.id && this.#environment.cluster.hasTopic(topicId));
-    yield* [...others.take(WITNESS_CANDIDATES)].sort((a, b) => b.maxTimestamp - a.maxTimestamp).slice(0, WITNESSES);
+    yield* [...others.take(MAX_PROBE_CANDIDATES)]
+      .sort((a, b) => b.maxTimestamp - a.maxTimestamp)
+      .slice(0, MAX_PROBED_SEGMENTS);
   }
 
   /** Verifies that the local segment is intact, because other replicas may still have records that this one has lost. The check precedes the upload, because each retry would otherwise send the segment again and add records to the metadata topic. Errors: `StateError`, and those of `requireUnchanged`. */

@@ -2,10 +2,10 @@
 import { type Clock, ConcurrencyLimit } from '@skarab/base';
 import type { Bucket } from './bucket.ts';
 import type { PageCache } from './cache/page-cache.ts';
-import type { OpenSegment } from './catalogue.ts';
 import { decrypt, IV_SIZE, TAG_SIZE } from './format/encryption.ts';
 import { checksumOf } from './format/pieces.ts';
 import { decompressInto } from './format/zstd.ts';
+import type { OpenSegment } from './segment-metadata-cache.ts';
 
 export class BlockLoader {
   readonly #bucket: Bucket;

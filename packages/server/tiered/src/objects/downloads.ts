@@ -8,8 +8,8 @@ import type { BlockLoader } from './block-loader.ts';
 import type { DiskCache } from './cache/disk-cache.ts';
 import type { DownloadQueue, QueuedDownload } from './cache/download-queue.ts';
 import type { PageCache } from './cache/page-cache.ts';
-import type { OpenSegment } from './catalogue.ts';
 import { PAGE_SIZE } from './format/pieces.ts';
+import type { OpenSegment } from './segment-metadata-cache.ts';
 import type { CacheStats } from './segment-store.ts';
 
 interface Download extends QueuedDownload {

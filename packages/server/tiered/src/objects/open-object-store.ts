@@ -7,7 +7,7 @@ import type { S3Credentials } from '@skarab/object-store/s3';
 import type { StoreSettings } from './settings/read-properties.ts';
 
 /** The lifetime reported for credentials from a file. The SDK refreshes them five minutes before they expire, so it rereads the file after ten seconds. */
-const CREDENTIALS_LIFE_MS = 310_000;
+const CREDENTIALS_LIFETIME_MS = 310_000;
 
 /** Does not contact the store. Errors: `ConfigError` if its SDK is not installed. */
 export async function openObjectStore(
@@ -72,5 +72,5 @@ async function credentialsIn(file: string, clock: Clock): Promise<S3Credentials>
       'REFUSED',
       `The file ${file} cannot be read, or lacks aws.access.key.id or aws.secret.access.key`,
     );
-  return { ...credentials, expiration: new Date(clock.nowMs() + CREDENTIALS_LIFE_MS) };
+  return { ...credentials, expiration: new Date(clock.nowMs() + CREDENTIALS_LIFETIME_MS) };
 }

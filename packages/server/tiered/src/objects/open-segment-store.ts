@@ -4,10 +4,10 @@ import { withFullName } from '@skarab/config/settings';
 import { checkStore, type ObjectStore } from '@skarab/object-store';
 import type { Storage } from '@skarab/storage';
 import { Bucket } from './bucket.ts';
-import { Catalogue } from './catalogue.ts';
 import { KeyRing } from './format/encryption.ts';
 import { buildObjectKeys, directoryOf, MANIFEST_SUFFIX, segmentOfKey } from './format/object-keys.ts';
 import { openObjectStore } from './open-object-store.ts';
+import { SegmentMetadataCache } from './segment-metadata-cache.ts';
 import { SegmentReader } from './segment-reader.ts';
 import type { CacheStats, SegmentObject, SegmentStore, StoredSegment, StoreStats } from './segment-store.ts';
 import { SegmentWriter } from './segment-writer.ts';
@@ -46,14 +46,14 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
   const keyRing = await KeyRing.read(settings.keyPairs);
   const objects = context.objectStore ?? (await openObjectStore(settings, clock, logger));
   const bucket = new Bucket(objects, stats);
-  const catalogue = new Catalogue(settings, bucket, keyRing, clock, stats);
-  const reader = new SegmentReader(settings.caches, bucket, catalogue, { ...context, stats });
+  const metadataCache = new SegmentMetadataCache(settings, bucket, keyRing, clock, stats);
+  const reader = new SegmentReader(settings.caches, bucket, metadataCache, { ...context, stats });
   const writer = new SegmentWriter(settings, bucket, keyRing, clock);
   const masked = <Result>(call: Promise<Result>): Promise<Result> =>
     settings.masksPrefix && prefix !== '' ? withoutPrefix(call, prefix) : call;
   const keysOf = (segment: StoredSegment): string[] => Object.values(buildObjectKeys(segment, prefix));
   const forget = (segment: StoredSegment): void => {
-    catalogue.forget(segment);
+    metadataCache.forget(segment);
     reader.forget(segment);
   };
   return {
@@ -62,21 +62,21 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
     unverifiedStartTimeoutMs: settings.unverifiedStartTimeoutMs ?? Number.POSITIVE_INFINITY,
     keysOf,
     forget,
-    limitIndexCache: (size) => catalogue.resizeIndexCache(Math.min(size, settings.caches.indexCacheSize)),
+    limitIndexCache: (size) => metadataCache.resizeIndexCache(Math.min(size, settings.caches.indexCacheSize)),
     copy: (segment, files, options) => masked(writer.copy(segment, files, options)),
-    index: (segment, kind) => masked(catalogue.index(segment, kind)),
+    index: (segment, kind) => masked(metadataCache.index(segment, kind)),
     read: (segment, position, target, following) => masked(reader.read(segment, position, target, following)),
     check: (signal, name = randomUuid(random.bytes)) => masked(checkStore(objects, prefix + PROBE + name, signal)),
-    summaryOf: (segment) => masked(catalogue.summaryOf(segment)),
-    sizesOf: (segment) => masked(catalogue.sizesOf(segment)),
+    summaryOf: (segment) => masked(metadataCache.summaryOf(segment)),
+    sizesOf: (segment) => masked(metadataCache.sizesOf(segment)),
     has: async (key, signal) => (await masked(objects.describe(key, signal))) !== undefined,
     async confirm(segment, signal) {
-      const [keys, sizes] = [keysOf(segment), await masked(catalogue.sizesOf(segment))];
+      const [keys, sizes] = [keysOf(segment), await masked(metadataCache.sizesOf(segment))];
       for (const [index, size] of sizes.entries()) await masked(bucket.requireSize(keys[index]!, size, signal));
     },
     async delete(segment, signal) {
       // The segment's cached pages are left to expire, because retention may delete thousands of segments at once.
-      catalogue.forget(segment);
+      metadataCache.forget(segment);
       for (const key of keysOf(segment).reverse()) await masked(bucket.delete(key, signal));
     },
     async *list(signal, partition): AsyncGenerator<SegmentObject> {
@@ -88,7 +88,7 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
     },
     async close() {
       bucket.close();
-      catalogue.clear();
+      metadataCache.clear();
       await reader.close();
     },
   };

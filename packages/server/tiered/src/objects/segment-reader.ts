@@ -7,9 +7,9 @@ import { DiskCache } from './cache/disk-cache.ts';
 import { DownloadQueue } from './cache/download-queue.ts';
 import { PageCache } from './cache/page-cache.ts';
 import { Readers } from './cache/readers.ts';
-import type { Catalogue, OpenSegment } from './catalogue.ts';
 import { Downloads } from './downloads.ts';
 import { PAGE_SIZE } from './format/pieces.ts';
+import type { OpenSegment, SegmentMetadataCache } from './segment-metadata-cache.ts';
 import { DamagedSegmentError, type StoredSegment, type StoreStats } from './segment-store.ts';
 import type { CacheLimits } from './settings/read-properties.ts';
 
@@ -31,7 +31,7 @@ const IDLE_MS = 30_000;
 
 export class SegmentReader {
   readonly #limits: CacheLimits;
-  readonly #catalogue: Catalogue;
+  readonly #metadataCache: SegmentMetadataCache;
   readonly #clock: Clock;
   readonly #closing: AbortSignal;
   readonly #cache: PageCache;
@@ -44,10 +44,10 @@ export class SegmentReader {
   #idleTimer: Timer | undefined;
   #usedMs = 0;
 
-  constructor(limits: CacheLimits, bucket: Bucket, catalogue: Catalogue, context: Context) {
+  constructor(limits: CacheLimits, bucket: Bucket, metadataCache: SegmentMetadataCache, context: Context) {
     const { clock, stats } = context;
     this.#limits = limits;
-    this.#catalogue = catalogue;
+    this.#metadataCache = metadataCache;
     this.#clock = clock;
     this.#closing = bucket.signal;
     this.#cache = new PageCache(limits.memorySize, stats.caches.memory);
@@ -78,13 +78,13 @@ export class SegmentReader {
     if (target.length === 0) return;
     const reader = this.#readers.advance(segment, position, end, this.#clock.monotonicMs());
     try {
-      const open = await this.#catalogue.open(segment);
+      const open = await this.#metadataCache.open(segment);
       const step = this.#stepOf(open);
       const window = following === undefined ? 0 : Math.min(this.#readers.windowOf(reader), this.#limits.prefetchSize);
       const stepEnd = Math.ceil(end / step) * step;
       // A new reader waits only for a small download. The following bytes are prefetched in parallel.
-      const hasBegun = open.positions === undefined && reader.progress <= FIRST_BYTES;
-      const loadEnd = hasBegun ? Math.max(end, position + Math.min(step, FIRST_BYTES)) : stepEnd;
+      const isNewReader = open.positions === undefined && reader.progress <= FIRST_BYTES;
+      const loadEnd = isNewReader ? Math.max(end, position + Math.min(step, FIRST_BYTES)) : stepEnd;
       const reading = this.#downloads.read(open, position, target, loadEnd, Math.max(step, this.#largestStepOf(open)));
       if (window > 0) this.#loadAhead(open, end, window, following!);
       if (following !== undefined) this.#readers.releaseIfDone(reader, following);
@@ -93,7 +93,7 @@ export class SegmentReader {
     } catch (error) {
       reader.progress = 0;
       // Drop the cached manifest, which may have been corrupted in transit and be the real cause.
-      if (error instanceof DamagedSegmentError) this.#catalogue.forget(segment);
+      if (error instanceof DamagedSegmentError) this.#metadataCache.forget(segment);
       throw error;
     }
   }
@@ -129,9 +129,9 @@ export class SegmentReader {
     // Manifests are prefetched one window earlier than data, so that the data downloads need not wait for them.
     if (left <= -window) return;
     for (const next of following) {
-      const open = this.#catalogue.peek(next);
+      const open = this.#metadataCache.peek(next);
       if (open !== undefined) this.#requestAhead(open, 0, left);
-      else if (!this.#opening.has(next.id) && !this.#catalogue.isBusy) void this.#openAhead(next, left);
+      else if (!this.#opening.has(next.id) && !this.#metadataCache.isBusy) void this.#openAhead(next, left);
       left -= next.size;
       if (left <= -window || ++count === MAX_SEGMENTS_AHEAD) return;
     }
@@ -140,7 +140,7 @@ export class SegmentReader {
   async #openAhead(segment: StoredSegment, window: number): Promise<void> {
     this.#opening.add(segment.id);
     try {
-      this.#requestAhead(await this.#catalogue.open(segment), 0, window);
+      this.#requestAhead(await this.#metadataCache.open(segment), 0, window);
     } catch {
       // A prefetch error is ignored. If it persists, the reader gets it on reaching that segment.
     } finally {

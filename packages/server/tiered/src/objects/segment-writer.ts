@@ -78,9 +78,9 @@ export class SegmentWriter {
     const isCompressed = compresses && !(hasHeuristic && (await beginsCompressed(log)));
     const dataKey = encrypts ? this.#keyRing.newKey(keyPairId!) : undefined;
     // Fail now, because a copy that readers would reject must not be marked as finished.
-    if (log.byteLength !== segment.size) throw refused(keys.log, `its file does not have ${segment.size} bytes`);
+    if (log.byteLength !== segment.size) throw cannotStore(keys.log, `its file does not have ${segment.size} bytes`);
     if ((isCompressed || encrypts) && segment.size / chunkSize > MAX_CHUNK_COUNT)
-      throw refused(keys.log, `it would have more than ${MAX_CHUNK_COUNT} chunks; raise chunk.size`);
+      throw cannotStore(keys.log, `it would have more than ${MAX_CHUNK_COUNT} chunks; raise chunk.size`);
     const upload: Upload = {
       ...options,
       log,
@@ -91,7 +91,7 @@ export class SegmentWriter {
     };
     const { parts, places } = await this.#indexesOf(indexes, dataKey);
     if (Object.values(places).some((place) => place !== null && place.size > MAX_INDEX_SIZE))
-      throw refused(keys.indexes, `an index has more than ${MAX_INDEX_SIZE} bytes`);
+      throw cannotStore(keys.indexes, `an index has more than ${MAX_INDEX_SIZE} bytes`);
     let size = await this.#bucket.upload(keys.log, this.#blocksOf(upload), signal);
     size += await this.#bucket.put(keys.indexes, parts, signal);
     const manifest = encodeManifest(segment, {
@@ -169,7 +169,7 @@ export class SegmentWriter {
 }
 
 const aborted = (): ObjectStoreError => new ObjectStoreError('UNAVAILABLE', 'The copy was aborted');
-const refused = (key: string, reason: string): ObjectStoreError =>
+const cannotStore = (key: string, reason: string): ObjectStoreError =>
   new ObjectStoreError('REFUSED', `Cannot store ${key}: ${reason}`);
 
 async function fill(log: ByteSource, position: number, target: Uint8Array): Promise<void> {

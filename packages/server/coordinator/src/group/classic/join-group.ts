@@ -28,7 +28,7 @@ export function joinGroup(deps: JoinDependencies, joining: Joining): Decision<nu
   const { groupId, memberId } = joining.request;
   const { registry } = deps;
   const existing = registry.getClassic(groupId);
-  if (existing === undefined && memberId !== '') return refuse(joining, memberId, ErrorCode.UNKNOWN_MEMBER_ID);
+  if (existing === undefined && memberId !== '') return reject(joining, memberId, ErrorCode.UNKNOWN_MEMBER_ID);
   // An empty group of another type is replaced.
   const tombstones = existing === undefined ? (registry.get(groupId)?.tombstones() ?? []) : [];
   const group = existing ?? registry.create(groupId, joining.nowMs);
@@ -51,7 +51,7 @@ function checkpointNewGroup(
   });
 }
 
-function refuse({ reply }: Joining, memberId: string, errorCode: ErrorCode): Decision<null, GroupRecord> {
+function reject({ reply }: Joining, memberId: string, errorCode: ErrorCode): Decision<null, GroupRecord> {
   reply.send(newJoinGroupResponse({ memberId, errorCode }));
   return nothing;
 }
@@ -61,12 +61,12 @@ function joinClassicGroup(deps: JoinDependencies, group: ClassicGroup, joining: 
   const { memberId, protocolType } = request;
   if (!acceptsJoiningMember(group, memberId, deps.config.maxSize)) {
     group.remove(memberId);
-    return refuse(joining, '', ErrorCode.GROUP_MAX_SIZE_REACHED);
+    return reject(joining, '', ErrorCode.GROUP_MAX_SIZE_REACHED);
   }
-  if (group.isIn('Dead')) return refuse(joining, memberId, ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  if (group.isIn('Dead')) return reject(joining, memberId, ErrorCode.COORDINATOR_NOT_AVAILABLE);
   const names = request.protocols.map(({ name }) => name);
   if (!group.supportsProtocols(protocolType, names))
-    return refuse(joining, memberId, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    return reject(joining, memberId, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   return memberId === '' ? joinNewMember(deps, group, joining) : joinExistingMember(deps, group, joining);
 }
 
@@ -95,7 +95,7 @@ function joinNewMember(deps: JoinDependencies, group: ClassicGroup, joining: Joi
   deps.logger.info({ groupId, state, memberId }, 'new dynamic member must rejoin with its assigned ID');
   group.pendingJoinMembers.add(memberId);
   startSession(deps, group, memberId, request.sessionTimeoutMs, nowMs);
-  return refuse(joining, memberId, ErrorCode.MEMBER_ID_REQUIRED);
+  return reject(joining, memberId, ErrorCode.MEMBER_ID_REQUIRED);
 }
 
 function joinExistingMember(
@@ -107,11 +107,11 @@ function joinExistingMember(
   const { memberId, groupInstanceId } = request;
   if (group.pendingJoinMembers.has(memberId)) {
     // Only dynamic members are assigned IDs, so a static member with such an ID is a different client.
-    if (groupInstanceId !== null) return refuse(joining, '', ErrorCode.UNKNOWN_SERVER_ERROR);
+    if (groupInstanceId !== null) return reject(joining, '', ErrorCode.UNKNOWN_SERVER_ERROR);
     return addMember(deps, group, joining, memberId);
   }
   const error = group.validateMember(memberId, groupInstanceId);
-  if (error !== ErrorCode.NONE) return refuse(joining, memberId, error);
+  if (error !== ErrorCode.NONE) return reject(joining, memberId, error);
   const member = group.member(memberId);
   const during = `during ${group.stateName}; client reason: ${joinReason(request)}`;
   switch (group.state) {
@@ -131,7 +131,7 @@ function joinExistingMember(
     case 'Empty':
     case 'Dead':
       deps.logger.warn({ groupId: group.groupId, memberId, state: group.state }, 'member cannot rejoin in this state');
-      return refuse(joining, memberId, ErrorCode.UNKNOWN_MEMBER_ID);
+      return reject(joining, memberId, ErrorCode.UNKNOWN_MEMBER_ID);
   }
 }
 

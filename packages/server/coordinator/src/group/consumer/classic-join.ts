@@ -29,7 +29,7 @@ import type { ConsumerGroup } from './consumer-group.ts';
 import { type ConsumerMember, isSameMember, isSameSet } from './consumer-member.ts';
 import { canDowngradeReplacing, downgradeReplacing } from './downgrade.ts';
 import { readSubscription, withTopicIds } from './embedded-protocol.ts';
-import { refuseFull } from './group-to-join.ts';
+import { checkGroupSize } from './group-to-join.ts';
 import type { HeartbeatDependencies } from './heartbeat.ts';
 import { isMigrationDisabled } from './migration-policy.ts';
 import { maybeReconcile } from './reconcile.ts';
@@ -49,7 +49,7 @@ export function joinConsumerGroup(
   if (isMigrationDisabled(deps.config.consumerMigrationPolicy)) return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   const isNew = request.memberId === '';
   const memberId = isNew ? randomUuid((length) => deps.random.bytes(length)) : request.memberId;
-  const full = refuseFull(deps, group, memberId);
+  const full = checkGroupSize(deps, group, memberId);
   if (full !== null) return full;
   const names = request.protocols.map(({ name }) => name);
   if (!group.supportsClassicProtocols(request.protocolType, names))

@@ -43,7 +43,7 @@ export function existingConsumerGroup(
 }
 
 /** Rejects a new member if the group is full. */
-export function refuseFull(
+export function checkGroupSize(
   { config }: Pick<ShardDependencies, 'config'>,
   group: ConsumerGroup,
   memberId: string,

@@ -20,7 +20,7 @@ import type { ShardDependencies } from '../shard-dependencies.ts';
 import { isSameEpochAssignment, topicPartitionsOf } from './assignment.ts';
 import { type ConsumerMember, isSameMember, isSameSet } from './consumer-member.ts';
 import type { FencingDependencies } from './fence-members.ts';
-import { consumerGroupToJoin, refuseFull } from './group-to-join.ts';
+import { checkGroupSize, consumerGroupToJoin } from './group-to-join.ts';
 import { leaveConsumerGroup } from './leave.ts';
 import { maybeReconcile } from './reconcile.ts';
 import { maybeUpdateRegexes } from './regular-expressions.ts';
@@ -58,7 +58,7 @@ function stayInGroup(
   const isJoining = memberEpoch === 0;
   const group = consumerGroupToJoin(deps, groupId, isJoining, records, nowMs);
   if ('kind' in group) return group;
-  const full = refuseFull(deps, group, request.memberId);
+  const full = checkGroupSize(deps, group, request.memberId);
   if (full !== null) return full;
   const memberId = request.memberId === '' ? randomUuid((length) => deps.random.bytes(length)) : request.memberId;
   const before = subscribeMember(group, { memberId, instanceId, isJoining, claim: { memberEpoch, owned } }, records);

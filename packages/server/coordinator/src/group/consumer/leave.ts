@@ -18,7 +18,7 @@ import type { ConsumerGroup } from './consumer-group.ts';
 import type { ConsumerMember } from './consumer-member.ts';
 import { type FencingDependencies, fenceMembers } from './fence-members.ts';
 import { existingConsumerGroup } from './group-to-join.ts';
-import { refuseFenced, unknownInstance } from './subscribe-member.ts';
+import { checkNotFenced, unknownInstance } from './subscribe-member.ts';
 
 /** Decides a heartbeat with `LEAVE_EPOCH` or `STATIC_LEAVE_EPOCH`. */
 export function leaveConsumerGroup(
@@ -31,15 +31,15 @@ export function leaveConsumerGroup(
   if ('kind' in group) return group;
   const member = instanceId === null ? group.members.get(memberId) : group.staticMember(instanceId);
   if (member === undefined) return instanceId === null ? unknownMember(groupId, memberId) : unknownInstance(instanceId);
-  const fenced = instanceId === null ? null : refuseFenced(member, memberId, instanceId);
+  const fenced = instanceId === null ? null : checkNotFenced(member, memberId, instanceId);
   if (fenced !== null) return fenced;
   deps.logger.info({ groupId, memberId, instanceId, memberEpoch }, 'member left the consumer group');
-  if (instanceId !== null && memberEpoch === STATIC_LEAVE_EPOCH) return leaveForAWhile(group, member);
+  if (instanceId !== null && memberEpoch === STATIC_LEAVE_EPOCH) return leaveTemporarily(group, member);
   return fenceMembers(deps, group, [member], newConsumerGroupHeartbeatResponse({ memberId, memberEpoch }), nowMs);
 }
 
 /** Lets a static member leave temporarily, keeping its partitions. Their epoch becomes 0, as if the next member with this instance ID had always owned them. */
-function leaveForAWhile(
+function leaveTemporarily(
   { groupId }: ConsumerGroup,
   member: ConsumerMember,
 ): Decision<ConsumerGroupHeartbeatResponse, GroupRecord> {

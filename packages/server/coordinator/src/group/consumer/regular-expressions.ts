@@ -39,7 +39,7 @@ export function maybeUpdateRegexes(
     if (oldRegex !== null && group.regexCounts.get(oldRegex) === 1)
       records.push(regexTombstone(group.groupId, oldRegex));
     isNew = newRegex !== null && !group.regexCounts.has(newRegex);
-    const rejection = isNew && newRegex !== null ? refuseInvalid(newRegex) : null;
+    const rejection = isNew && newRegex !== null ? validateRegex(newRegex) : null;
     if (rejection !== null) return rejection;
   }
   const isKnown = newRegex === null ? oldRegex !== null : !isNew && group.resolvedRegexes.has(newRegex);
@@ -48,7 +48,7 @@ export function maybeUpdateRegexes(
   return isKnown ? 'resolved' : 'changed';
 }
 
-function refuseInvalid(regex: string): Rejection | null {
+function validateRegex(regex: string): Rejection | null {
   const compiled = compileTopicRegex(regex);
   if (typeof compiled !== 'string') return null;
   return rejected(

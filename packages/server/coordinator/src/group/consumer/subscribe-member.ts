@@ -42,7 +42,7 @@ export function subscribeMember(
       : stayStatic(group, { ...subscriber, instanceId });
   const member = group.members.get(memberId) ?? (isJoining ? newConsumerMember(memberId) : null);
   if (member === null) return unknownMember(group.groupId, memberId);
-  return (claim && refuseEpoch(member, claim.memberEpoch, claim.owned)) ?? member;
+  return (claim && validateEpoch(member, claim.memberEpoch, claim.owned)) ?? member;
 }
 
 export function unknownInstance(instanceId: string): Rejection {
@@ -50,7 +50,7 @@ export function unknownInstance(instanceId: string): Rejection {
 }
 
 /** Rejects a member if its instance ID belongs to another member now. */
-export function refuseFenced(member: ConsumerMember, memberId: string, instanceId: string): Rejection | null {
+export function checkNotFenced(member: ConsumerMember, memberId: string, instanceId: string): Rejection | null {
   if (member.memberId === memberId) return null;
   return rejected(
     ErrorCode.FENCED_INSTANCE_ID,
@@ -94,12 +94,13 @@ function stayStatic(
   const existing = group.staticMember(instanceId);
   if (existing === undefined) return unknownInstance(instanceId);
   const rejection =
-    refuseFenced(existing, memberId, instanceId) ?? (claim && refuseEpoch(existing, claim.memberEpoch, claim.owned));
+    checkNotFenced(existing, memberId, instanceId) ??
+    (claim && validateEpoch(existing, claim.memberEpoch, claim.owned));
   return rejection ?? existing;
 }
 
 /** Accepts epoch 0, with which a member starts again, and the previous epoch, because the response with the current one may have been lost. */
-function refuseEpoch(
+function validateEpoch(
   member: ConsumerMember,
   received: number,
   owned: readonly TopicPartitionList[] | null,

@@ -41,7 +41,7 @@ export function planOffsetCommit(
   const responseTopics = new Map<string, OffsetCommitResponseTopic>();
   const add = (topic: OffsetCommitResponseTopic): void =>
     mergeTopic(responseTopics, hasTopicIds ? topic.topicId : topic.name, topic);
-  const refuse = (
+  const reject = (
     { topicId, name }: OffsetCommitRequestTopic,
     rejected: readonly OffsetCommitRequestPartition[],
     errorCode: ErrorCode,
@@ -55,13 +55,13 @@ export function planOffsetCommit(
       : { ...requested, topicId: view.topicId(requested.name) ?? ZERO_UUID };
     const error = topicError(topic, hasTopicIds, mayRead);
     if (error !== ErrorCode.NONE) {
-      refuse(topic, topic.partitions, error);
+      reject(topic, topic.partitions, error);
       continue;
     }
     const count = view.partitionCount(topic.name) ?? 0;
     const exists = ({ partitionIndex }: OffsetCommitRequestPartition) => partitionIndex >= 0 && partitionIndex < count;
     const unknown = topic.partitions.filter((partition) => !exists(partition));
-    if (unknown.length > 0) refuse(topic, unknown, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    if (unknown.length > 0) reject(topic, unknown, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     const partitions = topic.partitions.filter(exists);
     if (partitions.length > 0) forwarded.push({ ...topic, partitions });
   }

@@ -32,7 +32,7 @@ export function planOffsetDelete(
 ): OffsetDeletePlan {
   const forwarded: OffsetDeleteRequestTopic[] = [];
   const responseTopics = new Map<string, OffsetDeleteResponseTopic>();
-  const refuse = (name: string, rejected: readonly OffsetDeleteRequestPartition[], errorCode: ErrorCode): void => {
+  const reject = (name: string, rejected: readonly OffsetDeleteRequestPartition[], errorCode: ErrorCode): void => {
     if (rejected.length === 0) return;
     const partitions = rejected.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
     mergeTopic(responseTopics, name, newOffsetDeleteResponseTopic({ name, partitions }));
@@ -40,9 +40,9 @@ export function planOffsetDelete(
   for (const { name, partitions } of request.topics) {
     const count = view.partitionCount(name) ?? 0;
     const exists = ({ partitionIndex }: OffsetDeleteRequestPartition) => partitionIndex >= 0 && partitionIndex < count;
-    if (!mayRead(name)) refuse(name, partitions, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    if (!mayRead(name)) reject(name, partitions, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     else {
-      refuse(
+      reject(
         name,
         partitions.filter((partition) => !exists(partition)),
         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,

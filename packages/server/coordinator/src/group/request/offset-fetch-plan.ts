@@ -102,8 +102,8 @@ function planSomeTopics(
   const rejected: OffsetFetchResponseTopics[] = [];
   for (const topic of requested) {
     const name = hasTopicIds ? (view.topicName(topic.topicId) ?? '') : topic.name;
-    if (hasTopicIds && name === '') rejected.push(refuse(topic, ErrorCode.UNKNOWN_TOPIC_ID));
-    else if (!mayDescribe(name)) rejected.push(refuse({ ...topic, name }, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+    if (hasTopicIds && name === '') rejected.push(reject(topic, ErrorCode.UNKNOWN_TOPIC_ID));
+    else if (!mayDescribe(name)) rejected.push(reject({ ...topic, name }, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
     else topics.push({ ...topic, name });
   }
   return {
@@ -113,7 +113,7 @@ function planSomeTopics(
   };
 }
 
-function refuse(
+function reject(
   { topicId, name, partitionIndexes }: OffsetFetchRequestTopics,
   errorCode: ErrorCode,
 ): OffsetFetchResponseTopics {

@@ -35,7 +35,7 @@ export function planTxnOffsetCommit(
 ): TxnOffsetCommitPlan {
   const forwarded: TxnOffsetCommitRequestTopic[] = [];
   const responseTopics = new Map<string, TxnOffsetCommitResponseTopic>();
-  const refuse = (name: string, rejected: readonly TxnOffsetCommitRequestPartition[], errorCode: ErrorCode): void => {
+  const reject = (name: string, rejected: readonly TxnOffsetCommitRequestPartition[], errorCode: ErrorCode): void => {
     const partitions = rejected.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
     mergeTopic(responseTopics, name, { name, partitions });
   };
@@ -45,11 +45,11 @@ export function planTxnOffsetCommit(
       partitionIndex >= 0 && partitionIndex < count;
     const known = partitions.filter(exists);
     if (!mayRead(name)) {
-      refuse(name, partitions, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      reject(name, partitions, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
       continue;
     }
     const unknown = partitions.filter((partition) => !exists(partition));
-    if (unknown.length > 0) refuse(name, unknown, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    if (unknown.length > 0) reject(name, unknown, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     if (known.length > 0) forwarded.push({ name, partitions: known });
   }
   return {

@@ -44,10 +44,10 @@ export function either<R>(
 /** Like `either`, for a write: `reject` receives the error that the client must see. */
 export function whenWritten<R>(
   reply: Pick<Reply<R>, 'send'>,
-  refuse: (error: ErrorCode, message: string | null) => void,
+  reject: (error: ErrorCode, message: string | null) => void,
 ): Completion<R> {
   return either(
     (response) => reply.send(response),
-    (error, message) => refuse(writeErrorToResponse(error), message),
+    (error, message) => reject(writeErrorToResponse(error), message),
   );
 }

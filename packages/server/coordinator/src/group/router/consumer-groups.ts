@@ -19,41 +19,43 @@ import { consumerGroupHeartbeat as decideHeartbeat } from '../consumer/heartbeat
 import { LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from '../member-epoch.ts';
 import { type Call, type GroupRouter, whenWritten } from './call.ts';
 import { describeEach } from './describe.ts';
-import { invalidRequest, refuseBlank } from './invalid-request.ts';
+import { invalidRequest, validateNotBlank } from './invalid-request.ts';
 
 /** From this version on, members create their own IDs. */
 const MEMBER_ID_REQUIRED_MIN_VERSION = 1;
 
 export function consumerGroupHeartbeat(router: GroupRouter, call: Call<'consumerGroupHeartbeat'>): void {
   const { context, request, reply, nowMs } = call;
-  const refuse = (errorCode: ErrorCode, errorMessage: string | null): void =>
+  const reject = (errorCode: ErrorCode, errorMessage: string | null): void =>
     reply.send(newConsumerGroupHeartbeatResponse({ errorCode, errorMessage }));
   const invalid =
-    refuseNames(request, context.apiVersion) ?? refuseEpoch(request) ?? refuseAssignor(router, request.serverAssignor);
+    validateNames(request, context.apiVersion) ??
+    validateEpoch(request) ??
+    validateAssignor(router, request.serverAssignor);
   if (invalid !== null) {
-    refuse(invalid.error, invalid.message);
+    reject(invalid.error, invalid.message);
     return;
   }
   router.runtime.write(
     router.partitionFor(request.groupId),
     ({ deps }) => decideHeartbeat(deps, context, request, nowMs),
-    whenWritten(reply, refuse),
+    whenWritten(reply, reject),
     nowMs,
   );
 }
 
-function refuseNames(request: ConsumerGroupHeartbeatRequest, apiVersion: number): Rejection | null {
+function validateNames(request: ConsumerGroupHeartbeatRequest, apiVersion: number): Rejection | null {
   const { memberEpoch, memberId } = request;
   const needsId = apiVersion >= MEMBER_ID_REQUIRED_MIN_VERSION || memberEpoch > 0 || memberEpoch === LEAVE_EPOCH;
   return (
-    (needsId ? refuseBlank('MemberId', memberId) : null) ??
-    refuseBlank('GroupId', request.groupId) ??
-    refuseBlank('InstanceId', request.instanceId) ??
-    refuseBlank('RackId', request.rackId)
+    (needsId ? validateNotBlank('MemberId', memberId) : null) ??
+    validateNotBlank('GroupId', request.groupId) ??
+    validateNotBlank('InstanceId', request.instanceId) ??
+    validateNotBlank('RackId', request.rackId)
   );
 }
 
-function refuseEpoch(request: ConsumerGroupHeartbeatRequest): Rejection | null {
+function validateEpoch(request: ConsumerGroupHeartbeatRequest): Rejection | null {
   const { memberEpoch, rebalanceTimeoutMs, topicPartitions } = request;
   if (memberEpoch === STATIC_LEAVE_EPOCH && request.instanceId === null)
     return invalidRequest("InstanceId can't be null.");
@@ -67,7 +69,7 @@ function refuseEpoch(request: ConsumerGroupHeartbeatRequest): Rejection | null {
   return null;
 }
 
-function refuseAssignor({ assignors }: GroupRouter, name: string | null): Rejection | null {
+function validateAssignor({ assignors }: GroupRouter, name: string | null): Rejection | null {
   if (name === null || assignors.has(name)) return null;
   const supported = inHashOrder([...assignors.keys()]).join(', ');
   const message = `ServerAssignor ${name} is not supported. Supported assignors: ${supported}.`;

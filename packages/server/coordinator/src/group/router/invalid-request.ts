@@ -9,6 +9,6 @@ export function invalidRequest(message: string): Rejection {
 }
 
 /** Rejects a field that is set but blank; `name` is the field's name in Kafka's messages. */
-export function refuseBlank(name: string, text: string | null): Rejection | null {
+export function validateNotBlank(name: string, text: string | null): Rejection | null {
   return text !== null && text.trim() === '' ? invalidRequest(`${name} can't be empty.`) : null;
 }

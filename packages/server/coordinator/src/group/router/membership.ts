@@ -39,13 +39,13 @@ export function joinGroup(router: GroupRouter, call: Call<'joinGroup'>): void {
   const reply = new Reply<ReturnType<typeof newJoinGroupResponse>>((response) =>
     call.reply.send(forJoinVersion(response, context.apiVersion)),
   );
-  const refuse = (errorCode: ErrorCode): void => reply.send(newJoinGroupResponse({ memberId, errorCode }));
+  const reject = (errorCode: ErrorCode): void => reply.send(newJoinGroupResponse({ memberId, errorCode }));
   if (groupId === '') {
-    refuse(ErrorCode.INVALID_GROUP_ID);
+    reject(ErrorCode.INVALID_GROUP_ID);
     return;
   }
   if (sessionTimeoutMs < minSessionTimeoutMs || sessionTimeoutMs > maxSessionTimeoutMs) {
-    refuse(ErrorCode.INVALID_SESSION_TIMEOUT);
+    reject(ErrorCode.INVALID_SESSION_TIMEOUT);
     return;
   }
   const joining = { context, request: { ...request, rebalanceTimeoutMs }, reply, nowMs };
@@ -62,20 +62,20 @@ export function joinGroup(router: GroupRouter, call: Call<'joinGroup'>): void {
 /** Responds when the assignment is known. */
 export function syncGroup(router: GroupRouter, { context, request, reply, nowMs }: Call<'syncGroup'>): void {
   const { groupId, protocolType, protocolName } = request;
-  const refuse = (errorCode: ErrorCode): void => reply.send(newSyncGroupResponse({ errorCode }));
+  const reject = (errorCode: ErrorCode): void => reply.send(newSyncGroupResponse({ errorCode }));
   if (context.apiVersion >= SYNC_PROTOCOL_MIN_VERSION && (protocolType === null || protocolName === null)) {
-    refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+    reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     return;
   }
   if (groupId === '') {
-    refuse(ErrorCode.INVALID_GROUP_ID);
+    reject(ErrorCode.INVALID_GROUP_ID);
     return;
   }
   router.runtime.write(
     router.partitionFor(groupId),
     ({ deps }) => decideSyncGroup(deps, request, reply, nowMs),
     (error) => {
-      if (error !== ErrorCode.NONE) refuse(writeErrorToResponse(error));
+      if (error !== ErrorCode.NONE) reject(writeErrorToResponse(error));
     },
     nowMs,
   );
@@ -84,9 +84,9 @@ export function syncGroup(router: GroupRouter, { context, request, reply, nowMs 
 /** While the shard is loading, the response has no error, so that the member keeps its assignment. */
 export function heartbeat(router: GroupRouter, { request, reply, nowMs }: Call<'heartbeat'>): void {
   const { groupId } = request;
-  const refuse = (errorCode: ErrorCode): void => reply.send(newHeartbeatResponse({ errorCode }));
+  const reject = (errorCode: ErrorCode): void => reply.send(newHeartbeatResponse({ errorCode }));
   if (groupId === '') {
-    refuse(ErrorCode.INVALID_GROUP_ID);
+    reject(ErrorCode.INVALID_GROUP_ID);
     return;
   }
   router.runtime.write(
@@ -95,7 +95,7 @@ export function heartbeat(router: GroupRouter, { request, reply, nowMs }: Call<'
     either(
       (response) => reply.send(response),
       (error) =>
-        refuse(error === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : writeErrorToResponse(error)),
+        reject(error === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : writeErrorToResponse(error)),
     ),
     nowMs,
   );

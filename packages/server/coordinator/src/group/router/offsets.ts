@@ -29,14 +29,14 @@ export function offsetCommit(router: GroupRouter, { context, request, reply, now
 export function offsetFetch(router: GroupRouter, { context, request, reply, nowMs }: Call<'offsetFetch'>): void {
   const { apiVersion } = context;
   const partition = router.partitionFor(request.group.groupId);
-  const refuse = (error: ErrorCode): void => reply.send(errorResponse('offsetFetch', request, error, apiVersion));
+  const reject = (error: ErrorCode): void => reply.send(errorResponse('offsetFetch', request, error, apiVersion));
   if (request.requireStable) {
     router.runtime.write(
       partition,
       ({ deps }) => fetchOffsets(deps, request),
       either(
         (response) => reply.send(response),
-        (error) => refuse(fetchError(error)),
+        (error) => reject(fetchError(error)),
       ),
       nowMs,
     );
@@ -45,7 +45,7 @@ export function offsetFetch(router: GroupRouter, { context, request, reply, nowM
   router.runtime.read(
     partition,
     ({ deps }) => fetchOffsets(deps, request),
-    either((verdict) => (verdict.kind === 'rejection' ? refuse(verdict.error) : reply.send(verdict.response)), refuse),
+    either((verdict) => (verdict.kind === 'rejection' ? reject(verdict.error) : reply.send(verdict.response)), reject),
     nowMs,
   );
 }
@@ -59,15 +59,15 @@ function fetchError(error: ErrorCode): ErrorCode {
 
 export function offsetDelete(router: GroupRouter, { request, reply, nowMs }: Call<'offsetDelete'>): void {
   const { groupId } = request;
-  const refuse = (errorCode: ErrorCode): void => reply.send(newOffsetDeleteResponse({ errorCode }));
+  const reject = (errorCode: ErrorCode): void => reply.send(newOffsetDeleteResponse({ errorCode }));
   if (groupId === '') {
-    refuse(ErrorCode.INVALID_GROUP_ID);
+    reject(ErrorCode.INVALID_GROUP_ID);
     return;
   }
   router.runtime.write(
     router.partitionFor(groupId),
     ({ deps }) => deleteOffsets(deps, request),
-    whenWritten(reply, refuse),
+    whenWritten(reply, reject),
     nowMs,
   );
 }

@@ -18,18 +18,18 @@ import { beginStateDeletion, initializedStates, onStatesInitialized, type States
 import { writeErrorToResponse } from '../write-error.ts';
 import { type Call, either, type GroupRouter } from './call.ts';
 import { describeEach } from './describe.ts';
-import { invalidRequest, refuseBlank } from './invalid-request.ts';
+import { invalidRequest, validateNotBlank } from './invalid-request.ts';
 
 /** Requests missing states from the share coordinator once the records of the heartbeat are committed. */
 export function shareGroupHeartbeat(
   router: GroupRouter,
   { context, request, reply, nowMs }: Call<'shareGroupHeartbeat'>,
 ): void {
-  const refuse = (errorCode: ErrorCode, errorMessage: string | null): void =>
+  const reject = (errorCode: ErrorCode, errorMessage: string | null): void =>
     reply.send(newShareGroupHeartbeatResponse({ errorCode, errorMessage }));
-  const invalid = refuseInvalid(request);
+  const invalid = validateFields(request);
   if (invalid !== null) {
-    refuse(invalid.error, invalid.message);
+    reject(invalid.error, invalid.message);
     return;
   }
   router.runtime.write(
@@ -40,15 +40,18 @@ export function shareGroupHeartbeat(
         reply.send(response);
         if (toInitialize !== null) router.initializeStates(toInitialize);
       },
-      (error, message) => refuse(writeErrorToResponse(error), message),
+      (error, message) => reject(writeErrorToResponse(error), message),
     ),
     nowMs,
   );
 }
 
-function refuseInvalid(request: ShareGroupHeartbeatRequest): Rejection | null {
+function validateFields(request: ShareGroupHeartbeatRequest): Rejection | null {
   const { memberId, groupId, rackId, memberEpoch, subscribedTopicNames } = request;
-  const blank = refuseBlank('MemberId', memberId) ?? refuseBlank('GroupId', groupId) ?? refuseBlank('RackId', rackId);
+  const blank =
+    validateNotBlank('MemberId', memberId) ??
+    validateNotBlank('GroupId', groupId) ??
+    validateNotBlank('RackId', rackId);
   if (blank !== null) return blank;
   if (memberEpoch === 0 && (subscribedTopicNames ?? []).length === 0)
     return invalidRequest('SubscribedTopicNames must be set in first request.');

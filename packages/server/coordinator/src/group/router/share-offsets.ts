@@ -22,14 +22,14 @@ export function alterShareGroupOffsets(
   reply: (altered: AlteredOffsets) => void,
   nowMs: number,
 ): void {
-  const refuse = (errorCode: ErrorCode, errorMessage: string | null): void =>
+  const reject = (errorCode: ErrorCode, errorMessage: string | null): void =>
     reply({ errorCode, errorMessage, topics: [], states: null });
-  if (request.groupId === '') refuse(ErrorCode.INVALID_GROUP_ID, null);
+  if (request.groupId === '') reject(ErrorCode.INVALID_GROUP_ID, null);
   else
     router.runtime.write(
       router.partitionFor(request.groupId),
       ({ deps }) => alterShareOffsets(deps, request),
-      either(reply, (error, message) => refuse(writeErrorToResponse(error), message)),
+      either(reply, (error, message) => reject(writeErrorToResponse(error), message)),
       nowMs,
     );
 }
@@ -41,14 +41,14 @@ export function beginShareOffsetsDeletion(
   reply: (begun: OffsetsToDelete) => void,
   nowMs: number,
 ): void {
-  const refuse = (errorCode: ErrorCode, errorMessage: string | null): void =>
+  const reject = (errorCode: ErrorCode, errorMessage: string | null): void =>
     reply({ errorCode, errorMessage, failed: [], states: [] });
-  if (request.groupId === '') refuse(ErrorCode.INVALID_GROUP_ID, null);
+  if (request.groupId === '') reject(ErrorCode.INVALID_GROUP_ID, null);
   else
     router.runtime.write(
       router.partitionFor(request.groupId),
       ({ deps }) => beginOffsetsDeletion(deps, request),
-      either(reply, (error, message) => refuse(writeErrorToResponse(error), message)),
+      either(reply, (error, message) => reject(writeErrorToResponse(error), message)),
       nowMs,
     );
 }

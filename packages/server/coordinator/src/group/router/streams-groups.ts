@@ -16,27 +16,28 @@ import { describeStreamsGroup } from '../streams/describe.ts';
 import { streamsGroupHeartbeat as decideHeartbeat } from '../streams/heartbeat.ts';
 import { type Call, type GroupRouter, whenWritten } from './call.ts';
 import { describeEach } from './describe.ts';
-import { invalidRequest, refuseBlank } from './invalid-request.ts';
+import { invalidRequest, validateNotBlank } from './invalid-request.ts';
 
 export function streamsGroupHeartbeat(router: GroupRouter, call: Call<'streamsGroupHeartbeat'>): void {
   const { context, request, reply, nowMs } = call;
-  const refuse = (errorCode: ErrorCode, errorMessage: string | null): void =>
+  const reject = (errorCode: ErrorCode, errorMessage: string | null): void =>
     reply.send({ response: newStreamsGroupHeartbeatResponse({ errorCode, errorMessage }), topicsToCreate: [] });
-  const invalid = refuseUnsupported(request) ?? refuseNames(request) ?? refuseEpoch(request) ?? refuseTasks(request);
+  const invalid =
+    validateFeatures(request) ?? validateNames(request) ?? validateEpoch(request) ?? validateTasks(request);
   if (invalid !== null) {
-    refuse(invalid.error, invalid.message);
+    reject(invalid.error, invalid.message);
     return;
   }
   router.runtime.write(
     router.partitionFor(request.groupId),
     ({ deps }) => decideHeartbeat(deps, context, request, nowMs),
-    whenWritten(reply, refuse),
+    whenWritten(reply, reject),
     nowMs,
   );
 }
 
 /** Rejects features that the protocol has fields for, but Kafka 4.3.1 does not support. */
-function refuseUnsupported(request: StreamsGroupHeartbeatRequest): Rejection | null {
+function validateFeatures(request: StreamsGroupHeartbeatRequest): Rejection | null {
   if (request.instanceId !== null) return invalidRequest('Static membership is not yet supported.');
   if (request.taskOffsets !== null) return invalidRequest('TaskOffsets are not supported yet.');
   if (request.taskEndOffsets !== null) return invalidRequest('TaskEndOffsets are not supported yet.');
@@ -50,11 +51,13 @@ function isSome(list: readonly unknown[] | null): boolean {
   return list !== null && list.length > 0;
 }
 
-function refuseNames({ memberId, groupId, rackId }: StreamsGroupHeartbeatRequest): Rejection | null {
-  return refuseBlank('MemberId', memberId) ?? refuseBlank('GroupId', groupId) ?? refuseBlank('RackId', rackId);
+function validateNames({ memberId, groupId, rackId }: StreamsGroupHeartbeatRequest): Rejection | null {
+  return (
+    validateNotBlank('MemberId', memberId) ?? validateNotBlank('GroupId', groupId) ?? validateNotBlank('RackId', rackId)
+  );
 }
 
-function refuseEpoch(request: StreamsGroupHeartbeatRequest): Rejection | null {
+function validateEpoch(request: StreamsGroupHeartbeatRequest): Rejection | null {
   const { memberEpoch, activeTasks, standbyTasks, warmupTasks, topology } = request;
   if (memberEpoch === -2) return invalidRequest("InstanceId can't be null.");
   if (memberEpoch < -2)
@@ -74,7 +77,7 @@ function refuseEpoch(request: StreamsGroupHeartbeatRequest): Rejection | null {
   );
 }
 
-function refuseTasks(request: StreamsGroupHeartbeatRequest): Rejection | null {
+function validateTasks(request: StreamsGroupHeartbeatRequest): Rejection | null {
   const tasks = [request.activeTasks, request.standbyTasks, request.warmupTasks];
   if (tasks.some((owned) => owned !== null) && tasks.includes(null))
     return invalidRequest('If one task-type is non-null, all must be non-null.');

@@ -14,16 +14,16 @@ export function txnOffsetCommit(
   { context, request, reply, nowMs }: Call<'txnOffsetCommit'>,
 ): void {
   const { commit, verificationGuard } = request;
-  const refuse = (error: ErrorCode): void =>
+  const reject = (error: ErrorCode): void =>
     reply.send(errorResponse('txnOffsetCommit', request, error, context.apiVersion));
   if (commit.groupId === '') {
-    refuse(ErrorCode.INVALID_GROUP_ID);
+    reject(ErrorCode.INVALID_GROUP_ID);
     return;
   }
   router.runtime.write(
     router.partitionFor(commit.groupId),
     ({ deps }) => commitTransactionalOffsets(deps, commit, context.apiVersion, nowMs),
-    whenWritten(reply, refuse),
+    whenWritten(reply, reject),
     nowMs,
     { producerId: Number(commit.producerId), producerEpoch: commit.producerEpoch, verificationGuard },
   );

@@ -35,7 +35,7 @@ export interface ConfiguredTopology {
 export function configureTopology(topology: Topology, image: ClusterImage): ConfiguredTopology | Rejection {
   const { epoch } = topology;
   try {
-    refuseMissingSources(topology, image);
+    requireSourceTopics(topology, image);
     const countOf = decidePartitionCounts(topology, (topic) => image.topicByName(topic)?.partitionCount);
     const ids = [...topology.subtopologies.keys()].sort();
     const subtopologies = new Map(ids.map((id) => [id, configure(topology.subtopologies.get(id)!, countOf)]));
@@ -63,7 +63,7 @@ function summary(names: readonly string[]): string {
   return names.slice(0, 3).join(', ') + rest;
 }
 
-function refuseMissingSources({ subtopologies }: Topology, image: ClusterImage): void {
+function requireSourceTopics({ subtopologies }: Topology, image: ClusterImage): void {
   const sources = new Set([...subtopologies.values()].flatMap(({ sourceTopics }) => sourceTopics));
   const missing = [...sources].filter((topic) => image.topicByName(topic) === undefined).sort();
   if (missing.length === 0) return;

@@ -150,7 +150,7 @@ class StickyAssignment {
     const rest: { task: Task; missing: number }[] = [];
     for (const task of all) {
       let given = 0;
-      while (given < this.#standbyCount && this.#giveBack(task)) given++;
+      while (given < this.#standbyCount && this.#assignStandbyToPreviousOwner(task)) given++;
       if (given < this.#standbyCount) rest.push({ task, missing: this.#standbyCount - given });
     }
     rest.sort((a, b) => compareIds(b.task, a.task) || b.task.partition - a.task.partition);
@@ -160,7 +160,7 @@ class StickyAssignment {
   }
 
   /** Assigns a standby task to a member that previously had it as an active or standby task. */
-  #giveBack(task: Task): boolean {
+  #assignStandbyToPreviousOwner(task: Task): boolean {
     return (
       this.#giveStandby(this.#hadActive.get(task.key), task) ||
       this.#giveStandby(this.#leastLoaded(this.#hadStandby.get(task.key) ?? [], task), task)

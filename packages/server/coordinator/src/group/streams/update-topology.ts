@@ -61,7 +61,7 @@ export function updateTopology(
   if ('kind' in configured) return configured;
   group.configured = configured;
   const isReady = configured.problem === null;
-  const invalid = isReady ? refuseUnknownTasks(configured, request) : null;
+  const invalid = isReady ? validateKnownTasks(configured, request) : null;
   if (invalid !== null) return invalid;
   const validatedTopologyEpoch = isReady ? topology.epoch : -1;
   const standbyCount = deps.groupConfigs.streams(groupId).standbyCount;
@@ -99,7 +99,7 @@ function chooseTopology(
   return rejected(ErrorCode.INVALID_REQUEST, 'Topology updates are not supported yet.');
 }
 
-function refuseUnknownTasks(topology: ConfiguredTopology, request: StreamsGroupHeartbeatRequest): Rejection | null {
+function validateKnownTasks(topology: ConfiguredTopology, request: StreamsGroupHeartbeatRequest): Rejection | null {
   const { activeTasks, standbyTasks, warmupTasks } = request;
   for (const { subtopologyId, partitions } of [activeTasks, standbyTasks, warmupTasks].flatMap(
     (tasks): OwnedTaskIds[] => tasks ?? [],

@@ -9,12 +9,12 @@ import { type Decision, decided } from '../../runtime/decision.ts';
 import { type ShareRecord, shareStateTombstone } from '../records/share-record.ts';
 import type { SharePartitionKey } from '../share-partition-key.ts';
 import type { ShareStateShard } from '../share-state-shard.ts';
-import { checkExists, checkPartition, refusedWith, type StateResult } from './state-result.ts';
+import { checkExists, checkPartition, rejectedWith, type StateResult } from './state-result.ts';
 
 /** Decides the deletion of one state. Succeeds without a record if there is none. */
 export function deleteState(shard: ShareStateShard, key: SharePartitionKey): Decision<StateResult, ShareRecord> {
   const wrong = checkPartition(key) ?? checkExists(shard, key);
-  if (wrong !== null) return refusedWith(key, wrong);
+  if (wrong !== null) return rejectedWith(key, wrong);
   const records = shard.get(key) === undefined ? [] : [shareStateTombstone(key)];
   return decided(records, { partition: key.partition, errorCode: ErrorCode.NONE, errorMessage: null });
 }

@@ -18,7 +18,7 @@ import type { ShareRecord } from '../records/share-record.ts';
 import type { SharePartitionKey } from '../share-partition-key.ts';
 import type { ShareStateShard } from '../share-state-shard.ts';
 import { UNINITIALIZED, UNINITIALIZED_EPOCH } from '../state/share-group-offset.ts';
-import { checkExists, checkLeaderEpoch, checkPartition, refusedWith, type StateResult } from './state-result.ts';
+import { checkExists, checkLeaderEpoch, checkPartition, rejectedWith, type StateResult } from './state-result.ts';
 import { stateChangeRecord } from './write-state.ts';
 
 /** Decides a read by the partition's leader. */
@@ -29,11 +29,11 @@ export function readState(
   nowMs: number,
 ): Decision<StateResult | ReadShareGroupStateResponsePartitionResult, ShareRecord> {
   const negative = checkPartition(key);
-  if (negative !== null) return refusedWith(key, negative);
+  if (negative !== null) return rejectedWith(key, negative);
   const state = shard.get(key);
-  if (state === undefined) return refusedWith(key, { error: ErrorCode.INVALID_REQUEST, text: READ_UNINITIALIZED });
+  if (state === undefined) return rejectedWith(key, { error: ErrorCode.INVALID_REQUEST, text: READ_UNINITIALIZED });
   const wrong = checkLeaderEpoch(state, leaderEpoch) ?? checkExists(shard, key);
-  if (wrong !== null) return refusedWith(key, wrong);
+  if (wrong !== null) return rejectedWith(key, wrong);
   const { startOffset, stateEpoch, deliveryCompleteCount, stateBatches } = state.offset;
   const result = newReadShareGroupStateResponsePartitionResult({
     partition: key.partition,
@@ -52,7 +52,7 @@ export function readStateSummary(
   key: SharePartitionKey,
 ): Decision<StateResult | ReadShareGroupStateSummaryResponsePartitionResult, ShareRecord> {
   const wrong = checkPartition(key) ?? checkExists(shard, key);
-  if (wrong !== null) return refusedWith(key, wrong);
+  if (wrong !== null) return rejectedWith(key, wrong);
   const offset = shard.get(key)?.offset;
   const { partition } = key;
   if (offset === undefined)

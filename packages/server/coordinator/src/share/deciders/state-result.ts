@@ -27,7 +27,10 @@ function problem(error: ErrorCode): StateProblem {
 }
 
 /** Responds with an error once earlier writes are committed; appends nothing. */
-export function refusedWith(key: SharePartitionKey, { error, text }: StateProblem): Decision<StateResult, ShareRecord> {
+export function rejectedWith(
+  key: SharePartitionKey,
+  { error, text }: StateProblem,
+): Decision<StateResult, ShareRecord> {
   return answered({ partition: key.partition, errorCode: error, errorMessage: text });
 }
 

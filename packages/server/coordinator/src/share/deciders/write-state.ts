@@ -16,7 +16,7 @@ import {
   checkLeaderEpoch,
   checkPartition,
   checkStateEpoch,
-  refusedWith,
+  rejectedWith,
   type StateResult,
 } from './state-result.ts';
 
@@ -28,12 +28,12 @@ export function writeState(
   nowMs: number,
 ): Decision<StateResult, ShareRecord> {
   const negative = checkPartition(key);
-  if (negative !== null) return refusedWith(key, negative);
+  if (negative !== null) return rejectedWith(key, negative);
   const state = shard.get(key);
-  if (state === undefined) return refusedWith(key, { error: ErrorCode.INVALID_REQUEST, text: WRITE_UNINITIALIZED });
+  if (state === undefined) return rejectedWith(key, { error: ErrorCode.INVALID_REQUEST, text: WRITE_UNINITIALIZED });
   const wrong =
     checkLeaderEpoch(state, data.leaderEpoch) ?? checkStateEpoch(state, data.stateEpoch) ?? checkExists(shard, key);
-  if (wrong !== null) return refusedWith(key, wrong);
+  if (wrong !== null) return rejectedWith(key, wrong);
   // The request's leader epoch only fences stale writes. It is not stored: a read by a new leader raises the stored epoch.
   const record = stateChangeRecord(shard, state, { ...data, leaderEpoch: state.offset.leaderEpoch }, nowMs);
   return decided([record], { partition: key.partition, errorCode: ErrorCode.NONE, errorMessage: null });

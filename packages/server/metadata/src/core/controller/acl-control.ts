@@ -26,7 +26,7 @@ import { aclNames } from '@skarab/security';
 import { type AclsImage, aclKey, aclRecord, type StandardAcl } from '../image/acls-image.ts';
 import type { MetadataRecord } from '../record/metadata-record.ts';
 import type { ControllerState } from './controller-state.ts';
-import { type Decision, decideAtomically, refuse } from './decision.ts';
+import { type Decision, decideAtomically, reject } from './decision.ts';
 
 const { OPERATIONS, PATTERN_TYPES, PERMISSION_TYPES, RESOURCE_TYPES } = aclNames;
 
@@ -74,7 +74,7 @@ export function deleteAcls(state: ControllerState, request: DeleteAclsRequest): 
     for (const [id] of matching) removed.add(id);
     if (removed.size > MAX_RECORDS) {
       const message = `Cannot remove more than ${MAX_RECORDS} acls in a single delete operation.`;
-      return refuse(ErrorCode.INVALID_REQUEST, message);
+      return reject(ErrorCode.INVALID_REQUEST, message);
     }
     const matchingAcls = matching.map(([, acl]) => newDeleteAclsMatchingAcl({ errorMessage: null, ...acl }));
     filterResults.push(newDeleteAclsFilterResult({ errorMessage: null, matchingAcls }));

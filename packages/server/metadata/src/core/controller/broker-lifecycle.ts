@@ -29,7 +29,7 @@ import { NO_LEADER } from '../registration/partition-registration.ts';
 import type { BrokerControlState } from './broker-heartbeats.ts';
 import type { ClusterControl } from './cluster-control.ts';
 import type { ControllerState } from './controller-state.ts';
-import { type Decision, decide, refuse } from './decision.ts';
+import { type Decision, decide, reject } from './decision.ts';
 import type { Leadership } from './leadership.ts';
 
 /** The response to a heartbeat, and whether the broker is in controlled shutdown, for which the host must then set an offset. */
@@ -56,7 +56,7 @@ export class BrokerLifecycle {
     const registrationOffset = this.#state.registrationOffset(brokerId);
     if (registrationOffset === undefined) {
       const message = `Receive a heartbeat from broker ${brokerId} before registration`;
-      return refuse(ErrorCode.STALE_BROKER_EPOCH, message);
+      return reject(ErrorCode.STALE_BROKER_EPOCH, message);
     }
     const stale = this.#cluster.reasonStaleEpoch(brokerId, brokerEpoch);
     if (stale !== null) return { ok: false, error: stale };
@@ -94,7 +94,7 @@ export class BrokerLifecycle {
     const broker = this.#state.image.cluster.brokers.get(request.brokerId);
     if (broker === undefined) {
       const message = `Broker ID ${request.brokerId} is not currently registered`;
-      return refuse(ErrorCode.BROKER_ID_NOT_REGISTERED, message);
+      return reject(ErrorCode.BROKER_ID_NOT_REGISTERED, message);
     }
     const { index } = this.#state;
     const data = newUnregisterBrokerRecord({ brokerId: broker.id, brokerEpoch: BigInt(broker.epoch) });

@@ -35,7 +35,7 @@ import {
 } from '../registration/broker-registration.ts';
 import { endpointOf } from '../registration/endpoint.ts';
 import type { ControllerState } from './controller-state.ts';
-import { type Decision, decide, decideAtomically, type ErrorValue, failure, refuse } from './decision.ts';
+import { type Decision, decide, decideAtomically, type ErrorValue, failure, reject } from './decision.ts';
 
 /** First version of BrokerRegistration with the previous broker epoch, which proves a clean shutdown. */
 const CLEAN_SHUTDOWN_VERSION = 3;
@@ -92,7 +92,7 @@ export class ClusterControl {
 
   registerController(request: ControllerRegistrationRequest): Decision<ControllerRegistrationResponse> {
     if (!isControllerRegistrationSupported(this.#state.metadataVersion)) {
-      return refuse(
+      return reject(
         ErrorCode.UNSUPPORTED_VERSION,
         'The current MetadataVersion is too old to support controller registrations.',
       );

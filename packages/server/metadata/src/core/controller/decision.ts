@@ -33,12 +33,12 @@ export const MAX_RECORDS_PER_BATCH = 10_000;
 /** Returns a decision whose records must be one batch. A dry run is validated in the same way, but has no records. */
 export function decideAtomically<T>(records: readonly MetadataRecord[], response: T, isDryRun = false): Decision<T> {
   if (records.length > MAX_RECORDS_PER_BATCH)
-    return refuse(ErrorCode.POLICY_VIOLATION, 'Unable to perform excessively large batch operation.');
+    return reject(ErrorCode.POLICY_VIOLATION, 'Unable to perform excessively large batch operation.');
   return { ok: true, records: isDryRun ? [] : records, atomic: true, response };
 }
 
 /** Returns the rejection of a whole request. */
-export function refuse(
+export function reject(
   code: ErrorCode,
   message: string | null = null,
 ): { readonly ok: false; readonly error: ErrorValue } {

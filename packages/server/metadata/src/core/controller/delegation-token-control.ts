@@ -63,12 +63,12 @@ export class DelegationTokenControl {
   ): Decision<CreateDelegationTokenResponse> {
     const owner = tokenOwner(request, requester);
     const about = tokenParties(owner, requester, requestVersion);
-    const refuse = (errorCode: ErrorCode): Decision<CreateDelegationTokenResponse> =>
+    const reject = (errorCode: ErrorCode): Decision<CreateDelegationTokenResponse> =>
       decide([], newCreateDelegationTokenResponse({ ...about, errorCode }));
     const hmac = this.#hmac();
-    if (typeof hmac === 'number') return refuse(hmac);
+    if (typeof hmac === 'number') return reject(hmac);
     if (request.renewers.some(({ principalType }) => principalType !== USER_TYPE)) {
-      return refuse(ErrorCode.INVALID_PRINCIPAL_TYPE);
+      return reject(ErrorCode.INVALID_PRINCIPAL_TYPE);
     }
     const { maxLifetimeMs, expiryTimeMs } = this.#settings;
     const now = BigInt(nowMs);
@@ -99,13 +99,13 @@ export class DelegationTokenControl {
     requester: Principal,
     nowMs: number,
   ): Decision<RenewDelegationTokenResponse> {
-    const refuse = (errorCode: ErrorCode): Decision<RenewDelegationTokenResponse> =>
+    const reject = (errorCode: ErrorCode): Decision<RenewDelegationTokenResponse> =>
       decide([], newRenewDelegationTokenResponse({ errorCode }));
     const token = this.#find(request.hmac);
-    if (typeof token === 'number') return refuse(token);
+    if (typeof token === 'number') return reject(token);
     const now = BigInt(nowMs);
-    if (hasExpired(token, now)) return refuse(ErrorCode.DELEGATION_TOKEN_EXPIRED);
-    if (!isOwnerOrRenewer(token, requester)) return refuse(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
+    if (hasExpired(token, now)) return reject(ErrorCode.DELEGATION_TOKEN_EXPIRED);
+    if (!isOwnerOrRenewer(token, requester)) return reject(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
     const period = shorter(this.#settings.expiryTimeMs, request.renewPeriodMs);
     const expiryTimestampMs = sooner(token.maxTimestampMs, later(now, period));
     const record = tokenRecord({ ...token, expirationTimestampMs: expiryTimestampMs });
@@ -118,16 +118,16 @@ export class DelegationTokenControl {
     requester: Principal,
     nowMs: number,
   ): Decision<ExpireDelegationTokenResponse> {
-    const refuse = (errorCode: ErrorCode): Decision<ExpireDelegationTokenResponse> =>
+    const reject = (errorCode: ErrorCode): Decision<ExpireDelegationTokenResponse> =>
       decide([], newExpireDelegationTokenResponse({ errorCode }));
     const token = this.#find(request.hmac);
-    if (typeof token === 'number') return refuse(token);
-    if (!isOwnerOrRenewer(token, requester)) return refuse(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
+    if (typeof token === 'number') return reject(token);
+    if (!isOwnerOrRenewer(token, requester)) return reject(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
     const now = BigInt(nowMs);
     if (request.expiryTimePeriodMs < 0n) {
       return decideAtomically([removal(token)], newExpireDelegationTokenResponse({ expiryTimestampMs: now }));
     }
-    if (hasExpired(token, now)) return refuse(ErrorCode.DELEGATION_TOKEN_EXPIRED);
+    if (hasExpired(token, now)) return reject(ErrorCode.DELEGATION_TOKEN_EXPIRED);
     const expiryTimestampMs = sooner(token.maxTimestampMs, later(now, request.expiryTimePeriodMs));
     const record = tokenRecord({ ...token, expirationTimestampMs: expiryTimestampMs });
     return decideAtomically([record], newExpireDelegationTokenResponse({ expiryTimestampMs }));

@@ -16,7 +16,7 @@ import type { TopicIdPartition } from '../image/topics-image.ts';
 import type { MetadataRecord } from '../record/metadata-record.ts';
 import type { ClusterControl } from './cluster-control.ts';
 import type { ControllerState } from './controller-state.ts';
-import { type Decision, decide, refuse } from './decision.ts';
+import { type Decision, decide, reject } from './decision.ts';
 import type { Leadership } from './leadership.ts';
 
 /** Decider of AssignReplicasToDirs. */
@@ -34,7 +34,7 @@ export class DirectoryAssignment {
   /** Records the directories of a broker's replicas. */
   assign(request: AssignReplicasToDirsRequest): Decision<AssignReplicasToDirsResponse> {
     if (!isDirectoryAssignmentSupported(this.#state.metadataVersion)) {
-      return refuse(ErrorCode.UNSUPPORTED_VERSION, 'Directory assignment is not supported yet.');
+      return reject(ErrorCode.UNSUPPORTED_VERSION, 'Directory assignment is not supported yet.');
     }
     const { brokerId, brokerEpoch } = request;
     const stale = this.#cluster.reasonStaleEpoch(brokerId, brokerEpoch);

@@ -17,7 +17,7 @@ import type { MetadataRecord } from '../record/metadata-record.ts';
 import { hasPreferredLeader, NO_LEADER } from '../registration/partition-registration.ts';
 import type { ConfigurationControl } from './configuration-control.ts';
 import type { ControllerState } from './controller-state.ts';
-import { type Decision, decide, type ErrorValue, failure, refuse, standardFailure } from './decision.ts';
+import { type Decision, decide, type ErrorValue, failure, reject, standardFailure } from './decision.ts';
 import type { Leadership } from './leadership.ts';
 
 /** Protocol numbers of the election types in ElectLeaders. */
@@ -44,7 +44,7 @@ export class Elections {
   electLeaders(request: ElectLeadersRequest): Decision<ElectLeadersResponse> {
     const { electionType, topicPartitions } = request;
     if (electionType !== ElectionType.PREFERRED && electionType !== ElectionType.UNCLEAN) {
-      return refuse(ErrorCode.INVALID_REQUEST, `Unknown election type ${electionType}`);
+      return reject(ErrorCode.INVALID_REQUEST, `Unknown election type ${electionType}`);
     }
     const records: MetadataRecord[] = [];
     const replicaElectionResults = [...(topicPartitions ?? this.#all())].map(({ topic, partitions }) => {

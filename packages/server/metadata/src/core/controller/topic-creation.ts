@@ -23,7 +23,7 @@ import type { MetadataRecord } from '../record/metadata-record.ts';
 import { type PartitionRegistration, partitionToRecord } from '../registration/partition-registration.ts';
 import { AlterConfigOp, type ConfigurationControl } from './configuration-control.ts';
 import type { ControllerState } from './controller-state.ts';
-import { type Decision, decideAtomically, type ErrorValue, failure, refuse } from './decision.ts';
+import { type Decision, decideAtomically, type ErrorValue, failure, reject } from './decision.ts';
 import type { PartitionPlanner, Planned } from './partition-planner.ts';
 import type { ControllerRequestContext, CreateTopicsAccess } from './request-context.ts';
 import { planRestoration } from './topic-restoration.ts';
@@ -75,7 +75,7 @@ export class TopicCreation {
   ): Decision<CreateTopicsResponse> {
     const { accepted, rejected } = splitByAccess(request.topics, access);
     if (this.#countPartitions(accepted) > MAX_PARTITIONS_PER_REQUEST) {
-      return refuse(ErrorCode.POLICY_VIOLATION, 'Excessively large number of partitions per request.');
+      return reject(ErrorCode.POLICY_VIOLATION, 'Excessively large number of partitions per request.');
     }
     const records: MetadataRecord[] = [];
     const results: CreatableTopicResult[] = [];

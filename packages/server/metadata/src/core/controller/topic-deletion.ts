@@ -18,7 +18,7 @@ import type { TopicImage } from '../image/topics-image.ts';
 import type { MetadataRecord } from '../record/metadata-record.ts';
 import { shuffle } from '../shuffle.ts';
 import type { ControllerState } from './controller-state.ts';
-import { type Decision, decideAtomically, type ErrorValue, failure, refuse, standardFailure } from './decision.ts';
+import { type Decision, decideAtomically, type ErrorValue, failure, reject, standardFailure } from './decision.ts';
 import { reasonToKeepRecords } from './remote-metadata-guard.ts';
 import type { ControllerRequestContext, DeleteTopicsAccess } from './request-context.ts';
 
@@ -46,8 +46,8 @@ export class TopicDeletion {
   ): Decision<DeleteTopicsResponse> {
     if (!this.#isEnabled) {
       return context.requestVersion < DELETION_DISABLED_VERSION
-        ? refuse(ErrorCode.INVALID_REQUEST, 'This version does not support topic deletion.')
-        : refuse(ErrorCode.TOPIC_DELETION_DISABLED);
+        ? reject(ErrorCode.INVALID_REQUEST, 'This version does not support topic deletion.')
+        : reject(ErrorCode.TOPIC_DELETION_DISABLED);
     }
     const results: DeletableTopicResult[] = [];
     const records: MetadataRecord[] = [];

@@ -35,13 +35,13 @@ export function placeReplicas(random: Random, spec: PlacementSpec, brokers: Iter
   const racks = new RackList(random, withHostsAsRacks(usable));
   const { replicationFactor } = spec;
   if (replicationFactor <= 0) {
-    return refuse(`Invalid replication factor ${replicationFactor}: the replication factor must be positive.`);
+    return reject(`Invalid replication factor ${replicationFactor}: the replication factor must be positive.`);
   }
   if (racks.unfencedCount === 0) {
-    return refuse('All brokers are currently fenced, or have all their log directories cordoned.');
+    return reject('All brokers are currently fenced, or have all their log directories cordoned.');
   }
   if (replicationFactor > racks.brokerCount) {
-    return refuse(
+    return reject(
       `The target replication factor of ${replicationFactor} cannot be reached because only ${racks.brokerCount} ` +
         'broker(s) are registered or some brokers have all their log directories cordoned.',
     );
@@ -85,7 +85,7 @@ function spreadOverHosts(assignments: readonly number[][], brokers: readonly Usa
   }
 }
 
-const refuse = (reason: string): Placement => ({ ok: false, reason });
+const reject = (reason: string): Placement => ({ ok: false, reason });
 
 /** Brokers in round-robin order. In each epoch the start advances by one and every broker is returned once. */
 class BrokerList {

@@ -37,12 +37,12 @@ export function handleFetchSnapshotRequest(
   request: FetchSnapshotRequest,
   context: RequestContext,
 ): FetchSnapshotResult {
-  const refuse = (errorCode: ErrorCode) => ({ message: newFetchSnapshotResponse({ errorCode }), bytes: null });
-  if (!quorum.isClusterId(request.clusterId)) return refuse(ErrorCode.INCONSISTENT_CLUSTER_ID);
+  const reject = (errorCode: ErrorCode) => ({ message: newFetchSnapshotResponse({ errorCode }), bytes: null });
+  if (!quorum.isClusterId(request.clusterId)) return reject(ErrorCode.INCONSISTENT_CLUSTER_ID);
   const [topic] = request.topics;
   const [requested] = topic?.partitions ?? [];
   if (topic === undefined || requested === undefined || request.topics.length !== 1 || topic.partitions.length !== 1) {
-    return refuse(ErrorCode.INVALID_REQUEST);
+    return reject(ErrorCode.INVALID_REQUEST);
   }
   const respond = (data: FetchSnapshotResponsePartitionSnapshot, bytes: FetchSnapshotResult['bytes'] = null) => ({
     message: snapshotResponse(quorum, context, topic.name, data),

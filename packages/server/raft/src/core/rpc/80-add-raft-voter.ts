@@ -39,11 +39,11 @@ export function handleAddRaftVoterRequest(
   request: AddRaftVoterRequest,
   token: number,
 ): RaftResponse | null {
-  const refuse = (errorCode: ErrorCode, message: string) => voterChangeResponse('add', errorCode, message);
+  const reject = (errorCode: ErrorCode, message: string) => voterChangeResponse('add', errorCode, message);
   const { clusterId, listener } = quorum.options;
   if (!quorum.isClusterId(request.clusterId)) {
     const message = `The given id "${request.clusterId}" doesn't match the cluster id "${clusterId}"`;
-    return refuse(ErrorCode.INCONSISTENT_CLUSTER_ID, message);
+    return reject(ErrorCode.INCONSISTENT_CLUSTER_ID, message);
   }
   const error = quorum.leaderRequestError(quorum.epoch);
   const { role, history, connections, nowMs } = quorum;
@@ -54,7 +54,7 @@ export function handleAddRaftVoterRequest(
   }
   const voterKey = replicaKey(request.voterId, request.voterDirectoryId);
   if (voterKey.id < 0 || voterKey.directoryId === null) {
-    return refuse(ErrorCode.INVALID_REQUEST, "Add voter request didn't include a valid voter");
+    return reject(ErrorCode.INVALID_REQUEST, "Add voter request didn't include a valid voter");
   }
   const endpoints = request.listeners.map(({ name, host, port }) => ({ name, host, port }));
   const address = addressOf(voterKey.id, endpoints, listener);
@@ -62,19 +62,19 @@ export function handleAddRaftVoterRequest(
     const message =
       `Add voter request didn't include the endpoint (${describeEndpoints(endpoints)}) ` +
       `for the default listener ListenerName(${listener})`;
-    return refuse(ErrorCode.INVALID_REQUEST, message);
+    return reject(ErrorCode.INVALID_REQUEST, message);
   }
-  const refusal = voterChangeRejection(quorum, role, 'adding');
-  if (refusal !== null) return refuse(refusal.errorCode, refusal.message);
+  const rejection = voterChangeRejection(quorum, role, 'adding');
+  if (rejection !== null) return reject(rejection.errorCode, rejection.message);
   const { voters } = history;
   if (voters.get(voterKey.id) !== undefined) {
     const known = [...voters].map(({ key }) => describeReplica(key)).join(', ');
     const message = `The voter id for ${describeReplica(voterKey)} is already part of the set of voters [${known}].`;
-    return refuse(ErrorCode.DUPLICATE_VOTER, message);
+    return reject(ErrorCode.DUPLICATE_VOTER, message);
   }
   if (connections.readyAtMs(address, nowMs) > nowMs) {
     const message = `New voter ${describeReplica(voterKey)} is not ready to receive requests`;
-    return refuse(ErrorCode.REQUEST_TIMED_OUT, message);
+    return reject(ErrorCode.REQUEST_TIMED_OUT, message);
   }
   quorum.send(address, { apiKey: ApiKey.API_VERSIONS, message: newApiVersionsRequest(CLIENT) });
   role.pendingChange = {

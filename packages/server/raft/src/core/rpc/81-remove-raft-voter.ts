@@ -24,11 +24,11 @@ export function handleRemoveRaftVoterRequest(
   request: RemoveRaftVoterRequest,
   token: number,
 ): RaftResponse | null {
-  const refuse = (errorCode: ErrorCode, message: string) => voterChangeResponse('remove', errorCode, message);
+  const reject = (errorCode: ErrorCode, message: string) => voterChangeResponse('remove', errorCode, message);
   const { clusterId, config } = quorum.options;
   if (!quorum.isClusterId(request.clusterId)) {
     const message = `The given id "${request.clusterId}" doesn't match the cluster id "${clusterId}"`;
-    return refuse(ErrorCode.INCONSISTENT_CLUSTER_ID, message);
+    return reject(ErrorCode.INCONSISTENT_CLUSTER_ID, message);
   }
   const error = quorum.leaderRequestError(quorum.epoch);
   const { role, history, nowMs } = quorum;
@@ -39,16 +39,16 @@ export function handleRemoveRaftVoterRequest(
   }
   const voterKey = replicaKey(request.voterId, request.voterDirectoryId);
   if (voterKey.id < 0 || voterKey.directoryId === null) {
-    return refuse(ErrorCode.INVALID_REQUEST, "Remove voter request didn't include a valid voter");
+    return reject(ErrorCode.INVALID_REQUEST, "Remove voter request didn't include a valid voter");
   }
-  const refusal = voterChangeRejection(quorum, role, 'removing');
-  if (refusal !== null) return refuse(refusal.errorCode, refusal.message);
+  const rejection = voterChangeRejection(quorum, role, 'removing');
+  if (rejection !== null) return reject(rejection.errorCode, rejection.message);
   const { voters } = history;
   const known = voters.get(voterKey.id);
   if (known === undefined || !isSameReplica(known.key, voterKey) || voters.size === 1) {
     const keys = [...voters].map(({ key }) => describeReplica(key)).join(', ');
     const message = `Cannot remove voter ${describeReplica(voterKey)} from the set of voters [${keys}]`;
-    return refuse(ErrorCode.VOTER_NOT_FOUND, message);
+    return reject(ErrorCode.VOTER_NOT_FOUND, message);
   }
   role.pendingChange = {
     kind: 'remove',

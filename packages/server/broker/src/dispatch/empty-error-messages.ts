@@ -30,7 +30,7 @@ const EMPTY_BY_DEFAULT: ReadonlySet<number> = new Set([
 ]);
 
 /** Replaces the empty error messages in a response with null, and returns the response. */
-export function withoutEmptyReasons(api: AnyApi, response: object): object {
+export function withoutEmptyErrorMessages(api: AnyApi, response: object): object {
   if (!EMPTY_BY_DEFAULT.has(api.key)) return response;
   /** `path` has the names of the fields that lead to an error code. */
   const replaceBelow = (value: unknown, path: readonly string[], depth: number): void => {

@@ -4,7 +4,7 @@ import { type ClientTls, type Dialer, tlsDialer } from '@skarab/connections';
 import { clientTlsContext, type FileReader } from '@skarab/security';
 import type { TlsUse } from './tls-use.ts';
 
-export class LinkTls implements TlsUse {
+export class InterNodeTls implements TlsUse {
   readonly dialer: Dialer = tlsDialer(() => this.#settings);
   readonly listener: string;
   readonly #readFile: FileReader;

@@ -33,7 +33,7 @@ const MAX_MANIFEST_LOADS = 32;
 const MAX_INDEX_LOADS = 16;
 const EMPTY = new Uint8Array();
 
-export class Catalogue {
+export class SegmentMetadataCache {
   readonly #prefix: string;
   readonly #bucket: Bucket;
   readonly #keyRing: KeyRing;
