@@ -1,4 +1,4 @@
-/** Every handler of both listeners checks the rights of its client before it reads a file, calls a provider or changes anything. */
+/** Every handler of both listeners checks the permissions of its client before it reads a file, calls a provider or changes anything. */
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { ApiKey, apiCodecs, apiInfo, ErrorCode, errorName } from '@skarab/protocol';
@@ -78,7 +78,7 @@ function send(listener: ListenerKind, user: string, { apiKey, fields, version }:
   return call(listener, user, apiKey, version ?? latest, { ...given, validateOnly: false });
 }
 
-test('every API refuses a client without rights, with a reason that is not empty, and changes nothing', async () => {
+test('every API rejects a client without permissions, with a message that is not empty, and changes nothing', async () => {
   const before = await settledState();
   for (const rule of accessRules.filter(({ needs, fields }) => needs.length > 0 && fields !== null)) {
     const { name, listeners } = apiInfo(rule.apiKey)!;
@@ -93,7 +93,7 @@ test('every API refuses a client without rights, with a reason that is not empty
       assert.deepEqual(await state(), before, title);
     }
   }
-  // The same comparison notices the request of a client with rights.
+  // The same comparison notices the request of a client with permissions.
   await send('broker', ADMIN, accessRules.find(({ apiKey }) => apiKey === ApiKey.PRODUCE)!);
   assert.notDeepEqual(await state(), before);
 });
@@ -118,7 +118,7 @@ test('only a client that may alter the cluster makes a provider run, and no erro
   }
 });
 
-test('refusals can be encoded in every version of their APIs', async () => {
+test('rejections can be encoded in every version of their APIs', async () => {
   for (const apiKey of [
     ApiKey.DESCRIBE_QUORUM,
     ApiKey.FIND_COORDINATOR,
@@ -130,7 +130,7 @@ test('refusals can be encoded in every version of their APIs', async () => {
   }
 });
 
-test('a request in the middle of a login gets ILLEGAL_SASL_STATE on both listeners', async (t) => {
+test('a request in the middle of authentication gets ILLEGAL_SASL_STATE on both listeners', async (t) => {
   for (const port of [node.port, node.controllerPort]) {
     const client = await RawClient.connect(port);
     t.after(() => client.close());

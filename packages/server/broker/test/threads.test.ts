@@ -22,7 +22,7 @@ import { connectTo, waitForTopics } from '../../../../tests/harness/raw-client/b
 import type { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 import { type InMemoryNode, startInMemoryNode } from './in-memory-node.ts';
 
-const ca = new CertificateAuthority('test authority');
+const ca = new CertificateAuthority('test CA');
 
 async function start(t: TestContext, cores: number, properties: Record<string, string> = {}) {
   const { cert, key } = ca.issue('broker');

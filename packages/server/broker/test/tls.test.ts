@@ -7,7 +7,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { startInMemoryNode } from './in-memory-node.ts';
 
 test('a client produces and fetches over TLS', async (t) => {
-  const testCa = new CertificateAuthority('test authority');
+  const testCa = new CertificateAuthority('test CA');
   const { transport } = new TlsAcceptor({
     options: testCa.issue('broker'),
     principalRules: 'DEFAULT',

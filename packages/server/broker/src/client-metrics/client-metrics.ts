@@ -43,7 +43,7 @@ export class ClientMetrics {
       url,
       clock,
       logger,
-      what: 'the metrics of clients',
+      what: 'client metrics',
       onDropped: () => this.#counts.dropped.add(),
     });
   }
@@ -91,7 +91,7 @@ export class ClientMetrics {
     this.#exporter.stop();
   }
 
-  /** Returns the attributes that tell the metrics of clients apart: those of KIP-714, and those that OpenTelemetry expects. */
+  /** Returns the attributes that tell client metrics apart: those of KIP-714, and those that OpenTelemetry expects. */
   #attributesOf({ attributes }: MetricsClient, { principal }: RequestContext): Map<string, string> {
     return new Map([
       ...attributes,

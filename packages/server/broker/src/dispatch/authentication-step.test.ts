@@ -197,7 +197,7 @@ test('a client connection authenticates again before its session ends', async (t
   assert.deepEqual(broker.served, [first, first, first]);
 });
 
-test('a client connection with a wrong password fails with the text of the server', async (t) => {
+test('a client connection with a wrong password fails with the message of the server', async (t) => {
   const { port } = await listen(t, new FakeBroker());
   await assert.rejects(ClientConnection.open({ host: '127.0.0.1', port }, clientOptions('guess')), {
     code: 'AUTHENTICATION',

@@ -16,9 +16,9 @@ export type AuthenticationSource = Pick<PeerConnection, 'remoteAddress' | 'liste
 export type OnAuthenticated = (client: AuthenticationSource, failure: string | undefined) => void;
 
 const FAULTS = {
-  unauthenticated: 'request without a login; the client needs security.protocol=SASL_PLAINTEXT or SASL_SSL',
-  expired: 'the login has expired, and the client has not repeated it',
-  revoked: 'the user, token or signing key of the login no longer exists',
+  unauthenticated: 'request without authentication; the client needs security.protocol=SASL_PLAINTEXT or SASL_SSL',
+  expired: 'the SASL session has expired, and the client has not re-authenticated',
+  revoked: 'the user, token or signing key of the SASL session no longer exists',
 } as const;
 
 type Respond = (response: ResponseChunks | null) => void;

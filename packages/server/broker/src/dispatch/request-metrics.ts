@@ -71,7 +71,7 @@ const nameOf = (apiKey: number): string => apiInfo(apiKey)?.name ?? String(apiKe
 
 /** Returns the event loop delay that `watchEventLoop` measures. It is shared by all requests. */
 export function eventLoopWait(registry: MetricsRegistry): Summary {
-  return registry.summary('skarab_event_loop_wait_ms', 'Time for which ready work waits for the event loop.');
+  return registry.summary('skarab_event_loop_wait_ms', 'Event loop delay: how long work that is ready waits to run.');
 }
 
 class Totals {

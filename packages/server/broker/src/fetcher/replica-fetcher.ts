@@ -91,7 +91,7 @@ const FIRST_DELAY_MS = 10;
 const MAX_SKIP_ATTEMPTS = 5;
 const DENIAL_INTERVAL_MS = 10_000;
 const MISSING_RIGHT =
-  'the leader refuses to replicate: the user of this node needs CLUSTER_ACTION on the cluster, for example as one of super.users';
+  'the leader denies replication: the principal of this node needs CLUSTER_ACTION on the cluster, for example as one of super.users';
 
 export class ReplicaFetcher {
   readonly #options: ReplicaFetcherOptions;

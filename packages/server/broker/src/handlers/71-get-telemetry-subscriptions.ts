@@ -1,7 +1,7 @@
 /**
  * GetTelemetrySubscriptions (71), version 0: tells a client which metrics to push, and how often (KIP-714).
  *
- * Served only by brokers that export the metrics of clients (`--client-metrics-url`).
+ * Served only by brokers that export client metrics (`--client-metrics-url`).
  */
 import { type Random, randomUuid, ZERO_UUID } from '@skarab/base';
 import { getTelemetrySubscriptionsApi, newGetTelemetrySubscriptionsResponse } from '@skarab/protocol';

@@ -1,7 +1,7 @@
 /**
  * PushTelemetry (72), version 0: receives metrics of a client and exports them to an OpenTelemetry collector (KIP-714).
  *
- * Served only by brokers that export the metrics of clients (`--client-metrics-url`).
+ * Served only by brokers that export client metrics (`--client-metrics-url`).
  */
 import { newPushTelemetryResponse, pushTelemetryApi } from '@skarab/protocol';
 import type { ClientMetrics } from '../client-metrics/client-metrics.ts';

@@ -22,12 +22,12 @@ function countersOf(metrics: MetricsRegistry, listener: string): Counters {
   return {
     successful: metrics.counter(
       `${PREFIX}_successful_authentication_total`,
-      'Clients that logged in with SASL or completed a TLS handshake (successful-authentication-total).',
+      'Successful SASL authentications and TLS handshakes (successful-authentication-total).',
       { listener },
     ),
     failed: metrics.counter(
       `${PREFIX}_failed_authentication_total`,
-      'Clients that failed to log in with SASL or in a TLS handshake (failed-authentication-total).',
+      'Failed SASL authentications and TLS handshakes (failed-authentication-total).',
       { listener },
     ),
   };

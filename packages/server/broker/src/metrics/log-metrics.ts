@@ -67,7 +67,7 @@ function addCleaner(metrics: MetricsRegistry, { cleaner }: LogManager, clock: Cl
   );
   gauge(
     'logcleanermanager_max_dirty_percent',
-    'Dirty share of the dirtiest log at the last check (max-dirty-percent).',
+    'Dirty percentage of the dirtiest log at the last check (max-dirty-percent).',
     () => own.maxDirtyPercent,
   );
   gauge(

@@ -10,7 +10,7 @@ export function addQuotaMetrics(metrics: MetricsRegistry, quotas: ClientQuotas):
   const usage = [
     ['produce', 'byte_rate', 'Bytes per second that clients with a quota produce (byte-rate).'],
     ['fetch', 'byte_rate', 'Bytes per second that clients with a quota fetch (byte-rate).'],
-    ['request', 'request_time', 'Share of the event loop that clients with a quota use, in percent (request-time).'],
+    ['request', 'request_time', 'Percentage of event loop time that clients with a quota use (request-time).'],
   ] as const;
   for (const [kind, name, help] of usage) {
     const read = () => quotas.usage(kind);

@@ -68,7 +68,7 @@ export interface CoordinatorDependencies extends ReplicaDependencies {
   readonly producerIds: ProducerIds;
   readonly autoTopicCreation: AutoTopicCreation;
   readonly coordinators: BrokerCoordinators;
-  /** undefined if the metrics of clients are not exported. */
+  /** undefined if client metrics are not exported. */
   readonly clientMetrics: ClientMetrics | undefined;
   /** undefined if there is no collector for traces. */
   readonly spans: SpanQueue | undefined;

@@ -61,7 +61,7 @@ export interface KafkaNodeOptions {
   /** The address of `/metrics`, `/healthz` and `/readyz`. Default: not served. */
   readonly observability?: { readonly host: string; readonly port: number; readonly allowedHosts?: readonly string[] };
   /**
-   * Where the metrics of clients (KIP-714) are sent by OTLP over HTTP, such as `http://localhost:4318/v1/metrics`. Default: the broker doesn't
+   * Where client metrics (KIP-714) are sent by OTLP over HTTP, such as `http://localhost:4318/v1/metrics`. Default: the broker doesn't
    * accept them.
    */
   readonly clientMetricsUrl?: URL;

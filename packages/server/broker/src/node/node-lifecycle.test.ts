@@ -6,7 +6,7 @@ import { NodeLifecycle } from './node-lifecycle.ts';
 
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test('stops the parts in reverse order, whether or not one fails', async () => {
+test('stops the components in reverse order, whether or not one fails', async () => {
   const lifecycle = new NodeLifecycle(new ManualClock(0), silentLogger);
   const stopped: string[] = [];
   lifecycle.onStop(() => void stopped.push('first'));
@@ -18,7 +18,7 @@ test('stops the parts in reverse order, whether or not one fails', async () => {
 });
 
 for (const outcome of ['succeeds', 'fails']) {
-  test(`stops parts that start after the time limit, when the late start ${outcome}`, async () => {
+  test(`stops components that start after the time limit, when the late start ${outcome}`, async () => {
     const clock = new ManualClock(0);
     const lifecycle = new NodeLifecycle(clock, silentLogger);
     const stopped: string[] = [];

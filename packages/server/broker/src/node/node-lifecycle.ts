@@ -66,7 +66,7 @@ export class NodeLifecycle {
       try {
         await step();
       } catch (error) {
-        this.#logger.warn({ error: String(error) }, 'failed to stop a part of the node');
+        this.#logger.warn({ error: String(error) }, 'failed to stop a component of the node');
       }
     }
   }

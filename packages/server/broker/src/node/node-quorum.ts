@@ -152,7 +152,7 @@ function denialLog({ clock, logger }: NodeEnvironment): (nodeId: number) => void
     const nowMs = clock.monotonicMs();
     if (nowMs < nextMs) return;
     nextMs = nowMs + DENIAL_INTERVAL_MS;
-    const text = `node ${nodeId} refuses the requests of this node: its user needs CLUSTER_ACTION on the cluster, for example as one of super.users`;
+    const text = `node ${nodeId} denies the requests of this node: its principal needs CLUSTER_ACTION on the cluster, for example as one of super.users`;
     raftLogger.error({}, text);
   };
 }

@@ -44,7 +44,7 @@ export function watchEventLoop(metrics: MetricsRegistry): () => void {
     () => blocking.takeLongest() / 1000,
   );
   const idle = recentRate(() => performance.eventLoopUtilization().idle / 1000, monotonicNow);
-  const help = 'Share of the last half minute for which the event loop was idle, from 0 to 1';
+  const help = 'Fraction of the last 30 seconds for which the event loop was idle, from 0 to 1';
   metrics.gauge(
     percentName('network_socketserver', 'networkprocessoravgidle'),
     `${help} (NetworkProcessorAvgIdlePercent).`,

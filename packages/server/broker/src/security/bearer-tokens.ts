@@ -23,7 +23,7 @@ export function bearerTokens(configs: OAuthConfigs, clock: Clock, logger: Logger
       const text = `${ignored} would have no effect, and tokens without a signature would be accepted. Set listener.name.LISTENER.oauthbearer.sasl.server.callback.handler.class=${VALIDATOR}`;
       throw new ConfigError('sasl.server.callback.handler.class', null, text, text);
     }
-    logger.warn({}, 'OAUTHBEARER accepts tokens without a signature, so clients can log in with any name');
+    logger.warn({}, 'OAUTHBEARER accepts tokens without a signature, so clients can authenticate with any name');
     return (token, onChecked) => onChecked(checkUnsecuredToken(token, configs.options, clock.nowMs()));
   }
   if (handler !== VALIDATOR)

@@ -67,7 +67,7 @@ test('finds the module of a mechanism in a context with several', (t) => {
   assert.deepEqual(names, ['b.PlainLoginModule', 'b.ScramLoginModule', 'a.Krb5LoginModule', undefined]);
 });
 
-test('refuses login modules that only a JVM can load', () => {
+test('rejects login modules that only a JVM can load', () => {
   const config = configOf({ 'listener.name.x.plain.sasl.jaas.config': 'com.example.OurLoginModule required;' });
   assert.throws(() => new LoginContexts().moduleOf(config, 'X', 'PLAIN'), {
     code: 'CONFIG',

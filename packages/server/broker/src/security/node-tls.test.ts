@@ -10,7 +10,7 @@ import { tcpDialer } from '@skarab/connections';
 import { CertificateAuthority } from '@skarab/network/testing';
 import { NodeTls } from './node-tls.ts';
 
-const ca = new CertificateAuthority('authority');
+const ca = new CertificateAuthority('test CA');
 const CHECK_MS = 1_000;
 
 function setUp(t: TestContext, more: Record<string, string> = {}) {
@@ -90,7 +90,7 @@ test('accepts the certificate of another node if the configuration allows it', (
 });
 
 test('rejects the start of a node whose peers would not trust it', (t) => {
-  const trusted = new CertificateAuthority('another authority').cert.replaceAll('\n', ' ');
+  const trusted = new CertificateAuthority('another CA').cert.replaceAll('\n', ' ');
   const { tls } = setUp(t, { 'ssl.truststore.type': 'PEM', 'ssl.truststore.certificates': trusted });
   assert.throws(() => tls.dialerTo('SSL'), /^ConfigError: A client SSLEngine created with the provided settings can't/);
 });

@@ -70,16 +70,16 @@ function addPartitionGauges(metrics: MetricsRegistry, deps: TieringMetricsDepend
   };
   const lagOf = ({ replica: { log } }: Led) =>
     log.config.copiesToRemote ? log.tier.copyLag : { bytes: 0, segments: 0 };
-  summed('RemoteCopyLagBytes', 'Bytes of the closed segments that wait for their copy', (led) => lagOf(led).bytes);
-  summed('RemoteCopyLagSegments', 'Closed segments that wait for their copy', (led) => lagOf(led).segments);
+  summed('RemoteCopyLagBytes', 'Bytes of the closed segments that are waiting to be copied', (led) => lagOf(led).bytes);
+  summed('RemoteCopyLagSegments', 'Closed segments that are waiting to be copied', (led) => lagOf(led).segments);
   summed(
     'RemoteDeleteLagBytes',
-    'Bytes of the remote segments that wait for their deletion',
+    'Bytes of the remote segments that are waiting to be deleted',
     ({ status }) => status.deleteLagBytes,
   );
   summed(
     'RemoteDeleteLagSegments',
-    'Remote segments that wait for their deletion',
+    'Remote segments that are waiting to be deleted',
     ({ status }) => status.deleteLagSegments,
   );
   summed(
@@ -117,12 +117,12 @@ function addPartitionGauges(metrics: MetricsRegistry, deps: TieringMetricsDepend
 function addPools(metrics: MetricsRegistry, deps: TieringMetricsDependencies): void {
   metrics.gauge(
     percentName('log_remote_remotelogmanager', 'remotelogmanagertasksavgidle'),
-    'Free share of remote.log.manager.copier.thread.pool.size, from 0 to 1 (RemoteLogManagerTasksAvgIdlePercent).',
+    'Idle fraction of remote.log.manager.copier.thread.pool.size, from 0 to 1 (RemoteLogManagerTasksAvgIdlePercent).',
     () => deps.manager.transfers.copies.idleRatio,
   );
   metrics.gauge(
     percentName('log_remote_remotestoragethreadpool', 'remotelogreaderavgidle'),
-    'Free share of remote.log.reader.threads, from 0 to 1 (RemoteLogReaderAvgIdlePercent).',
+    'Idle fraction of remote.log.reader.threads, from 0 to 1 (RemoteLogReaderAvgIdlePercent).',
     () => deps.manager.reads.idleRatio,
   );
   metrics.gauge(

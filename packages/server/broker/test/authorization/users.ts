@@ -1,4 +1,4 @@
-/** Connections that have logged in with SASL/PLAIN, by listener and user. */
+/** Connections that have authenticated with SASL/PLAIN, by listener and user. */
 import {
   ApiKey,
   newSaslAuthenticateRequest,

@@ -5,7 +5,7 @@ import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporter;
 import org.apache.kafka.server.telemetry.ClientTelemetryExporterProvider;
 
-/** A metrics reporter that decompresses the metrics of clients. With it, JVM Kafka serves the APIs of KIP-714. */
+/** A metrics reporter that decompresses client metrics. With it, JVM Kafka serves the APIs of KIP-714. */
 public class ClientMetricsReader implements MetricsReporter, ClientTelemetryExporterProvider {
     @Override
     public ClientTelemetryExporter clientTelemetryExporter() {

@@ -1,5 +1,5 @@
 /**
- * Share groups (APIs 76, 77, 90–92): the life of members, and the offsets of groups.
+ * Share groups (APIs 76, 77, 90–92): the lifecycle of members, and the offsets of groups.
  */
 import {
   ApiKey,

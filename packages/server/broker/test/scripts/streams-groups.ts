@@ -1,5 +1,5 @@
 /**
- * Streams groups (KIP-1071): the life of a member, invalid heartbeats, topologies, internal topics, descriptions, configurations.
+ * Streams groups (KIP-1071): the lifecycle of a member, invalid heartbeats, topologies, internal topics, descriptions, configurations.
  */
 import {
   ApiKey,

@@ -87,7 +87,7 @@ test('leaves only finished segments after twenty failed copies, which never coun
   assert.deepEqual(await tiered.consume(), valuesUpTo(20));
 });
 
-test('goes on copying after a request that is never answered', async (t) => {
+test('goes on copying after a request that never gets a response', async (t) => {
   const tiered = await TieredCluster.start(t);
   let hangs = 1;
   tiered.store.script = (_, key) => (key.endsWith('.log') && hangs-- > 0 ? 'hang' : undefined);

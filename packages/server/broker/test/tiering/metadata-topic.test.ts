@@ -73,7 +73,7 @@ test('refuses to delete the metadata topic or its records until no tiered topic 
   assert.deepEqual([await deleteRecords(), await deleteTopic({ name: METADATA })], [ErrorCode.NONE, ErrorCode.NONE]);
 });
 
-test('refuses configurations that would shorten the metadata topic, also by falling back to the defaults', async (t) => {
+test('rejects configurations that would shorten the metadata topic, also by falling back to the defaults', async (t) => {
   const tiered = await TieredCluster.start(t);
   await tiered.produce(PER_SEGMENT);
   await tiered.untilRemote(5);

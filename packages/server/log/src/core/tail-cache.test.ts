@@ -30,13 +30,13 @@ class Log {
 
 const memoryOf = (views: readonly Uint8Array[]): Set<ArrayBufferLike> => new Set(views.map((view) => view.buffer));
 
-test('reuses the buffers of stretches that were written and never read', () => {
+test('reuses the buffers of ranges that were written and never read', () => {
   const log = new Log(new TailCache(4 * STRETCH_BYTES));
   const used = memoryOf(Array.from({ length: 100 }, () => log.append(16, 1)).flat());
   assert.ok(used.size < 16, `${used.size} buffers for 1,600 KiB`);
 });
 
-test('reuses the buffers of stretches that were only copied from', () => {
+test('reuses the buffers of ranges that were only copied from', () => {
   const log = new Log(new TailCache(4 * STRETCH_BYTES));
   const staged: Uint8Array[] = [];
   const copies = Array.from({ length: 100 }, (_, round) => {

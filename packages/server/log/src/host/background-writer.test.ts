@@ -45,7 +45,7 @@ test('a log returns to synchronous writes once the disk is fast', async () => {
   assert.equal(log.logEndOffset, 3);
 });
 
-test('an operation that needs the file up to date overtakes the write, whose memory is kept until it ends', async () => {
+test('an operation that needs the file up to date supersedes the write, whose memory is kept until it ends', async () => {
   const { storage, fixture, log } = scene();
   let isFree = false;
   const bytes = batchOf([large('a')]);

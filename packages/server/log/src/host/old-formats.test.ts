@@ -39,7 +39,7 @@ test('a follower stores them byte for byte, and finds them by time before and af
   }
 });
 
-test('a follower refuses one with a wrong CRC, and a producer may not send any', () => {
+test('a follower rejects one with a wrong CRC, and a producer may not send any', () => {
   const log = new LogFixture().open();
   const damaged = message(1, 0, 'value').fill('?', 38);
   assert.equal(log.appendAsFollower(damaged, { leaderEpoch: 0 }).errorCode, ErrorCode.CORRUPT_MESSAGE);

@@ -51,7 +51,7 @@ test('a hanging disk delays only its own logs, which roll, change their epoch an
   assert.deepEqual([readAll(slow), slow.segmentCount], [['0:a', '1:b', '2:c'], 3]);
 });
 
-test('a hanging disk refuses appends with KAFKA_STORAGE_ERROR once it has collected too many bytes', async () => {
+test('a hanging disk rejects appends with KAFKA_STORAGE_ERROR once it has collected too many bytes', async () => {
   const { fixture, manager, slow, slowDisk } = await twoDisks();
   const append = () => slow.appendAsLeader(batchOf(['x']), { leaderEpoch: 0 }).errorCode;
   slowDisk.isHanging = true;

@@ -57,7 +57,7 @@ test('equals a plain map after random records, also repeated and late ones, and 
   }
 });
 
-test('refuses a snapshot that is damaged, or belongs to an earlier topic of the same name', () => {
+test('rejects a snapshot that is damaged, or belongs to an earlier topic of the same name', () => {
   const state = new MetadataState();
   apply(state, newSegment(0, 5));
   const bytes = state.toSnapshot(METADATA_ID);

@@ -143,7 +143,7 @@ export class MetadataPartition {
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
       const fields = { partition: this.index, offset, error: error.message };
-      this.#options.logger.error(fields, 'skipping a record that is no metadata of a remote segment');
+      this.#options.logger.error(fields, 'skipping a record that is not valid remote segment metadata');
       return undefined;
     }
   }

@@ -100,7 +100,7 @@ export class MetadataTopic {
     );
     await withDeadline(clock, appendTimeoutMs, applied, () => {
       ended.abort();
-      const reason = attempt.error ?? 'its records were not read again';
+      const reason = attempt.error ?? 'its records were not read back';
       throw new StateError(`Cannot write to ${REMOTE_LOG_METADATA_TOPIC} within ${appendTimeoutMs} ms: ${reason}`);
     });
   }
@@ -227,6 +227,6 @@ function checked<Result extends { readonly errorCode: ErrorCode }>(result: Resul
   if (result?.errorCode === ErrorCode.NONE) return result;
   const errorCode = result?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   const isDenied = errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-  const denial = `The user of this broker needs the rights to read and write the topic ${REMOTE_LOG_METADATA_TOPIC}`;
+  const denial = `The principal of this broker needs permission to read and write the topic ${REMOTE_LOG_METADATA_TOPIC}`;
   throw new ApiError(errorCode, isDenied ? denial : null);
 }

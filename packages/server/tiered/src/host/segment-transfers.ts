@@ -159,7 +159,7 @@ export class SegmentTransfers {
     if (keys.length === 0) return;
     throw new StateError(
       `The store lacks ${keys[0]} and other segments that were copied to it. Check its mount, bucket and prefix. ` +
-        'If the objects are lost for good, see "After the store has lost everything" in docs/tiered-storage/recovery.md',
+        'If the objects are permanently lost, see "After the store has lost everything" in docs/tiered-storage/recovery.md',
     );
   }
 

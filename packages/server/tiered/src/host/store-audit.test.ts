@@ -80,7 +80,7 @@ test('calls the remains of a copy orphaned only if the whole metadata has all re
   assert.equal(await classOf({ cluster: { topics: async () => [] } }), 'unlisted');
 });
 
-test('reports each object of a finished segment that has been cut', async () => {
+test('reports each object of a finished segment that has been truncated', async () => {
   for (const cut of [undefined, 0, 1, 2]) {
     const { store, bucket } = await openTestStore({});
     const { segment, files } = sampleSegment(10);

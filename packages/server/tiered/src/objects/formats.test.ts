@@ -107,7 +107,7 @@ test('names a missing or short object, and reads it once it is back', async () =
   }
 });
 
-test('refuses a manifest with absurd sizes before it allocates them', async () => {
+test('rejects a manifest with absurd sizes before it allocates them', async () => {
   const { store, bucket } = await openTestStore(compression);
   const { segment, files } = sampleSegment(1000);
   await store.copy(segment, files, unpaced);

@@ -37,7 +37,7 @@ test('large expressions do not block the event loop', () => {
   }
 });
 
-test('whether an expression is too large depends only on its text', () => {
+test('whether an expression is too large depends only on its source', () => {
   const tooLarge = [
     '(a?){999}'.repeat(30),
     '((ab){30}){30}'.repeat(30),

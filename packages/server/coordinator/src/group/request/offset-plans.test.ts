@@ -218,7 +218,7 @@ function fetched(...topics: [name: string, id: string, error: ErrorCode][]): Off
   });
 }
 
-test('OffsetFetch of some topics refuses unauthorized topics and unknown IDs', () => {
+test('OffsetFetch of some topics rejects unauthorized topics and unknown IDs', () => {
   const requested = (name: string, topicId: string) =>
     newOffsetFetchRequestTopics({ name, topicId, partitionIndexes: [0] });
   const byId = newOffsetFetchRequestGroup({

@@ -11,7 +11,7 @@ const { OPERATIONS, PERMISSION_TYPES } = aclNames;
 const [LITERAL, PREFIXED] = [3, 4];
 const TOPIC = 2;
 
-/** Builds an ACL from a text such as `ALLOW READ orders`; a name that ends in `…` is a prefix. */
+/** Builds an ACL from a string such as `ALLOW READ orders`; a name that ends in `…` is a prefix. */
 function entry(text: string, fields: Partial<StandardAcl> = {}): StandardAcl {
   const [permission = '', operation = '', name = ''] = text.split(' ');
   const isPrefix = name.endsWith('…');

@@ -26,7 +26,7 @@ test('takes the ID and the leader epoch out of the configurations, only for a cl
   );
 });
 
-test('refuses an ID that is used, reserved or malformed, and a malformed epoch', () => {
+test('rejects an ID that is used, reserved or malformed, and a malformed epoch', () => {
   assert.equal(plan(USED, '1'), ErrorCode.TOPIC_ALREADY_EXISTS);
   const invalid = [
     plan(ZERO_UUID, '1'),

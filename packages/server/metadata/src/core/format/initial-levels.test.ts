@@ -35,7 +35,7 @@ test('derives feature levels from the release unless they are specified', () => 
   assert.equal(levels({ unstableFeatureVersionsEnabled: true })['metadata.version'], 31);
 });
 
-test('rejects invalid levels with the texts of the storage tool', () => {
+test('rejects invalid levels with the messages of the storage tool', () => {
   assert.throws(
     () => levels({}, { 'no.such': 1 }),
     /^StateError: Unsupported feature: no.such. Supported features are: eligible/,

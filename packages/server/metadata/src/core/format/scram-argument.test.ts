@@ -22,7 +22,7 @@ test('parses the SCRAM arguments of the storage tool', () => {
   );
 });
 
-test('rejects invalid arguments with the texts of the storage tool', () => {
+test('rejects invalid arguments with the messages of the storage tool', () => {
   const cases: Record<string, RegExp> = {
     'SCRAM-SHA-256': /Failed to find equals sign in SCRAM argument 'SCRAM-SHA-256'/,
     'SCRAM-SHA-1=[]': /The add-scram mechanism SCRAM-SHA-1 is not supported\./,

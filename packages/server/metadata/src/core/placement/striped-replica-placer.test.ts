@@ -12,7 +12,7 @@ test('assigns every partition to a single broker', () => {
   });
 });
 
-test('rejects impossible placements with Kafka’s texts', () => {
+test('rejects impossible placements with Kafka’s messages', () => {
   const random = seededRandom(1);
   const reason = (replicationFactor: number, brokers: UsableBroker[]) =>
     placeReplicas(random, { partitionCount: 1, replicationFactor }, brokers);
