@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { cachedBytes, copyOfCachedBytes, LogTail, TailCache } from './tail-cache.ts';
 
 const KIB = 1024;
-const STRETCH_BYTES = 64 * KIB;
+const RANGE_BYTES = 64 * KIB;
 
 /** A log of batches of 1 KiB with one record each. */
 class Log {
@@ -31,13 +31,13 @@ class Log {
 const memoryOf = (views: readonly Uint8Array[]): Set<ArrayBufferLike> => new Set(views.map((view) => view.buffer));
 
 test('reuses the buffers of ranges that were written and never read', () => {
-  const log = new Log(new TailCache(4 * STRETCH_BYTES));
+  const log = new Log(new TailCache(4 * RANGE_BYTES));
   const used = memoryOf(Array.from({ length: 100 }, () => log.append(16, 1)).flat());
   assert.ok(used.size < 16, `${used.size} buffers for 1,600 KiB`);
 });
 
 test('reuses the buffers of ranges that were only copied from', () => {
-  const log = new Log(new TailCache(4 * STRETCH_BYTES));
+  const log = new Log(new TailCache(4 * RANGE_BYTES));
   const staged: Uint8Array[] = [];
   const copies = Array.from({ length: 100 }, (_, round) => {
     staged.push(...log.append(16, round));
@@ -48,7 +48,7 @@ test('reuses the buffers of ranges that were only copied from', () => {
 });
 
 test('does not overwrite bytes of which a reader has a view', () => {
-  const log = new Log(new TailCache(4 * STRETCH_BYTES));
+  const log = new Log(new TailCache(4 * RANGE_BYTES));
   const views: Uint8Array[] = [];
   for (let round = 0; round < 100; round++) {
     log.append(16, round);
@@ -63,7 +63,7 @@ test('does not overwrite bytes of which a reader has a view', () => {
 });
 
 test('does not overwrite bytes that are not written yet, even if other logs use the whole budget', () => {
-  const cache = new TailCache(2 * STRETCH_BYTES);
+  const cache = new TailCache(2 * RANGE_BYTES);
   const slow = new Log(cache);
   slow.append(200, 0);
   const views = slow.append(64, 7, false);

@@ -200,7 +200,7 @@ export class LogTail {
     position: number,
   ): Uint8Array {
     if (!this.#cache.isEnabled) return bytes;
-    const range = this.#stretchFor(bytes.length, segmentBaseOffset, position);
+    const range = this.#rangeFor(bytes.length, segmentBaseOffset, position);
     const start = range.size;
     range.add(baseOffset, lastOffset, bytes.length);
     if (range.buffer === null) return bytes;
@@ -233,7 +233,7 @@ export class LogTail {
     if (oldest !== undefined) this.#cache.remove(oldest);
   }
 
-  #stretchFor(size: number, segmentBaseOffset: number, position: number): CachedRange {
+  #rangeFor(size: number, segmentBaseOffset: number, position: number): CachedRange {
     const isCopied = size <= MAX_COPIED_BATCH;
     const last = this.#ranges.at(-1);
     if (last?.canAppend(size, isCopied, segmentBaseOffset, position)) return last;
