@@ -49,7 +49,7 @@ export class InitialHeartbeatCheck implements MetadataPublisher {
     this.#timer = this.#clock.after(GRACE_PERIOD_MS, () => {
       const { leader, unconfirmedBrokers } = this.#controller;
       if (leader.leaderId !== this.#nodeId || leader.epoch !== epoch) return;
-      // The leader of the quorum becomes the active controller only after it has applied all committed records.
+      // Check again later if the controller is not active yet. The quorum leader becomes active only after applying all committed records.
       if (unconfirmedBrokers === null) this.#scheduleCheck(epoch);
       for (const broker of unconfirmedBrokers ?? []) this.#onUnconfirmed(broker);
     });

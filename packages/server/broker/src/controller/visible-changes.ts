@@ -52,7 +52,7 @@ export async function whenVisible(deps: VisibleChangesDependencies): Promise<voi
   try {
     await withDeadline(deps.clock, MAX_WAIT_MS, reached, () => {});
   } catch (error) {
-    // The change is committed, so its response must not be lost.
+    // The error is only logged, because the change is committed and the client must get its response.
     deps.logger.debug({ error: String(error) }, 'cannot determine the committed metadata offset');
   }
 }

@@ -10,7 +10,7 @@ export interface AppendedBatch {
   readonly bytes: Uint8Array;
   /** Shows that the transaction coordinator has verified the transaction. */
   readonly verificationGuard?: VerificationGuard;
-  /** Only for markers. */
+  /** The transaction version of a marker. Not set for other batches. */
   readonly transactionVersion?: number;
 }
 

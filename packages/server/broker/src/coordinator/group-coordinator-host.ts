@@ -42,7 +42,7 @@ interface GroupCoordinatorHostOptions {
 export class GroupCoordinatorHost {
   readonly #groups: GroupCoordinator;
   readonly #initializeShareStates: (states: StatesToInitialize) => Promise<boolean>;
-  /** For elections, commits and the shutdown. */
+  /** The driver, to which the broker reports elections, commits and the shutdown. */
   readonly driver: CoordinatorDriver<GroupEffect>;
 
   constructor(options: GroupCoordinatorHostOptions) {

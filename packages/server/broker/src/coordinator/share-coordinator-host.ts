@@ -34,7 +34,7 @@ const MAX_PARTITIONS_PER_TURN = 500;
 export class ShareCoordinatorHost {
   readonly #clock: Clock;
   readonly #shares: ShareCoordinator;
-  /** For elections, commits and the shutdown. */
+  /** The driver, to which the broker reports elections, commits and the shutdown. */
   readonly driver: CoordinatorDriver<PruneEffect>;
 
   constructor(options: ShareCoordinatorHostOptions) {

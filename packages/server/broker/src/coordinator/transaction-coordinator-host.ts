@@ -28,7 +28,7 @@ interface TransactionCoordinatorHostOptions {
 
 export class TransactionCoordinatorHost {
   readonly #options: TransactionCoordinatorHostOptions;
-  /** For elections, commits and the shutdown. */
+  /** The driver, to which the broker reports elections, commits and the shutdown. */
   readonly driver: CoordinatorDriver<WriteMarkersEffect>;
 
   constructor(options: TransactionCoordinatorHostOptions) {

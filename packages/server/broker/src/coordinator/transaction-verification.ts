@@ -48,7 +48,7 @@ interface TransactionVerificationOptions {
   readonly replicas: ReplicaSet;
   readonly metadata: MetadataCache;
   readonly transactions: TransactionCoordinatorHost;
-  /** For transactional IDs whose coordinator is on another broker. */
+  /** Sends the request if the transactional ID's coordinator is on another broker. */
   readonly remote: AddRemotePartitions;
   /** `transaction.partition.verification.enable` */
   readonly isEnabled: () => boolean;

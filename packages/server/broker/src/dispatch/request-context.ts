@@ -32,7 +32,7 @@ export class RequestContext implements RequestDetails {
   /** Wall-clock time at which handling began. */
   readonly nowMs: number;
   readonly clock: Clock;
-  /** For failures that are not the client's fault. */
+  /** Logs failures that are not the client's fault. */
   readonly logger: Logger;
   readonly #authorizer: Authorizer;
   /** Undefined unless the authorizer is remote. */

@@ -44,7 +44,7 @@ export function runHandler(handled: HandledRequest, onResponse: OnResponse): voi
     deliver(handled, onResponse, chunks);
   };
   const fail = (error: unknown): void => {
-    // The controller wraps errors of its callbacks.
+    // Unwrap the cause, because the controller wraps errors thrown by its callbacks in an `ApiError`.
     const cause = error instanceof ApiError ? error.cause : error;
     if (cause instanceof DecisionPending) void cause.decided.then(run);
     else deliver(handled, onResponse, errorResponse(handled, error), error);

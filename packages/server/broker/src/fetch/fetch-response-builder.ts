@@ -27,7 +27,7 @@ interface FetchResponseOptions {
   /** The offset limit up to which the client may read. */
   readonly upperBound: UpperBound;
   readonly metadata: Pick<MetadataCache, 'topicById' | 'endpoint'>;
-  /** 0 outside of sessions. */
+  /** The ID of the fetch session; 0 for a sessionless fetch. */
   readonly sessionId: number;
 }
 

@@ -42,7 +42,7 @@ interface FollowedPartition {
   fetchOffset: number;
   /** -1 if the log has no epochs. */
   lastFetchedEpoch: number;
-  /** Not fetched before this time. */
+  /** The partition is not fetched before this time. */
   delayedUntilMs: number;
   /** Consecutive errors of a leader with stale metadata. */
   staleLeaderErrors: number;

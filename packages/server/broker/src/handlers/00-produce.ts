@@ -156,7 +156,7 @@ class ProduceCall {
     });
   }
 
-  /** All batches are staged: responds once they are written or replicated. */
+  /** Called once all batches are staged. Responds when they are written or replicated. */
   #acknowledge(): ProduceResponse | null | Promise<ProduceResponse | null> {
     const { acknowledgements } = this.#appends;
     if (acknowledgements.isComplete) return this.#conclude();

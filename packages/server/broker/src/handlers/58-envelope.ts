@@ -62,7 +62,7 @@ function respond(deps: EnvelopeDependencies, api: ServedApi, context: RequestCon
   const handled = { handler: api.handler, context, request, logger: deps.logger, encode };
   return new Promise<EnvelopeResponse>((resolve, reject) => {
     runHandler(handled, (chunks, error) => {
-      // The broker looks up the active controller and sends the envelope again. Its client does not notice.
+      // NOT_CONTROLLER is reported on the envelope, so that the broker finds the active controller and retries without its client noticing.
       const isElsewhere = error instanceof ApiError && error.errorCode === ErrorCode.NOT_CONTROLLER;
       if (isElsewhere || chunks === undefined || chunks === null) {
         reject(error ?? new ApiError(ErrorCode.UNKNOWN_SERVER_ERROR));

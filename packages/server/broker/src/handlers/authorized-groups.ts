@@ -14,7 +14,7 @@ interface DescribedGroup {
 interface GroupDescription<Group extends DescribedGroup> {
   readonly describe: (groupIds: string[]) => Promise<readonly Group[]>;
   readonly newGroup: (fields: Partial<DescribedGroup>) => Group;
-  /** May contain duplicates. */
+  /** Returns the topics of a described group. The list may contain duplicates. */
   readonly topicsOf: (group: Group) => readonly string[];
   /** Kafka's message if the client is not authorized for a topic of the group. */
   readonly topicsMessage: string;

@@ -23,7 +23,7 @@ export interface AutoTopicSettings {
   readonly isEnabled: boolean;
   readonly numPartitions: number;
   readonly replicationFactor: number;
-  /** By name. */
+  /** The settings of the internal topics, by topic name. */
   readonly internalTopics: ReadonlyMap<string, InternalTopicSettings>;
 }
 
@@ -60,7 +60,7 @@ export class AutoTopicCreation {
 
   /** Starts the creation of topics, except for those in flight. `client` is charged for user topics (KIP-599). */
   request(names: readonly string[], client?: RequestOrigin): void {
-    // Tiered storage creates its own topic. With the defaults of other topics, it would be unusable or would expire.
+    // Never auto-create the remote log metadata topic. Tiered storage creates it, because the normal topic defaults would make it unusable or expire it.
     const missing = names.filter((name) => !this.#inFlight.has(name) && name !== REMOTE_LOG_METADATA_TOPIC);
     if (missing.length === 0) return;
     const request = newCreateTopicsRequest({

@@ -22,7 +22,7 @@ export class OffsetHistory {
       last.lastMs = ms;
       return;
     }
-    // After a truncation the old offsets belong to other records.
+    // A lower offset means that the log was truncated, so the old samples no longer apply.
     if (last !== undefined && offset < last.offset) this.#samples = [];
     if (this.#samples.length === MAX_SAMPLES) this.#samples = this.#samples.filter((_, i) => i % 2 === 1);
     this.#samples.push({ offset, firstMs: ms, lastMs: ms });

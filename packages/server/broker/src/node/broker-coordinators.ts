@@ -56,7 +56,7 @@ interface CoordinatorDependencies {
   readonly purgatory: Purgatory;
   readonly producerIds: ProducerIds;
   readonly autoTopicCreation: AutoTopicCreation;
-  /** For connections to other brokers. */
+  /** Creates the connections to other brokers. */
   readonly interNodeChannels: InterNodeChannels;
   readonly clock: Clock;
   readonly random: Random;
@@ -67,7 +67,7 @@ const TRANSACTION_VERSION_FEATURE = 'transaction.version';
 const SHARE_VERSION_FEATURE = 'share.version';
 /** The reconnect backoff is short, because callers also back off between requests. */
 const RECONNECT = { initialMs: 50, maxMs: 50 };
-/** One request per group of a batch, for each of the five kinds of requests. */
+/** The limit on requests in flight to one share coordinator: one per group of a batch, for each of the five request types. */
 const SHARE_STATE_REQUESTS_IN_FLIGHT = 5 * MAX_BATCH_ITEMS;
 
 export class BrokerCoordinators {
@@ -79,7 +79,7 @@ export class BrokerCoordinators {
   readonly shares: ShareCoordinatorHost;
   readonly shareConsumers: ShareConsumers;
   readonly sharePersister: SharePersister;
-  /** For the lag of share groups. */
+  /** Looks up the end offsets from which the lag of share groups is computed. */
   readonly endOffsets: EndOffsets;
   readonly #markerPeers: NodeChannels;
   readonly #verificationPeers: NodeChannels;

@@ -35,7 +35,7 @@ interface BrokerLogsOptions extends CurrentMetadataOptions, Pick<NodeIdentity, '
 }
 
 export interface BrokerLogs {
-  /** Not visible to clients yet. */
+  /** The metadata cache. Its contents are not visible to clients yet. */
   readonly metadata: MetadataCache;
   readonly logs: LogManager;
   /** Returns the configuration in force for a topic. */

@@ -42,7 +42,7 @@ interface BrokerReplicationOptions {
   readonly logger: Logger;
 }
 
-/** One Fetch request, and one for epoch end offsets. */
+/** A fetcher's connection has at most one Fetch request and one offset lookup in flight. */
 const MAX_IN_FLIGHT = 2;
 /** The version in which proposed ISRs contain broker epochs (KIP-903). */
 const ALTER_PARTITION_VERSION = 3;

@@ -112,7 +112,7 @@ export class BrokerServer {
       logs: this.logs,
       hasLostLogs: this.#components.hasLostLogs,
     });
-    // The metadata must include this registration: replicas depend on the new broker epoch.
+    // Register before subscribing to the metadata, because the replicas need the new broker epoch.
     await this.#components.lifecycle.register(registration);
     subscribe(this.#components.publisher);
     await this.#components.lifecycle.whenRunning();
@@ -171,7 +171,7 @@ export class BrokerServer {
         ),
       );
     }
-    // `openBrokerLogs` handles the failure of the metadata log directory.
+    // Losing the last log directory is fatal. If that was the metadata log directory, `openBrokerLogs` has already reported it.
     if (this.logs.onlineDirectories().length === 0 && directory !== config.current.metadataLogDir) onFatal(error);
   }
 

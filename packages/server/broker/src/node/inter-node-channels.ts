@@ -23,7 +23,7 @@ type ChannelPurpose = Pick<
   ChannelSettings,
   'clientId' | 'maxInFlight' | 'requestTimeoutMs' | 'reconnect' | 'onLost' | 'frameMemory'
 > & {
-  /** By default, the kernel adapts the buffer. */
+  /** The socket's receive buffer size. By default, the kernel tunes it automatically. */
   readonly receiveBufferBytes?: number | undefined;
 };
 

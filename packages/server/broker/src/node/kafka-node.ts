@@ -215,7 +215,7 @@ async function startComponents(
   const quorum = await joinQuorum(environment, lifecycle);
   let broker: BrokerServer | undefined;
   if (processRoles.has('broker')) {
-    // The broker locks all its log directories itself.
+    // Release the lock, because the broker locks all its log directories itself.
     if (logDirs.includes(metadataLogDir)) releaseMetadata();
     broker = await startBroker(environment, quorum, lifecycle, options);
   }

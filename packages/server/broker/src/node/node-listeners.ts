@@ -104,7 +104,7 @@ export class NodeListeners {
     });
     this.#rate = this.#connectionRate(() => options.config().get('max.connection.creation.rate'));
     this.#addressRates = new AddressRates(quotaWindowsOf(config), lookUpAddresses);
-    // Host names are resolved before the first client connects.
+    // Start resolving the host names now, before the first client connects.
     this.#connectionOverrides();
     this.#listeners = endpoints.map((endpoint) => this.#create(endpoint));
     this.#warnAboutOpen(endpoints);

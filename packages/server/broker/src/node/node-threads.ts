@@ -53,7 +53,7 @@ export class NodeThreads {
     await Promise.all([this.#network.stop(), this.inspectors.stop()]);
   }
 
-  /** One core is left to the event loop. */
+  /** Limits a configured thread count, so that one core is left for the event loop. */
   #limited(threads: number): number {
     return Math.min(threads, this.#options.cores - 1);
   }

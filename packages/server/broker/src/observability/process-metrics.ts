@@ -74,7 +74,7 @@ function watchGarbageCollections(metrics: MetricsRegistry): () => void {
 }
 
 function addProcFiles(metrics: MetricsRegistry): void {
-  /** By metric; absent where `/proc` does not exist. */
+  /** The values read from `/proc`, by metric. Empty on systems without `/proc`. */
   const values = new Map<string, number>();
   const fromProc = (name: string, help: string, type: 'counter' | 'gauge' = 'gauge'): void =>
     metrics.collected(name, help, type, [], () => {

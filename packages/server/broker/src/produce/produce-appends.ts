@@ -203,7 +203,7 @@ export class ProduceAppends {
       fail(result, ErrorCode.NOT_LEADER_OR_FOLLOWER);
       return undefined;
     }
-    // The topic was deleted and recreated; the published metadata or this request is older.
+    // The topic was deleted and recreated, and this request still has the other topic ID.
     if (topicId !== ZERO_UUID && partition.topicId !== topicId) {
       fail(result, ErrorCode.UNKNOWN_TOPIC_ID);
       return undefined;

@@ -24,7 +24,7 @@ export class RaftChannels implements RaftTransport {
   onRefused: (nodeId: number) => void = () => {};
   /** Called when a node responds that this node is not authorized to send raft requests. May be set after construction. */
   onForbidden: (nodeId: number) => void = () => {};
-  /** By node ID; bootstrap servers have negative IDs. */
+  /** The peers by node ID. Bootstrap servers have negative IDs. */
   readonly #peers = new Map<number, Peer>();
 
   constructor(channelTo: (nodeId: number, address: () => Address) => Channel, traffic: ChannelTraffic) {

@@ -18,7 +18,7 @@ interface ClientQuotaManagerOptions {
   readonly maxThrottleMs?: number;
 }
 
-/** What the clients of one quota have used. */
+/** The usage of one quota by the clients that share it. */
 export interface QuotaUsage {
   /** Null if the quota is shared by all users. */
   readonly user: string | null;

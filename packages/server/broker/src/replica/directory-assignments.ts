@@ -38,7 +38,7 @@ const RETRY_MS = 1000;
 
 export class DirectoryAssignments {
   readonly #options: DirectoryAssignmentsOptions;
-  /** Not yet sent, by replica. */
+  /** The assignments that have not been sent yet, by replica. */
   readonly #queued = new Map<string, Assignment>();
   #isSending = false;
   #isStopped = false;

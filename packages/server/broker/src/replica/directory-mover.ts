@@ -77,7 +77,7 @@ export class DirectoryMover {
   /** Stops copying; the next start resumes the moves. Resolves once no operation on logs is running. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    // Their failures are handled where they were started.
+    // Rejections are ignored here, because each operation's caller handles them.
     await Promise.allSettled(this.#operations);
   }
 

@@ -64,7 +64,7 @@ export class FetchWatchers {
     let bytes = 0;
     while (this.#unreplicated[0] !== undefined && this.#unreplicated[0].endOffset <= highWatermark)
       bytes += this.#unreplicated.shift()!.bytes;
-    // The high watermark may have advanced within a write. Then at least one more byte can be read.
+    // Report at least one byte, because the high watermark may have advanced into the middle of a write.
     notify(this.#ofReplicated, Math.max(1, bytes));
   }
 

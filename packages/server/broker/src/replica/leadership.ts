@@ -153,7 +153,7 @@ export class Leadership {
     const { isr, pending } = this.#isr;
     if (pending !== undefined || isr.includes(follower.brokerId)) return undefined;
     const isInSync = follower.logEndOffset >= highWatermark && follower.logEndOffset >= this.#epochStartOffset;
-    // Otherwise, deleted records would return if the follower became the leader now. It reports the new start in its next fetch.
+    // The follower must first delete the records that the leader has deleted, or they would reappear if it became the leader. It reports its new start offset in its next fetch.
     if (follower.logStartOffset < logStartOffset) return undefined;
     if (!isInSync || !this.#isEligible(follower)) return undefined;
     const proposal = this.#proposal([...isr, follower.brokerId]);

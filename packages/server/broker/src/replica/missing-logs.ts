@@ -84,7 +84,7 @@ export function isLastCopyOnMissingDisk(replica: LocalReplica, logs: Logs, nodeI
   const assigned = assignedDirectory(registration, nodeId);
   if (assigned === undefined || logs.directories.find(assigned) !== undefined || logs.get(replica) !== undefined)
     return false;
-  // An offline directory may be the assigned one. No log is created in that case anyway.
+  // The assigned directory may be offline rather than missing. No empty log is created in that case anyway.
   if (logs.directories.firstOffline() !== undefined) return false;
   return isLastCopy(registration, nodeId);
 }

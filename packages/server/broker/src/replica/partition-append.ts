@@ -84,7 +84,7 @@ export function appendAsFollower(log: PartitionLog, bytes: Uint8Array, leaderEpo
   const end = log.stagedEndOffset;
   const containsEnd = errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && firstOffset < end && lastOffset >= end;
   if (!containsEnd || !log.isEmpty) return result;
-  // The leader's log start offset is in the middle of this batch, the first one of this replica.
+  // This replica's first batch begins before the leader's log start offset, so restart the log at the batch's base offset.
   log.truncateFullyAndStartAt(firstOffset);
   return log.appendAsFollower(bytes, { leaderEpoch });
 }

@@ -271,7 +271,7 @@ export class Partition {
     this.#lastSize = size;
     this.#written.reach(log.logEndOffset, ErrorCode.NONE);
     if (this.#leadership === undefined) {
-      // With flush.messages, the high watermark of a fetch response arrives before its records are flushed. The leader may not send it again.
+      // Apply the leader's high watermark again. With flush.messages it arrives before the records are flushed, and the leader may not resend it.
       if (log.highWatermark < this.#leaderHighWatermark)
         this.onLeaderOffsets(this.#leaderHighWatermark, log.logStartOffset);
       return;

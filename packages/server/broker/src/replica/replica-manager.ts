@@ -84,7 +84,7 @@ const LOG_WITH_GAP =
 
 export class ReplicaManager {
   readonly #options: ReplicaManagerOptions;
-  /** By topic. Only the coordinators' internal topics have listeners. */
+  /** The listeners by topic name. Only the coordinators' internal topics have any. */
   readonly #listeners = new Map<string, PartitionListener>();
   /** The replicas that stay offline because their records are missing, by topic and partition. */
   readonly #missing = new Map<string, Map<number, LocalReplica>>();
@@ -128,7 +128,7 @@ export class ReplicaManager {
       for (const partition of deletes) steps.push(() => this.#remove(partition));
       for (const replica of [...leaders, ...followers]) steps.push(() => this.#apply(replica));
     }
-    // With many partitions, the metadata update that fences a broker may come after those that remove it from the ISRs.
+    // Recheck all partitions when brokers change. With many partitions, the update that fences a broker may come after those that remove it from the ISRs.
     if (cluster !== null)
       for (const partition of this.#options.replicas.all()) steps.push(() => partition.onBrokersChanged());
     return steps;
@@ -158,7 +158,7 @@ export class ReplicaManager {
       try {
         logs.setAsideStray(log);
       } catch (error) {
-        // The failure takes only this log directory offline.
+        // A storage error is ignored here, because it has already taken that log directory offline.
         if (!(error instanceof StorageError)) throw error;
       }
     }
@@ -242,7 +242,7 @@ export class ReplicaManager {
     log.assignTopicId(topicId);
     log.acceptMissingRecords();
     const config = configFor(topic);
-    // A log that was loaded at startup has the configuration of that time.
+    // A log that was loaded at startup may have an outdated configuration.
     if (log === found) logs.updateConfig(log.topicPartition, config);
     const partition = new Partition(environment, replica, log, config.minInsyncReplicas);
     const listener = this.#listeners.get(topic);

@@ -60,7 +60,7 @@ export function preferredReadReplica(
   for (const { brokerId, logEndOffset, logStartOffset, lastCaughtUpMs } of leadership.followers) {
     const followerRack = rackOf(brokerId);
     const hasOffset = logEndOffset >= fetchOffset && logStartOffset <= fetchOffset;
-    // An out-of-sync follower may fall further behind, and its consumers with it.
+    // Only ISR members qualify, because an out-of-sync follower may fall further behind, and its consumers with it.
     if (followerRack === undefined || !hasOffset || !leadership.isr.includes(brokerId)) continue;
     followers.push({ brokerId, rack: followerRack, logEndOffset, lagMs: nowMs() - lastCaughtUpMs });
   }

@@ -26,7 +26,7 @@ export class InterNodeTls implements TlsUse {
 
   #load(config: BrokerConfig): ClientTls {
     const configs = config.forListener(this.listener);
-    // Brokers connect to the same listener that they serve.
+    // On the inter-broker listener, this node is both client and server.
     const isServed = this.listener === config.listeners.interBroker.name;
     return {
       context: clientTlsContext(configs, this.#readFile, isServed),

@@ -72,7 +72,7 @@ export class ShareFetch implements FetchWatcher {
     return new Promise((resolve) => {
       this.#resolve = resolve;
       this.#tryComplete();
-      // `tryComplete` has resolved the promise.
+      // Nothing is left to do if `tryComplete` has already resolved the promise.
       if (this.#resolve === undefined) return;
       if (maxWaitMs <= 0) this.#complete(this.#read());
       else this.#wait(maxWaitMs);

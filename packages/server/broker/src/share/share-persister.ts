@@ -63,7 +63,7 @@ export class SharePersister {
       firstOffset: Number(batch.firstOffset),
       lastOffset: Number(batch.lastOffset),
     }));
-    // AlterShareGroupOffsets accepts any 64-bit offset. No log reaches offsets above MAX_SAFE_INTEGER.
+    // Clamp the offset, because AlterShareGroupOffsets accepts any 64-bit value. No log reaches offsets above MAX_SAFE_INTEGER.
     const startOffset = Math.min(Number(result.startOffset), Number.MAX_SAFE_INTEGER);
     return { stateEpoch: result.stateEpoch, startOffset, stateBatches };
   }

@@ -57,7 +57,7 @@ export function recordContexts(bytes: Uint8Array, max: number): RecordContext[] 
 function nextSampled(buffer: Buffer, from: number): number {
   for (let at = buffer.indexOf(PARENT_START, from); at >= 0; at = buffer.indexOf(PARENT_START, at + 1)) {
     const sizeAt = at + 1 + PARENT.length;
-    // Values of at least 64 bytes, which later versions may have, have a size of two bytes.
+    // The value's length is a varint. It takes two bytes for values of 64 bytes or more, which later trace context versions may have.
     const valueAt = sizeAt + 1 + (buffer[sizeAt]! >> 7);
     const lastDigit = String.fromCharCode(buffer[valueAt + LAST_FLAGS_DIGIT]!);
     if ((Number.parseInt(lastDigit, 16) & SAMPLED) !== 0) return at;

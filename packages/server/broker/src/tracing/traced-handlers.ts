@@ -130,7 +130,7 @@ function tracedFetch(handler: AnyApiHandler, deps: TracingDependencies): AnyApiH
     const result = handler.handle(context, request);
     return whenFinished(result, (response) => {
       const endMs = now();
-      // The time during which a request waits for records is not part of their trace.
+      // If the fetch was parked, the span starts at its end, because waiting for records is not part of their trace.
       addFetches(deps, context, response as FetchResponse, result instanceof Promise ? endMs : startMs, endMs);
     });
   };
@@ -147,7 +147,7 @@ function addFetches(
     const topic = name === '' ? metadata.topicById(topicId)?.name : name;
     if (topic === undefined) continue;
     for (const { partitionIndex: partition, records } of partitions) {
-      // Records that are no longer in memory are sent from the file without being read.
+      // Records that are sent directly from the file are not traced, because that would require reading them.
       if (!(records instanceof Uint8Array)) continue;
       for (const { offset, ...parent } of recordContexts(records, MAX_SPANS_PER_BATCH))
         spans.add({

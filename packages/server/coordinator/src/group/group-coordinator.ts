@@ -181,7 +181,7 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
     nowMs: number,
   ): void {
     const reply = new Reply<GroupResponse<K>>((response) => {
-      // The parameter types pair `kind` with `response`, which the compiler cannot infer for the union.
+      // The cast is safe: the parameter types pair `kind` with `response`, which the compiler cannot infer for the union.
       this.emit({ type: 'respond', kind, token, response } as RespondEffect);
     });
     if (this.isShutDown)

@@ -17,7 +17,7 @@ export interface ReconcilingMember {
 /** The partitions of a current assignment as a record stores them. */
 interface StoredPartitions {
   readonly partitions: readonly number[];
-  /** Null or empty before version 4.2. */
+  /** The epoch in which each partition was assigned. Null or empty in records from before Kafka 4.2. */
   readonly assignmentEpochs: readonly number[] | null;
 }
 

@@ -22,7 +22,7 @@ export interface ShardDependencies {
   readonly timers: ShardTimers<GroupRecord>;
   readonly config: GroupCoordinatorConfig;
   readonly groupConfigs: GroupConfigs;
-  /** By name; the first is the default. */
+  /** The configured assignors by name. The first is the default. */
   readonly assignors: ReadonlyMap<string, Assignor>;
   /** Soft state: when the running initialization of a share group's states was requested, by group ID. */
   readonly initializationsSinceMs: Map<string, number>;

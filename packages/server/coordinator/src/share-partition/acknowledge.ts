@@ -9,7 +9,7 @@ import { type InFlightState, NO_MEMBER } from './in-flight-state.ts';
 import { AcknowledgeType, isTerminal, RecordState, stateAfter } from './record-state.ts';
 import { invalidRequest, invalidState, type ShareProblem } from './share-problem.ts';
 
-/** One type for all offsets of a range, or one per offset. */
+/** The acknowledgement of a range of offsets. It has either one type for all offsets, or one type per offset. */
 export interface AcknowledgementBatch {
   readonly firstOffset: number;
   readonly lastOffset: number;

@@ -12,7 +12,7 @@ const shareCoordinatorOptions = {
     default: 500,
   },
   writeTimeoutMs: { name: 'share.coordinator.write.timeout.ms', default: 5000 },
-  /** -1: batches wait until the host takes the effects. */
+  /** With -1, a batch is closed as soon as the host takes the effects. */
   appendLingerMs: { name: 'share.coordinator.append.linger.ms', default: -1 },
   pruneIntervalMs: { name: 'share.coordinator.state.topic.prune.interval.ms', default: 300_000 },
   coldPartitionSnapshotIntervalMs: {

@@ -76,7 +76,7 @@ export class TransactionCoordinator extends Coordinator<
   ): void {
     const { handle, failure } = transactionHandlers[kind];
     const respond = (response: TransactionResponse<K>): void => {
-      // The parameter types tie the response to its kind; the union type cannot express that.
+      // The cast is safe: the parameter types pair `kind` with `response`, which the compiler cannot infer for the union.
       this.emit({ type: 'respond', kind, token, response } as TransactionRespondEffect);
     };
     const fail = (error: ErrorCode): void => respond(failure(request, error));

@@ -27,7 +27,7 @@ export function prepareTruncation(state: LogState, offset: number): boolean {
   state.environment.run(copyFrom(quarantine, segment, offset), (error) => {
     if (error === null) prepared.isCopied = true;
     else if (state.preparedTruncation === prepared) state.preparedTruncation = undefined;
-    // The files of a log that has been deleted meanwhile may be gone.
+    // Errors of a closed log are ignored, because it may have been deleted together with its files.
     if (error instanceof StorageError && !state.isClosed) state.environment.onStorageError(state.logDir, error);
   });
   return false;

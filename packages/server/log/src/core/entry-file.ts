@@ -30,7 +30,7 @@ export class EntryFile {
   readonly entrySize: number;
   /** True if the file has changes that are not synced. */
   isDirty = false;
-  /** -1 until the file size has been read. */
+  /** The number of entries; -1 until the file size has been read. */
   #count: number;
   #persisted: number;
   #tail: Uint8Array;
@@ -151,7 +151,7 @@ export class EntryFile {
   }
 
   #load(): void {
-    // Bytes after the last whole entry are overwritten by the next one.
+    // A partial entry at the end of the file is ignored, and the next entry overwrites it.
     this.#count = Math.floor(this.file.size() / this.entrySize);
     this.#persisted = this.#count;
     this.#tailStart = this.#count;

@@ -36,7 +36,7 @@ export function checkSameTopic(log: PartitionLog, other: PartitionLog): void {
 export function isAhead({ state, isEmpty }: PartitionLog, { state: other }: PartitionLog): boolean {
   const [epoch, otherEpoch] = [state.epochs.latestEpoch, other.epochs.latestEpoch];
   if (epoch !== null && otherEpoch !== null && epoch !== otherEpoch) return epoch > otherEpoch;
-  // The start offset of an empty log may come from a stale checkpoint.
+  // An empty log without an epoch is never ahead, because its start offset may come from a stale checkpoint.
   return state.writtenEndOffset > other.writtenEndOffset && !(isEmpty && epoch === null);
 }
 
@@ -80,7 +80,7 @@ export function isComplete({ state: future }: PartitionLog, { state: log }: Part
 
 /** Returns the offset below which clients may rely on the records of a log to survive a power loss. */
 export function promisedDurable({ recoveryPoint, logEnd, logStartOffset, localStartOffset }: LogState): number {
-  // The epochs of remote records cannot be recovered from batches.
+  // A tiered log must be durable up to its local start offset, because the epochs of remote records cannot be recovered from batches.
   return Math.min(Math.max(recoveryPoint, localStartOffset > logStartOffset ? localStartOffset : 0), logEnd.offset);
 }
 
@@ -91,7 +91,7 @@ export function takeOver(future: PartitionLog, log: PartitionLog): void {
   state.config = log.config;
   state.highestRemoteOffset = log.state.highestRemoteOffset;
   state.epochs.replaceWith(log.epochEntries);
-  // Includes producers whose records are deleted, and pending transaction verifications.
+  // Take over the producer state. Unlike the copied records, it includes producers whose records were deleted, and pending transaction verifications.
   state.producers = log.state.producers;
   // Unsynced records stay invisible until they are synced.
   state.logEnd = state.writtenEnd();

@@ -85,7 +85,7 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   state.setEnd(nextOffset);
   checkSize(state, options, firstEpochOffset);
   state.snapshots.deleteStray(segments.all().map((segment) => segment.baseOffset));
-  // A clean shutdown leaves a snapshot, unless the log is empty or older than leader epochs and producer IDs.
+  // A clean shutdown leaves a producer snapshot, unless the log is empty or predates leader epochs and producer IDs. Such a log has no producers to rebuild.
   const isCleanReload = options.isClean && (segments.sizeInBytes === 0 || epochs.earliest === null);
   rebuildProducers(state, nextOffset, { isCleanReload, removesExpired: !options.isClean });
   state.setHighWatermark(state.logStartOffset);
@@ -174,7 +174,7 @@ function* openSegments(
       !names.has(segmentFileName(offset, INDEX_SUFFIX)) ||
       (hasTxnIndex && !isIntact(() => segment.txnIndex.check(offset)));
     if (!names.has(segmentFileName(offset, TIME_INDEX_SUFFIX))) segment.timeIndex.reset();
-    // The remaining segments will be recovered anyway.
+    // Only rebuild segments that recovery will not reach. It rebuilds the indexes of the others anyway.
     if (isDamaged && (options.isClean || offset < options.recoveryPoint)) {
       logger.warn({ log: state.name, baseOffset: offset }, 'rebuilding missing or damaged segment indexes');
       if (hasTxnIndex) segment.txnIndex.entries.reset();

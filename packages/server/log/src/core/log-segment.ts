@@ -44,7 +44,7 @@ interface PendingAppend {
   readonly nowMs: number;
 }
 
-/** Shared by scans that do not overlap. */
+/** A read buffer shared by all scans, which never overlap. */
 const shared = new Uint8Array(SCAN_BLOCK_SIZE);
 
 export class LogSegment {
@@ -346,7 +346,7 @@ export class LogSegment {
   #createFiles(config: LogConfig): void {
     if (config.preallocate) this.log.truncate(config.segmentBytes);
     else this.log.write([], 0);
-    // Index files are not written for a while. Closing them saves descriptors.
+    // Close the index files to save descriptors, because they will not be written for a while.
     for (const { file } of [this.offsetIndex.entries, this.timeIndex.entries]) {
       file.write([], 0);
       file.close();

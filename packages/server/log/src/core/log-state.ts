@@ -38,7 +38,7 @@ interface LogStateOptions {
   readonly onTruncated: () => void;
 }
 
-/** See committed-truncation.ts. */
+/** A truncation below the high watermark whose records are quarantined first. See committed-truncation.ts. */
 export interface PreparedTruncation {
   readonly offset: number;
   /** The state of the log when the copy began. It must still be the same at the truncation. */
@@ -92,7 +92,7 @@ export class LogState {
   /** True if files were created or renamed since the partition directory was last synced. */
   isDirectoryDirty = false;
   isClosed = false;
-  /** See missing-records.ts. */
+  /** True if the log has lost records before its end. See missing-records.ts. */
   hasMissingRecords = false;
   /** If the log has lost its end and no operator has accepted the loss yet: the offset after the committed records. Otherwise 0. */
   lostEndOffset = 0;
@@ -157,7 +157,7 @@ export class LogState {
   /** The first offset that `read_committed` consumers must not read; null without open transactions. */
   get firstUnstableOffset(): number | null {
     const offset = this.producers.firstUnstableOffset;
-    // The first records of an open transaction may have been deleted.
+    // Clamp to the log start offset, because the first records of an open transaction may have been deleted.
     return offset === null ? null : Math.max(offset, this.logStartOffset);
   }
 

@@ -53,7 +53,7 @@ export class LogTier {
     return this.#state.isClosed ? -1 : this.#state.truncationCount;
   }
 
-  /** See `LogState`. Retention deletes no local segment above it. */
+  /** The highest offset that is in remote storage. Retention deletes no local segment above it. */
   get highestRemoteOffset(): number | 'unknown' {
     return this.#state.highestRemoteOffset;
   }
@@ -62,13 +62,13 @@ export class LogTier {
     this.#state.highestRemoteOffset = offset;
   }
 
-  /** See `LogState`. The store's confirmation is passed to `deleteOldSegments`. */
+  /** The offset below which local segments are due for deletion. They are deleted once `deleteOldSegments` gets the store's confirmation. */
   get dueOffset(): number {
     const { isClosed, config, dueOffset } = this.#state;
     return isClosed || !config.copiesToRemote ? 0 : dueOffset;
   }
 
-  /** See `LogState`. */
+  /** The end offset of the remote records that were dropped because tiering was disabled. */
   get disabledRemoteEnd(): number {
     return this.#state.disabledRemoteEnd;
   }
@@ -163,7 +163,7 @@ export class LogTier {
     const startOffset = segment.baseOffset;
     const nextOffset = segments.higher(startOffset)?.baseOffset;
     if (nextOffset === undefined || nextOffset > lastStableOffset) return undefined;
-    // The largest timestamp decides when remote retention deletes the copy.
+    // Wait until the timestamps are verified, because the largest one decides when remote retention deletes the copy.
     if (!this.#state.onStorage(() => hasVerifiedTimestamps(this.#state, segment))) return undefined;
     const later = epochs.entries.filter((entry) => entry.startOffset > startOffset && entry.startOffset < nextOffset);
     // Records of the oldest formats have no epoch, and deleted ones no longer have an entry.

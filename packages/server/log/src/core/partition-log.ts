@@ -35,7 +35,7 @@ interface LogScheduler {
 }
 
 export class PartitionLog {
-  /** Only for functions of this package. */
+  /** The internal state. Only functions of this package may use it. */
   readonly state: LogState;
   /** The future log, a copy that is being made in another log directory, or null. Truncations and deletions also apply to it. */
   future: PartitionLog | null = null;
@@ -309,7 +309,7 @@ export class PartitionLog {
    */
   startLeaderEpoch(epoch: number): number {
     const { state } = this;
-    // Writing assigns the epochs of staged batches, which precede this one.
+    // Write the staged batches first, because that records their epochs, which precede this one.
     this.state.onStorage(() => writeStaged(state));
     state.epochs.assign(epoch, state.writtenEndOffset);
     return state.writtenEndOffset;

@@ -141,7 +141,7 @@ export class ProducerAppend {
     const current = this.updated.producerEpoch;
     const isBumped = transactionVersion >= 2;
     if (isBumped ? producerEpoch > current : producerEpoch >= current) return null;
-    // A coordinator that received no response sends its marker again; the repetition is also written.
+    // A coordinator that received no response sends its marker again. The duplicate is accepted and written too.
     const isRepeated =
       isBumped &&
       producerEpoch === current &&
@@ -188,7 +188,7 @@ export class ProducerAppend {
       );
     }
     const last = this.#lastSequence(producerEpoch);
-    // Without state, because all records of the producer have been deleted, any sequence is valid.
+    // Any sequence is valid for a producer without state, for example because all its records have been deleted.
     if (this.#current.producerEpoch === NO_PRODUCER_EPOCH || isNext(last, sequence)) return null;
     return this.#outOfOrder(offset, `${sequence} (incoming seq. number), ${last} (current end sequence number)`);
   }

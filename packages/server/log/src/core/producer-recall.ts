@@ -23,7 +23,7 @@ const RECALLED_BYTES = 1 << 20;
 export function recallBatches(segments: LogSegments, producers: ProducerState, endOffset: number): void {
   if (producers.producers.size === 0) return;
   const found = new Map<number, BatchMetadata[]>();
-  // Nothing more is restored from where the data is damaged.
+  // Damaged data is skipped, so batches after the damage are not restored.
   unlessCorrupt(() => {
     for (const scan of scansOfEnd(segments, endOffset)) unlessCorrupt(() => collect(scan, producers, found), undefined);
   }, undefined);

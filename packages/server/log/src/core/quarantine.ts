@@ -64,7 +64,7 @@ export class Quarantine {
    * @throws StorageError
    */
   take(segments: readonly LogSegment[]): void {
-    // From the last to the first, so that a crash in between leaves no gap.
+    // Move from the last segment to the first, so that a crash in between leaves no gap.
     for (const segment of segments.toReversed()) {
       if (segment.size === 0) continue;
       segment.closeFiles();

@@ -84,7 +84,7 @@ function deleteBeyondSize(state: LogState, retentionBytes: number, confirmedOffs
 function deleteOlder(state: LogState, retentionMs: number, confirmedOffset: number): number {
   if (retentionMs < 0) return 0;
   const nowMs = state.environment.clock.nowMs();
-  // One timestamp in the future would keep all later segments on disk, although they are in remote storage (KAFKA-20609).
+  // In a tiered log, use the file's modification time instead of a timestamp in the future. That timestamp would keep all later segments on disk, although they are in remote storage (KAFKA-20609).
   const timeOf = (segment: LogSegment): number =>
     state.config.copiesToRemote && segment.largestTimestamp > nowMs ? segment.modifiedMs : segment.largestTimestamp;
   const isExpired = (segment: LogSegment): boolean => nowMs - timeOf(segment) > retentionMs;

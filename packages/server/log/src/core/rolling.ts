@@ -46,7 +46,7 @@ export function roll(state: LogState, expectedNextOffset = 0): LogSegment {
   active.becomeInactive();
   const segment = createSegment(state, baseOffset);
   segments.add(segment);
-  // The snapshot belongs to the start of the segment, even if that is after the last record.
+  // The snapshot is named after the new segment's base offset, even if that is beyond the last record.
   producers.mapEndOffset = baseOffset;
   snapshots.take(producers);
   if (state.logEnd.offset === state.writtenEndOffset) state.logEnd = state.writtenEnd();
@@ -87,7 +87,7 @@ export function deleteSnapshotLater(state: LogState, offset: number): void {
   const path = state.snapshots.markDeleted(offset);
   if (path === null) return;
   state.environment.later(state.config.fileDeleteDelayMs, () => {
-    // The partition directory may have been renamed by then.
+    // Build the path only now, because the partition directory may have been renamed during the delay.
     state.environment.remove([`${state.directory}${path.slice(path.lastIndexOf('/'))}`], state.logDir);
   });
 }

@@ -69,7 +69,7 @@ export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): 
     }
     if (overflow !== null) throw overflow;
     if (!segment.offsetIndex.canAppendOffset(batch.lastOffset)) {
-      // The next batch may show that the offset of this one is wrong.
+      // Do not throw yet, because the next batch may show that this batch's offset is merely corrupt.
       overflow = new SegmentOverflow(segment, batch.lastOffset);
       order.add(batch, position);
       return true;

@@ -30,7 +30,7 @@ export function truncateTo(state: LogState, targetOffset: number): boolean {
   }
   assert(state.unfinishedWrites === 0, `cannot truncate ${state.name} before a background write has ended`);
   const { segments, environment } = state;
-  // From the last to the first, so that a crash in between leaves no gap.
+  // Remove from the last segment to the first, so that a crash in between leaves no gap.
   removeSegments(state, removed.toReversed());
   deleteSnapshotsLater(state, removed);
   segments.active.truncateTo(targetOffset, environment.clock.nowMs());
@@ -94,7 +94,7 @@ function finishTruncation(state: LogState, endOffset: number): void {
   if (state.highestRemoteOffset !== 'unknown')
     state.highestRemoteOffset = Math.min(state.highestRemoteOffset, endOffset - 1);
   state.durableBaseOffset = 0;
-  // Until the next flush, a power loss would undo the truncation.
+  // Have the next flush sync the directory. Until then, a power loss would undo the truncation.
   state.isDirectoryDirty = true;
   state.setEnd(endOffset);
   state.knownBounds = [];

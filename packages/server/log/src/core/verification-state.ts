@@ -8,7 +8,7 @@
 
 /** Identifies one verification. */
 export class VerificationGuard {
-  /** No verification; proves nothing. */
+  /** The guard of an append without verification. It never matches a pending verification. */
   static readonly none = new VerificationGuard();
 }
 

@@ -23,7 +23,7 @@ export function hasVerifiedTimestamps(state: LogState, segment: LogSegment): boo
     try {
       state.onStorage(() => hasVerifiedTimestamps(state, segment));
     } catch (error) {
-      // The log directory is offline now.
+      // A storage error is ignored here, because it has already taken the log directory offline.
       if (!(error instanceof StorageError)) throw error;
     }
   });

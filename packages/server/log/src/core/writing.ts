@@ -72,7 +72,7 @@ export function planFlush(state: LogState): FlushPlan | null {
   state.isDirectoryDirty ||= state.config.isTiered && state.snapshots.unsynced.size > 0;
   if (end.offset <= state.recoveryPoint && !state.isDirectoryDirty) return null;
   const files: StorageFile[] = [];
-  // A roll may have completed the segment before the recovery point since the last flush.
+  // Start one offset earlier, because a roll since the last flush may have changed the segment that ends at the recovery point.
   const from = Math.max(state.recoveryPoint - 1, 0);
   for (const segment of state.segments.range(from, Math.max(end.offset, state.recoveryPoint) + 1)) {
     segment.writeIndexes();
@@ -94,7 +94,7 @@ function filesOfDirectory({ environment, snapshots, directory, config }: LogStat
 
 /** Advances the recovery point after the files of a plan have been synced. */
 export function completeFlush(state: LogState, plan: FlushPlan): void {
-  // After a truncation, the synced offsets may have been replaced by other records.
+  // Do not advance after a truncation, because the synced offsets may have been replaced by other records.
   if (plan.truncationCount !== state.truncationCount) return;
   state.durableBaseOffset = plan.end.segmentBaseOffset;
   if (plan.end.offset <= state.recoveryPoint) return;

@@ -92,8 +92,7 @@ function appendCopy(host: LogHost, { log, future }: LogCopy, bytes: Uint8Array):
   if (bytes.length > 0) {
     const append = (): AppendResult => future.appendAsFollower(bytes, { leaderEpoch: log.latestEpoch ?? 0 });
     let result = append();
-    // Records were deleted or truncated in the middle of a batch. The copy gets the whole batch, like the log. Only the append finds its first offset,
-    // because the header of a compressed message of the format v0 or v1 has the last one.
+    // The log starts or ends in the middle of this batch, so the copy gets the whole batch too. The batch's first offset is taken from the append result, because the header of a compressed v0 or v1 message has only the last one.
     if (result.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       if (future.isEmpty) future.truncateFullyAndStartAt(result.firstOffset);
       else future.truncateTo(result.firstOffset);

@@ -55,7 +55,7 @@ export async function loadDirectory(
   const configOf = (topic: string): LogConfig => {
     return getOrInsert(configs, topic, () => options.configFor(topic));
   };
-  // After a clean shutdown, the checkpoints match the logs.
+  // Ignore the checkpoints for a log with the stale checkpoints marker, unless the shutdown was clean and so rewrote them.
   const checkpointed = (path: string, log: string): CheckpointedOffsets =>
     directory.wasClean || host.storage.status(markerOf(path)) === null ? offsetsOf(log) : NOT_CHECKPOINTED;
   const prepare = ({ path, topic, partition }: PartitionDirectory) => {

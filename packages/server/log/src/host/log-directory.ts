@@ -31,7 +31,7 @@ export interface CheckpointedOffsets {
   readonly highWatermark: number | null;
   /** True if the log has been compacted, or if that is unknown. */
   readonly wasCompacted: boolean;
-  /** Only after a clean shutdown of Skarab. */
+  /** The log's sizes at the last shutdown. Only present after a clean shutdown of Skarab. */
   readonly summary?: LogSummary | undefined;
 }
 

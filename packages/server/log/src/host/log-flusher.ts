@@ -65,7 +65,7 @@ export class LogFlusher {
       const plan = state.isClosed ? null : planFlush(state);
       await this.#epochs.settled(log);
       if (plan !== null) await this.#sync(log, plan);
-      // If another sync of the directory has failed, data from before may be lost as well.
+      // Fail if the log directory went offline meanwhile: after another sync has failed, earlier data may be lost as well.
       this.#checkOnline(log);
       if (plan === null) return null;
       const { offset } = state.logEnd;
@@ -75,7 +75,7 @@ export class LogFlusher {
       return null;
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
-      // The files of a log that is being deleted may disappear during a flush.
+      // Errors of a closed log do not fail the directory, because a deleted log's files may disappear during a flush.
       if (!state.isClosed) this.#owner.onStorageError(log.logDir, error);
       return error;
     }
@@ -90,7 +90,7 @@ export class LogFlusher {
     const limit = this.#limits.of(log.logDir);
     const sync = (file: StorageFile, isSmall: boolean): Promise<void> =>
       file.sync().finally(() => {
-        // The sync opens the file again if the log was closed while it waited.
+        // Close the file if the log was closed while the sync waited, because the sync has reopened it.
         if (isSmall || log.state.isClosed) file.close();
       });
     await Promise.all([
@@ -99,7 +99,7 @@ export class LogFlusher {
     ]);
     if (directory === null) return;
     await limit.run(() => this.#owner.storage.syncDirectory(directory));
-    // A move has renamed the partition directory meanwhile, so the sync may have missed it.
+    // Sync again if a move has renamed the partition directory meanwhile, because the first sync may have missed it.
     if (directory !== log.directory) await limit.run(() => this.#owner.storage.syncDirectory(log.directory));
   }
 }

@@ -104,7 +104,7 @@ export class LogHost implements LogEnvironment {
   onSynced(log: PartitionLog, hasMoved: boolean): void {
     if (hasMoved) this.listener.onAppended(log);
     const { state } = log;
-    // With flush.messages, records written during the sync need another one.
+    // With flush.messages, records that were written during the sync need another sync.
     if (!state.isClosed && state.logEnd.offset < state.writtenEndOffset && mustSyncFirst(state))
       this.writer.publish(log);
   }

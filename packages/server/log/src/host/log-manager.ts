@@ -161,7 +161,7 @@ export class LogManager implements MaintenanceOwner {
   /** Resolves once the log start offset is durable, so that a crash does not restore deleted records, or once its log directory has failed. */
   async persistLogStart(topicPartition: TopicPartition): Promise<void> {
     let kept: PartitionLog | undefined;
-    // The future log may replace the log during the write.
+    // Repeat if the future log has replaced the log during the write.
     for (let log = this.get(topicPartition); log !== undefined && log !== kept; log = this.get(topicPartition)) {
       kept = log;
       const copies = log.future === null ? [log] : [log, log.future];
@@ -183,7 +183,7 @@ export class LogManager implements MaintenanceOwner {
 
   /** Takes a log that does not belong on this broker out of service, without deleting it. Errors: `StorageError`. */
   setAsideStray(log: PartitionLog): void {
-    // While logs are being loaded, another log directory may contain the right log of this partition.
+    // Unregister only this very log. During loading, the partition may be registered with its valid log from another directory.
     if (this.getFuture(log.topicPartition) === log) this.moves.forget(log);
     if (this.get(log.topicPartition) === log) this.#current.delete(log.name);
     if (!log.isFuture) this.#cleaner?.onRemoved(log.topicPartition, log.logDir);
@@ -267,7 +267,7 @@ export class LogManager implements MaintenanceOwner {
     });
     await Promise.all(loads);
     await this.moves.resolveLoaded(duplicates, this.#options.isAssigned ?? (() => true));
-    // Recovery points on disk may be too high for logs that were truncated shortly before a crash. New records would then count as durable.
+    // Rewrite the checkpoints after an unclean shutdown. The recovery point of a log that was truncated just before the crash may be too high, so that new records would count as durable.
     const unclean = this.onlineLogDirectories().filter(({ wasClean }) => !wasClean);
     await Promise.all(unclean.map(({ path }) => this.#partitionDirectories.renewCheckpoints(path, this.logsIn(path))));
     if (this.onlineDirectories().length > 0) return;

@@ -31,7 +31,7 @@ export interface OpenLogOptions {
   readonly wasCompacted?: boolean;
   /** False if the machine has not been restarted since the previous process opened the log; default true. */
   readonly mayHaveLostPower?: boolean;
-  /** For a new log. */
+  /** The topic ID to assign to a new log. */
   readonly topicId?: Uuid | null;
   /** True if large appends may be written in the background while the disk is slow: see `PartitionLog.isBeingWritten`. Default false. */
   readonly allowsBackgroundWrites?: boolean;
@@ -136,7 +136,7 @@ function prepare(host: LogHost, directory: string, options: OpenLogOptions): { l
 function readTopicId({ storage }: LogHost, directory: string): Uuid | null {
   const path = `${directory}/${PARTITION_METADATA}`;
   const bytes = storage.readFile(path);
-  // A power loss may leave the file empty or truncated. No record was durable at that time.
+  // An empty or truncated file counts as missing. A power loss can leave one, but only before any record was durable.
   return bytes === null || isIncomplete(bytes) ? null : decodePartitionMetadata(bytes, path);
 }
 

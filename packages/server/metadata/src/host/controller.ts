@@ -325,7 +325,7 @@ export class Controller implements ControllerApi {
       };
       const appended = atomic ? this.#writer.appendAtomically(epoch, records) : this.#writer.appendAll(epoch, records);
       if (typeof appended === 'number') return respond(appended);
-      // After a loss of leadership this controller may already be active again, in a later epoch.
+      // Compare the epoch, because this controller may have lost the leadership and become active again in a later epoch.
       const errorOf = (error: unknown): ApiError =>
         this.#epoch === epoch ? this.#unexpected(error) : this.#notController();
       return appended.then(respond, (error) => Promise.reject(errorOf(error)));

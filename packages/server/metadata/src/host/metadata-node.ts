@@ -82,7 +82,7 @@ export interface MetadataNodeOptions {
   readonly quorum?: Partial<QuorumConfig>;
   /** `controller.quorum.append.linger.ms`; default 0, one fsync per event-loop turn. */
   readonly appendLingerMs?: number;
-  /** Not needed by a node without peers. */
+  /** Sends raft requests to other nodes. A node without peers needs none. */
   readonly transport?: RaftTransport;
   /** How long a leader may take to hand over when the node stops. */
   readonly shutdownTimeoutMs?: number;

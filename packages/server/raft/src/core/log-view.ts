@@ -33,7 +33,7 @@ const VALID: Validity = { kind: 'valid' };
 /** Compares the end of another replica's log with this log; `epoch` is the epoch of the record before `offset`. */
 export function validateEnd(log: LogView, offset: number, epoch: number): Validity {
   const { earliestSnapshot, latestSnapshot, startOffset } = log;
-  // An empty replica is better served by the newest snapshot than by the whole log. The formatting snapshot is local to each replica.
+  // An empty replica gets the newest snapshot instead of the whole log, unless that is the bootstrap snapshot, which is local to each replica.
   if (offset === 0 && latestSnapshot !== null && compareOffsetAndEpoch(latestSnapshot, BOOTSTRAP_SNAPSHOT_ID) !== 0) {
     return { kind: 'snapshot', id: latestSnapshot };
   }

@@ -345,7 +345,7 @@ export class Quorum {
   }
 
   #storeElection(): void {
-    // Of several consecutive effects only the last one must be durable: nothing happened in between.
+    // Replace a directly preceding `storeElection` effect, because nothing has happened since and only the last state must be durable.
     if (this.#effects.at(-1)?.kind === 'storeElection') this.#effects.pop();
     this.emit({ kind: 'storeElection', election: electionOf(this.#role) });
   }

@@ -192,7 +192,7 @@ export class RaftCore {
         return handleRemoveRaftVoterRequest(quorum, message, token);
       case ApiKey.UPDATE_RAFT_VOTER:
         return { apiKey, message: handleUpdateRaftVoterRequest(quorum, message, context) };
-      // Replicas send ApiVersions to nodes, which handle it outside of raft.
+      // ApiVersions is sent by replicas, but the receiving node handles it outside of raft.
       default:
         return errorResponse(apiKey, ErrorCode.UNSUPPORTED_VERSION);
     }

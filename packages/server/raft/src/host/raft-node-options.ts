@@ -29,7 +29,7 @@ export interface RaftNodeOptions {
   readonly appendLingerMs?: number;
   /** How long a leader may take to commit its appends, and to hand over, when it stops. */
   readonly shutdownTimeoutMs?: number;
-  /** Not needed by a node without peers. */
+  /** Sends raft requests to other nodes. A node without peers needs none. */
   readonly transport?: RaftTransport;
   readonly log: RaftLog;
   readonly storage: Storage;

@@ -281,9 +281,9 @@ export class RaftNode {
       voters: this.#history.votersAt(lastOffset) ?? null,
     };
     return new SnapshotBuilder(this.#snapshots.create(id), id, header, clock, () => {
-      // In the meantime a snapshot from the leader may have replaced the log.
+      // Delete the snapshot if one from the leader has replaced the log in the meantime.
       if (id.offset < log.startOffset) this.#snapshots.remove(id);
-      // Only up to the snapshot's last offset: a later record may still be truncated.
+      // Drop the history only up to the snapshot's last offset, because a later record may still be truncated.
       this.#history.truncateBefore(lastOffset);
     });
   }

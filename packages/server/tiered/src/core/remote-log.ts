@@ -65,7 +65,7 @@ export class RemoteLog {
       const end = same < 0 ? from : Math.min(to, own[same + 1]?.startOffset ?? logEndOffset);
       // The epoch may start later in the log than in the segment, if the log replicated these records after compaction.
       if (end > from) return end;
-      // Records of the oldest formats have no epoch, and are copied as epoch 0. The log still has some of them on disk.
+      // Records in legacy formats have no epoch, and are copied as epoch 0. They are valid if the log still has some of them on disk.
       if (epoch === 0 && earliest.startOffset > Math.max(from, localStartOffset))
         return Math.min(to, earliest.startOffset);
     }

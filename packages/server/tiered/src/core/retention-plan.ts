@@ -99,7 +99,7 @@ export function* findGarbage(remote: RemoteLog, log: RetainedLog, leader: Leader
 function isGarbage(segment: RemoteSegment, remote: RemoteLog, log: RetainedLog, leader: Leader): boolean {
   const { id, state, startOffset, nextOffset, epochs } = segment;
   if (state === SegmentState.DELETE_STARTED || leader.failed.has(id)) return true;
-  // A segment with a later epoch shows that this leader is stale.
+  // Keep a segment that is being copied, or that has a later epoch, which shows that this leader is stale.
   if (leader.isBeingCopied(id) || epochs.some(({ epoch }) => epoch > leader.leaderEpoch)) return false;
   if (state === SegmentState.COPY_STARTED && leader.isNew) return false;
   if (nextOffset <= log.logStartOffset) return true;

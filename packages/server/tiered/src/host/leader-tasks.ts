@@ -14,7 +14,7 @@ import type { CopyAttempt, SegmentTransfers } from './segment-transfers.ts';
 
 interface LedPartition {
   readonly replica: TieredReplica;
-  /** Undefined until the metadata has been read. */
+  /** The remote part of the log; undefined until the remote log metadata has been read. */
   readonly remote: RemoteLog | undefined;
   /** The finished copies that local retention has found faulty. */
   readonly faulty: ReadonlyMap<Uuid, RemoteSegment>;
@@ -140,7 +140,7 @@ export class LeaderTasks {
     const startMs = clock.monotonicMs();
     if (isTiered) {
       const startOffset = await finishInTurns(retainedFrom(remote, this.#retained()), clock);
-      // The planning yields to the event loop, and an operator may have extended the retention meanwhile.
+      // Check again, because planning yields to the event loop, and an operator may have extended the retention meanwhile.
       if (!this.#isCurrent || replica.log.config !== config) return false;
       replica.deleteRecordsBefore(startOffset);
     }
@@ -158,7 +158,7 @@ export class LeaderTasks {
     const computationMs = clock.monotonicMs() - startMs;
     Object.assign(this.status, { storedBytes, deleteLagSegments: count, deleteLagBytes: bytes, computationMs });
     if (count === 0) return false;
-    // A stale leader may also have a stale configuration, and would delete what its successor relies on.
+    // Catch up with the controller before deleting. A stale leader may have a stale configuration, and would delete what its successor relies on.
     await Promise.all([cluster.catchUp(), cluster.persistLogStart(replica)]);
     if (!this.#isCurrent || replica.log.config !== config) return false;
     this.isDeletingAll = !isTiered;

@@ -16,7 +16,7 @@ import type { RemoteReader } from './remote-reader.ts';
 
 interface RetainedPartition {
   readonly replica: TieredReplica;
-  /** Undefined until the metadata has been read. */
+  /** The remote part of the log; undefined until the remote log metadata has been read. */
   readonly remote: RemoteLog | undefined;
   /** Set after each check to the faulty copies that the local log could replace. */
   faulty: ReadonlyMap<Uuid, RemoteSegment>;
@@ -55,7 +55,7 @@ export class LocalRetention {
         if (reason !== undefined) faults.push({ segment, reason });
       }
 
-      // Remote retention may have deleted a segment during its check.
+      // Ignore segments that remote retention has deleted while they were being checked.
       const current = faults.filter(({ segment }) => segment.nextOffset > log.logStartOffset);
       const replaceable = current
         .map(({ segment }) => segment)

@@ -37,7 +37,7 @@ import type { RemoteReader } from './remote-reader.ts';
 interface RepairedPartition {
   readonly at: TopicIdPartition;
   readonly replica: TieredReplica;
-  /** Undefined until the metadata has been read. */
+  /** The remote part of the log; undefined until the remote log metadata has been read. */
   readonly remote: RemoteLog | undefined;
 }
 

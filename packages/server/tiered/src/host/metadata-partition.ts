@@ -89,7 +89,7 @@ export class MetadataPartition {
     for (const batch of iterateBatches(bytes)) {
       batch.ensureValid();
       for (const { offset, value } of batch.isControlBatch ? [] : batch.records()) {
-        // The response to an earlier fetch from another leader may have had the same records.
+        // Skip records that were already applied from an earlier fetch, for example from another leader.
         if (offset < state.nextOffset) continue;
         changed.add(this.#applyRecord(offset, value ?? new Uint8Array()));
         state.nextOffset = offset + 1;

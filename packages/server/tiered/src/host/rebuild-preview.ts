@@ -15,7 +15,7 @@ export interface RebuildPreview {
   readonly offsets: { readonly start: number; readonly end: number } | null;
   /** Problems that block consumers until an operator acts. */
   readonly problems: readonly string[];
-  /** What is uncertain or left out, but needs no action. */
+  /** Notes about uncertain or skipped data that need no action. */
   readonly notes: readonly string[];
 }
 

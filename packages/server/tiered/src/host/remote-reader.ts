@@ -66,7 +66,7 @@ export class RemoteReader {
     const { log, remote } = tiers;
     // `read_committed` stops at the last stable offset here too: a lagging follower may lack the abort markers for records that the leader copied long ago.
     const boundOffset = isCommitted ? log.lastStableOffset : log.highWatermark;
-    // Compaction, before the topic was tiered, may have left no batch in the rest of a segment.
+    // Loop over segments, because compaction before the topic was tiered may have left no batch in the rest of one.
     let offset = startOffset;
     while (offset < Math.min(boundOffset, log.localStartOffset)) {
       const piece = pieceAt(remote, offset);

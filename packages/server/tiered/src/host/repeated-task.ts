@@ -3,7 +3,7 @@ import { backoffMs, KafkaError, type LogFields, sleep, stackOf } from '@skarab/b
 import type { TieringEnvironment } from '../ports.ts';
 
 interface RepeatedTask {
-  /** What is logged after a failure. */
+  /** The message that is logged after a failure. */
   readonly failure: string;
   readonly fields: LogFields;
   /** Returns true if more work is waiting. */

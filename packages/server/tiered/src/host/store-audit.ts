@@ -100,7 +100,7 @@ export async function auditStore({ store, cluster, onListed, onChecked, signal }
     audit.segmentBytes += segment.size;
     const sizes = listed.get(segment.id);
     if (sizes === undefined) continue;
-    // Custom metadata may put the objects below another prefix, which was not listed.
+    // Look up unlisted objects directly, because custom metadata may put them below another prefix.
     if (Object.keys(sizes).length >= OBJECTS_PER_SEGMENT) complete.push(segment);
     else for (const key of store.keysOf(segment)) if (!(await store.has(key, signal))) absent.push({ key, segment });
   }
@@ -167,7 +167,7 @@ async function findGaps(metadata: MetadataHistory, cluster: InspectedCluster): P
     for (const [partition, log] of before[index]!.entries()) {
       const table = metadata.state.tableOf({ topic, topicId, partition });
       const startOffset = table.firstGap(log.startOffset, log.localStartOffset);
-      // Retention may have deleted the segment since the offsets were read.
+      // Read the log start offset again, because retention may have deleted the segment in the meantime.
       if (startOffset === undefined || startOffset < ((await offsetsOf(topic))[partition]?.startOffset ?? 0)) continue;
       const nextOffset = Math.min(table.startAbove(startOffset) ?? log.localStartOffset, log.localStartOffset);
       gaps.push({ topic, partition, startOffset, endOffset: nextOffset - 1 });

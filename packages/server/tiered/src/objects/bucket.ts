@@ -11,7 +11,7 @@ export class Bucket {
   constructor(store: ObjectStore, stats: StoreStats) {
     this.#store = store;
     this.#stats = stats;
-    // Every request in flight listens to the signal.
+    // Remove the listener limit, because every request in flight listens to the signal.
     process.getBuiltinModule('node:events').setMaxListeners(0, this.#closing.signal);
   }
 

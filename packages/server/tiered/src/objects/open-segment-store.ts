@@ -21,7 +21,7 @@ export interface SegmentStoreContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** For the cache on disk. */
+  /** The storage for the disk cache. */
   readonly storage: Storage;
   /** Replaces the configured store. */
   readonly objectStore?: ObjectStore | undefined;

@@ -3,7 +3,7 @@ import { type ByteSource, KafkaError, type Uuid } from '@skarab/base';
 import type { ClosedSegment } from '@skarab/log';
 import type { ListedObject } from '@skarab/object-store';
 
-/** What identifies the objects of one copy of a segment. */
+/** The fields that identify the objects of one copy of a segment. */
 export interface StoredSegment {
   readonly topic: string;
   readonly topicId: Uuid;
@@ -32,7 +32,7 @@ export interface CopyOptions {
   pace(sizeInBytes: number): Promise<void>;
 }
 
-/** What the key of an object says about its segment. */
+/** The segment fields that can be parsed from an object key. */
 export type NamedSegment = Omit<StoredSegment, 'size' | 'customMetadata'>;
 
 export interface SegmentObject extends ListedObject {
@@ -42,7 +42,7 @@ export interface SegmentObject extends ListedObject {
   readonly isManifest: boolean;
 }
 
-/** What a manifest says about the records of its segment. */
+/** The description of a segment's records that its manifest stores. */
 export type SegmentSummary = Omit<ClosedSegment, 'startOffset'>;
 
 export interface CacheStats {

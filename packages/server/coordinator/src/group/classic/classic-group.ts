@@ -343,7 +343,7 @@ export class ClassicGroup implements Group {
       if (error !== ErrorCode.NONE) return error;
       if (generationId !== this.generationId) return ErrorCode.ILLEGAL_GENERATION;
     } else if (!isTransactional && !this.isEmpty) return ErrorCode.UNKNOWN_MEMBER_ID;
-    // The member knows the new generation but not its assignment yet. Old producers do not identify their member, so transactions are exempt.
+    // Reject the commit: the member knows the new generation, but not its assignment yet. Transactional commits are exempt, because old producers do not identify their member.
     if (!isTransactional && this.#state === 'CompletingRebalance') return ErrorCode.REBALANCE_IN_PROGRESS;
     return ErrorCode.NONE;
   }

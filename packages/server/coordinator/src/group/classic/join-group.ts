@@ -106,7 +106,7 @@ function joinExistingMember(
   const { request } = joining;
   const { memberId, groupInstanceId } = request;
   if (group.pendingJoinMembers.has(memberId)) {
-    // Only dynamic members are assigned IDs, so a static member with such an ID is a different client.
+    // Only dynamic members get an ID with MEMBER_ID_REQUIRED, so a static member that presents such an ID is a different client.
     if (groupInstanceId !== null) return reject(joining, '', ErrorCode.UNKNOWN_SERVER_ERROR);
     return addMember(deps, group, joining, memberId);
   }

@@ -59,7 +59,7 @@ export function downgradeWithout<R>(
   const gone = new Set(leaving.map(({ memberId }) => memberId));
   const members = group.orderedMembers().filter(({ memberId }) => !gone.has(memberId));
   const classic = convert(deps, group, members, (memberId) => memberId, nowMs);
-  // The metadata of classic members was readable when they joined.
+  // The conversion cannot fail, because the metadata of classic members was validated when they joined.
   assert(classic instanceof ClassicGroup, `group ${group.groupId} cannot become a classic group`);
   const records = [...group.tombstones(), classic.toRecord()];
   const reason = `Downgrade group ${group.groupId} from consumer to classic for member leaving.`;

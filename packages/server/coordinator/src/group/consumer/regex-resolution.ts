@@ -27,7 +27,7 @@ interface Resolution {
   readonly regexes: ReadonlyMap<string, TopicRegex>;
   readonly found: ReadonlyMap<string, string[]>;
   readonly mayDescribe: DeferredTopicPermission;
-  /** Null before the first slice. */
+  /** The progress of the resolution; null before its first slice. */
   scan: Scan | null;
 }
 

@@ -50,7 +50,7 @@ export function upgradeClassicGroup(
   if ('kind' in group) return group;
   records.push(...classic.tombstones(), ...recordsOf(group));
   for (const { memberId, classic: metadata } of group.orderedMembers()) {
-    // A downgrade leaves the timers running, because a failed write restores the consumer group.
+    // Cancel the timers from before an earlier downgrade. A downgrade leaves them running, because a failed write restores the consumer group.
     endTimers(deps, groupId, memberId);
     renewConsumerSession(deps, groupId, memberId, metadata!.sessionTimeoutMs, nowMs);
   }

@@ -80,7 +80,7 @@ export const groupRecordSerde: CoordinatorRecordSerde<GroupRecord> = {
           ? newOffsetCommitValue(decodeLegacyOffsetCommitValue(valueReader, valueVersion))
           : codec.value.decode(valueReader, valueVersion);
     const hasVersions = type === 'offsetCommit' || type === 'groupMetadata';
-    // The number pairs the types of key and value, which the type of the codec cannot express.
+    // The cast is safe: the record type number pairs the key and value types, which the codec's type cannot express.
     return (hasVersions ? { type, key, value, valueVersion } : { type, key, value }) as GroupRecord;
   },
 };

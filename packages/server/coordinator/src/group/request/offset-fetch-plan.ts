@@ -72,7 +72,7 @@ export function planOffsetFetch(
     : planSomeTopics(group, group.topics, hasTopicIds, view, mayDescribe);
 }
 
-/** For all topics, the response has only authorized ones, and only existing ones if topics have IDs. */
+/** Plans a fetch of all topics. The response includes only authorized topics and, in versions with topic IDs, only existing ones. */
 function planAllTopics(
   group: OffsetFetchRequestGroup,
   hasTopicIds: boolean,

@@ -52,7 +52,7 @@ export interface StatesToInitialize extends ShareStates {
   }[];
 }
 
-/** For partitions that were added to a topic that the group already reads, so that it misses no earlier records (KAFKA-20742). */
+/** The start offset for partitions that are added to a topic that the group already reads, so that it misses no earlier records (KAFKA-20742). */
 const START_OF_ADDED_PARTITIONS = 0;
 const START_BY_CONFIGURATION = -1;
 

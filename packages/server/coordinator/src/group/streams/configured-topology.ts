@@ -16,7 +16,7 @@ import { requiredTopics, type Subtopology, sourcesOf, type TopicInfo, type Topol
 export interface ConfiguredSubtopology {
   readonly subtopology: Subtopology;
   readonly taskCount: number;
-  /** With the final `partitions`. */
+  /** The repartition source topics, with their computed partition counts. */
   readonly repartitionSourceTopics: readonly TopicInfo[];
   readonly stateChangelogTopics: readonly TopicInfo[];
 }

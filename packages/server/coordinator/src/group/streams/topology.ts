@@ -19,7 +19,7 @@ export type { Subtopology, TopicInfo };
 
 export interface Topology {
   readonly epoch: number;
-  /** By ID, in the order of a `HashMap`. */
+  /** The subtopologies by ID, in the iteration order of a Java `HashMap`. */
   readonly subtopologies: ReadonlyMap<string, Subtopology>;
   /** The ID of the subtopology that reads each source topic. */
   readonly subtopologyOfSource: ReadonlyMap<string, string>;

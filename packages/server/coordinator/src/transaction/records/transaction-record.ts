@@ -5,7 +5,7 @@ import type { TransactionMetadata } from '../transaction-metadata.ts';
 
 export interface TransactionRecord {
   readonly transactionalId: string;
-  /** Null: a tombstone. */
+  /** The new state; null for a tombstone. */
   readonly metadata: TransactionMetadata | null;
   readonly valueVersion: number;
 }

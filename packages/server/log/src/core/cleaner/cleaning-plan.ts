@@ -113,7 +113,7 @@ function swapIn(state: LogState, added: readonly LogSegment[], replaced: readonl
     state,
     replaced.filter(({ baseOffset }) => baseOffset !== added[0]!.baseOffset),
   );
-  // Cached batches may no longer be in the log, nor the index entries that say that they were aborted. Positions have changed.
+  // Clear the caches: positions have changed, and cached batches and their aborted transaction entries may have been removed.
   state.tail.clear();
   state.knownBounds = [];
 }

@@ -55,7 +55,7 @@ export interface CleaningTask {
   readonly abortedTransactions: readonly AbortedTxn[];
   readonly lastRecords: readonly LastRecord[];
   readonly limits: CleaningLimits;
-  /** For hashing keys. */
+  /** The seed for hashing record keys. */
   readonly seed: number;
 }
 

@@ -69,7 +69,7 @@ export class Cleaning {
       const start = isFirst ? firstDirtyPosition : 0;
       yield* this.#read(segment, start, (piece) => builder.add(piece));
       if (builder.isFull && !builder.awaitsMarkers) break;
-      // Offsets missing at the end of a segment have no records to map.
+      // Advance to the end of the segment, because offsets missing there have no records to map.
       if (!builder.isFull) this.#map.latestOffset = nextBaseOffset - 1;
     }
     for (const segment of laterSegments)

@@ -76,7 +76,7 @@ function firstUncleanableOffset(log: PartitionLog, firstDirtyOffset: number, now
 
 function compactionDelayMs({ state }: PartitionLog, firstDirtyOffset: number, nowMs: number): number {
   const { maxCompactionLagMs } = state.config;
-  // Without a limit, the first timestamps of the segments need not be read.
+  // With no effective `max.compaction.lag.ms`, skip reading the first timestamps of the segments.
   if (maxCompactionLagMs >= nowMs) return 0;
   const cleanUntilMs = nowMs - Math.max(maxCompactionLagMs, 0);
   let earliestMs = Number.POSITIVE_INFINITY;

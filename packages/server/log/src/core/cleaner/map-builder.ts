@@ -38,7 +38,7 @@ export class MapBuilder {
     this.#stats = stats;
     this.#firstDirtyOffset = firstDirtyOffset;
     this.#batchBytes = limits.batchBytes;
-    // Transactions that ended before the dirty section would be treated as open.
+    // Leave out transactions that ended before the dirty section. Their markers are never read, so they would be treated as open.
     this.#transactions = new CleanedTransactions(
       abortedTransactions.filter(({ lastOffset }) => lastOffset >= firstDirtyOffset),
     );

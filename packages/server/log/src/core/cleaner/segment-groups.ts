@@ -19,7 +19,7 @@ const MAX_RELATIVE_OFFSET = 0x7fffffff;
 export function groupSegments(segments: readonly SegmentToClean[], limits: SegmentLimits): SegmentToClean[][] {
   const { segmentBytes, segmentIndexBytes } = limits;
   const groups: SegmentToClean[][] = [];
-  // The last group as if it were one segment.
+  // The combined sizes of the last group, as if it were one segment.
   let merged: SegmentToClean | undefined;
   for (const [index, segment] of segments.entries()) {
     // The base offset of the next segment is the only known upper bound of this segment's offsets.

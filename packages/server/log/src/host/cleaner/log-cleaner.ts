@@ -238,7 +238,7 @@ export class LogCleaner {
     await this.#forEachFree((log) => {
       const candidate = assessLog(log, this.#checkpoints.get(log), nowMs);
       if (candidate.isCheckpointInvalid) this.#correctCheckpoint(candidate);
-      // Recovery must know that this log may have gaps, even if it is no longer compacted by then.
+      // Add a checkpoint entry now. It tells recovery that this log may have gaps, even if its topic is no longer compacted by then.
       else if (this.#checkpoints.get(log) === null) this.#checkpoints.set(log, candidate.firstDirtyOffset);
       if (candidate.cleanBytes + candidate.cleanableBytes > 0) candidates.push(candidate);
     });
@@ -272,7 +272,7 @@ export class LogCleaner {
     let plan: CleaningPlan | null = null;
     try {
       plan = this.#plan(found);
-      // A cleaner thread reads the files directly, and does not see pending changes.
+      // Wait for pending writes, because a cleaner thread reads the files directly and would not see them.
       const written = this.#owner.storage.whenWritten?.(log.logDir);
       if (written !== undefined) await written;
       const outcome = await this.#runner.run(plan.task, this.#committer(log, plan), controller.signal);
@@ -342,7 +342,7 @@ export class LogCleaner {
   }
 
   #onFailure(log: PartitionLog, plan: CleaningPlan | null, error: unknown): void {
-    // Deletions, moves and truncations do not wait for the cleaning, which may then fail because of missing or changed files.
+    // Ignore the failure of a superseded cleaning. Deletions, moves and truncations do not wait for it, so it may find missing or changed files.
     if (plan !== null && (this.#states.isCancelled(log.name) || !plan.isValid)) return;
     if (error instanceof StorageError) {
       this.#owner.onStorageError(log.logDir, error);

@@ -116,7 +116,7 @@ class CleanerThread {
 
   async run(task: CleaningTask, commit: CommitCleaned, signal: AbortSignal): Promise<CleaningOutcome> {
     realTimers.clearTimeout(this.#idleTimer);
-    // A commit's error stays in this thread, and is thrown once the other one has removed its temporary files.
+    // The error of a commit is kept in the main thread, and thrown once the worker thread has removed its temporary files.
     let commitFailure: { readonly error: unknown } | undefined;
     this.#commit = async (cleaned: CleanedSegment) => {
       try {

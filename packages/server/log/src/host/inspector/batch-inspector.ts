@@ -56,7 +56,7 @@ export class BatchInspector {
     return this.#limit.run(async () => {
       this.#waitingBytes -= requestBytes;
       const { config } = log;
-      // The offsets and the epoch are assigned by the append.
+      // The epoch passed here does not matter, because the append assigns the offsets and the epoch.
       const rules = appendRules(log.state, log.latestEpoch ?? 0, 'client');
       const outcome = await inspectBatch(bytes, rules, this.pause);
       return { config, outcome };

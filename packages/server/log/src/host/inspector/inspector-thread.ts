@@ -25,7 +25,7 @@ function validate(bytes: Uint8Array, rules: InspectionRequest): ValidatedBatch |
     const result = validateAtOnce(bytes, rules, allowance);
     return result?.ok === true && result.bytes.length > MAX_GROWTH * bytes.length ? null : result;
   } catch (error) {
-    // The main thread logs this, because the error may occur only here.
+    // Rethrow outside the call, so that the main thread logs the error. It may not recur when the main thread validates the batch.
     realTimers.queueMicrotask(() => {
       throw new Error(`cannot validate a batch in a thread: ${stackOf(error)}`);
     });

@@ -36,7 +36,7 @@ interface Session extends BrokerIdAndEpoch {
 export class BrokerHeartbeats {
   readonly #sessionTimeoutMs: number;
   readonly #brokers = new Map<number, HeartbeatState>();
-  /** By `id:epoch`, so that a late heartbeat of an old incarnation doesn't extend the session of the new one. */
+  /** The sessions by `id:epoch`, so that a late heartbeat of an old incarnation doesn't extend the session of the new one. */
   readonly #sessions = new Map<string, Session>();
 
   constructor(sessionTimeoutMs: number) {

@@ -45,7 +45,7 @@ export interface ConfigurationOptions {
 }
 
 interface AlterConfigOptions {
-  /** Null for a resource that the same request creates. */
+  /** Checks that the resource exists. Null for a resource that the same request creates. */
   readonly existence: ResourceExistence | null;
   readonly forwarded: boolean;
 }

@@ -18,13 +18,13 @@ import { PartitionSet, PartitionSets } from './partition-set.ts';
 
 /** Lookups in the newest image. */
 export class PartitionIndex {
-  /** By broker in the ISR. */
+  /** For each broker, the partitions whose ISR contains it. */
   readonly isr = new PartitionSets<number>();
-  /** By broker in the ELR. */
+  /** For each broker, the partitions whose ELR contains it. */
   readonly elr = new PartitionSets<number>();
-  /** By leader; `NO_LEADER` for partitions without one. */
+  /** For each broker, the partitions that it leads. Leaderless partitions are under `NO_LEADER`. */
   readonly led = new PartitionSets<number>();
-  /** By log directory of any replica. */
+  /** For each log directory, the partitions that have a replica in it. */
   readonly directory = new PartitionSets<Uuid>();
   /** Partitions that are not led by their preferred leader. */
   readonly imbalanced = new PartitionSet();

@@ -15,7 +15,7 @@ import type { CreateTopicsAccess } from './request-context.ts';
 interface Restoration {
   /** The request without the entries of the extension. */
   readonly topic: CreatableTopic;
-  /** Undefined for an ordinary topic. */
+  /** The ID of the topic to restore; undefined for an ordinary new topic. */
   readonly topicId: Uuid | undefined;
   readonly leaderEpoch: number;
 }

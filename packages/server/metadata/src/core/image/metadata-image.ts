@@ -26,7 +26,7 @@ import { EMPTY_TOPICS, type TopicsImage, topicRecords } from './topics-image.ts'
 
 /** The first producer ID that has not been allocated. */
 interface ProducerIdsImage {
-  /** -1 before the first block. */
+  /** The first unallocated producer ID; -1 before the first block is allocated. */
   readonly nextProducerId: number;
 }
 

@@ -166,7 +166,7 @@ class RackList {
 
   /** Returns the replicas of the next partition; requires an unfenced broker and at least `replicationFactor` brokers. */
   place(replicationFactor: number): number[] {
-    // With a single unfenced broker the epoch must keep growing, because only a new epoch restarts its list.
+    // Reshuffle after a full round, except with a single unfenced broker: its epoch must keep growing, because only a new epoch restarts its list.
     if (this.#epoch === this.unfencedCount && this.unfencedCount > 1) {
       this.#shuffle();
       this.#epoch = 0;

@@ -41,6 +41,6 @@ export function decodeMetadataRecord(bytes: Uint8Array): MetadataRecord {
   if (version > entry.versions.max) throw new CorruptDataError(`Unknown version ${version} of ${entry.name}`);
   const data = entry.codec.decode(reader, version);
   if (reader.remaining > 0) throw new CorruptDataError(`${reader.remaining} bytes remain after a ${entry.name}`);
-  // Each codec returns the fields of its own record type, which the type system cannot express.
+  // The cast is safe: each codec returns the fields of its own record type, which the type system cannot express.
   return { type: entry.name, version, data } as unknown as MetadataRecord;
 }

@@ -63,7 +63,7 @@ export function handleFetchSnapshotRequest(
   if (error !== ErrorCode.NONE || role.kind !== 'leader') return fail(error);
   const id = { offset: Number(requested.snapshotId.endOffset), epoch: requested.snapshotId.epoch };
   const size = log.snapshotSizeInBytes(id);
-  // The formatting snapshot is local to each replica, and the first leader writes its content to the log.
+  // The bootstrap snapshot is never served: it is local to each replica, and the first leader writes its content to the log.
   if (size === null || compareOffsetAndEpoch(id, BOOTSTRAP_SNAPSHOT_ID) === 0)
     return fail(ErrorCode.SNAPSHOT_NOT_FOUND);
   const position = Number(requested.position);

@@ -98,7 +98,7 @@ export class DiskCache {
       this.#file.delete();
       this.#file.close();
     } catch {
-      // The next start deletes the file.
+      // The error is ignored, because the next start deletes the file.
     }
   }
 

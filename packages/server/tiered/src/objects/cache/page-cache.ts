@@ -6,7 +6,7 @@
 import { PAGE_SIZE } from '../format/pieces.ts';
 import type { CacheStats } from '../segment-store.ts';
 
-/** What a buffer costs besides its bytes. It matters for tiny chunks. */
+/** The memory overhead of a buffer in bytes. It matters for tiny chunks. */
 const OVERHEAD = 512;
 /** If unread pages fill more than this fraction of the cache, they count as abandoned and are evicted first. */
 const MAX_UNREAD_SHARE = 7 / 8;
@@ -17,7 +17,7 @@ export class PageCache {
   readonly #maxSize: number;
   /** The size in these statistics counts all buffers: cached, free and in use. */
   readonly #stats: CacheStats;
-  /** In both maps, the next page to be dropped comes first. */
+  /** The pages that have been read, and the unread ones. Both maps are in eviction order. */
   readonly #read = new Map<string, Uint8Array>();
   readonly #unread = new Map<string, Uint8Array>();
   readonly #free: Uint8Array[] = [];

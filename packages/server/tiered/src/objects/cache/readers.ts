@@ -9,7 +9,7 @@ export interface Reader {
   segment: StoredSegment;
   /** Where the reader's furthest read in the segment has ended. */
   end: number;
-  /** How many bytes it has advanced. */
+  /** How many bytes the reader has read sequentially. */
   progress: number;
   seenMs: number;
 }

@@ -47,7 +47,7 @@ export interface Manifest {
   readonly indexes: IndexPlaces;
 }
 
-/** What an upload has stored. */
+/** The layout of the objects that an upload has stored. */
 export interface Written {
   readonly chunkSize: number;
   readonly blocks: readonly { readonly size: number; readonly checksum: number }[];
