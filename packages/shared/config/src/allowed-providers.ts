@@ -1,6 +1,4 @@
-/**
- * Restricts the classes of configuration providers to those that the operator lists in a system property. Source: AbstractConfig.
- */
+/** Restricts the classes of configuration providers to those that the operator lists in a system property. Source: AbstractConfig. */
 import { ConfigError } from '@skarab/base';
 import { type ConfigProviderFactory, providerDefinitions } from './config-variables.ts';
 
@@ -8,10 +6,7 @@ type Properties = ReadonlyMap<string, string>;
 
 const ALLOWED_PROVIDERS = 'org.apache.kafka.automatic.config.providers';
 
-/**
- * Returns a factory that throws ConfigError for classes that the system properties don't list. Without a list, all are allowed. The providers that the
- * operator's own `file` configures are always allowed, but only with its parameters.
- */
+/** Returns a factory that throws ConfigError for provider classes that the system properties don't list. Without a list, all are allowed. The providers in the operator's own configuration `file` are always allowed, but only with the parameters given there. */
 export function allowedProviders(
   providerFor: ConfigProviderFactory,
   systemProperties: Properties,

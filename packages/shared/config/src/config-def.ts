@@ -28,7 +28,7 @@ function checkedValue(key: ValueRule, parsed: ConfigValue): ConfigValue {
 }
 
 export class ConfigDef {
-  /** In the order in which Kafka validates them. */
+  /** The definitions, in the order in which Kafka validates them. */
   readonly keys: readonly ConfigKey[];
   readonly #byName: ReadonlyMap<string, ConfigKey>;
   readonly #defaults: ReadonlyMap<string, ConfigValue>;

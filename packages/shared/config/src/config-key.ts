@@ -39,14 +39,14 @@ export interface ConfigSynonym {
 export interface ConfigKey {
   readonly name: string;
   readonly type: ConfigType;
-  /** Null means that the default is null or, if `required`, that there is none. */
+  /** The default as a string. Null means that the default is null or, if `required`, that there is none. */
   readonly default: string | null;
   readonly required: boolean;
   readonly validator: Validator | null;
   readonly importance: 'HIGH' | 'MEDIUM' | 'LOW';
-  /** Not documented, and described only if it is set. */
+  /** An internal configuration is not documented, and DescribeConfigs returns it only if it is set. */
   readonly internal: boolean;
-  /** Its value is never shown. */
+  /** The value of a sensitive configuration is never shown. */
   readonly sensitive: boolean;
   readonly updateMode: UpdateMode;
   /**

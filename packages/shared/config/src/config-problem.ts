@@ -1,13 +1,11 @@
 /**
- * The error code and message for a rejected alteration of configurations.
+ * The error code and message for a rejected configuration change.
  *
- * The error codes are repeated here, because this package cannot import the protocol package, which is on the same floor.
+ * The error codes are repeated here, because this package cannot import the protocol package, which is in the same layer.
  */
 import { ConfigError } from '@skarab/base';
 
-/** For invalid values. */
 export const INVALID_CONFIG = 40;
-/** For invalid requests. */
 export const INVALID_REQUEST = 42;
 
 export interface ConfigProblem {

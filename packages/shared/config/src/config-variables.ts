@@ -6,7 +6,7 @@
  */
 import { ConfigError } from '@skarab/base';
 
-/** `path` is '' if the variable has none. */
+/** Supplies the values of variables. `path` is '' if the variable has none. */
 export interface ConfigProvider {
   get(path: string, key: string): string | undefined;
 }
@@ -17,7 +17,7 @@ export type ConfigProviderFactory = (
   parameters: ReadonlyMap<string, string>,
 ) => ConfigProvider | undefined;
 
-/** Shorter parts of a value occur in any text. */
+/** Shorter pieces of a secret value are not searched for in error messages, because they would match by chance. */
 const MIN_QUOTED_LENGTH = 3;
 const variablePattern = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
 
@@ -31,7 +31,7 @@ export function resolveConfigVariables(
   return new Map([...properties].map(([name, value]) => [name, replaceVariables(value, providers)]));
 }
 
-/** Replaces the variables of one text, and passes each to `onReplaced` with its value. Errors: `ConfigError` if a provider fails. */
+/** Replaces the variables in one string, and passes each to `onReplaced` with its value. Errors: `ConfigError` if a provider fails. */
 export function replaceVariables(
   text: string,
   providers: ReadonlyMap<string, ConfigProvider>,
@@ -44,10 +44,7 @@ export function replaceVariables(
   });
 }
 
-/**
- * Calls `use` with the resolved properties. Errors: those of `resolveConfigVariables` and of `use`, but never with a text that quotes what a provider
- * has returned.
- */
+/** Calls `use` with the resolved properties. Errors: those of `resolveConfigVariables` and of `use`, but never with a message that quotes a provider's value. */
 export function withResolvedVariables<Result>(
   properties: ReadonlyMap<string, string>,
   providerFor: ConfigProviderFactory,
@@ -68,7 +65,7 @@ export function withResolvedVariables<Result>(
   }
 }
 
-/** Parsers trim values, split them and change their case before they quote them. */
+/** Returns whether a message quotes any part of a value. Parsers trim values, split them and change their case before they quote them. */
 function quotes(message: string, value: string): boolean {
   const text = message.toLowerCase();
   const parts = value.toLowerCase().split(/[\s,:;="'/]+/);
@@ -108,7 +105,7 @@ export function configuredProviders(
   return providers;
 }
 
-/** A provider whose restriction has a wrong prefix would read everything. Errors: `ConfigError`. */
+/** Rejects a provider's allowlist that has a wrong prefix, because the provider would then read everything. Errors: `ConfigError`. */
 function checkRestrictionNames(properties: ReadonlyMap<string, string>): void {
   for (const name of properties.keys()) {
     if (!/^config\.providers?\..*allow(ed|list)/.test(name) || name.endsWith('.class')) continue;

@@ -48,7 +48,7 @@ export interface DescribedConfig {
   readonly readOnly: boolean;
   readonly configSource: number;
   readonly isSensitive: boolean;
-  /** In order of precedence; the first one provides the value. */
+  /** The possible sources of the value, in order of precedence. The first one provides the value. */
   readonly synonyms: readonly DescribedSynonym[];
   readonly configType: number;
   /** Null if not requested, and for configurations that Kafka does not define. */
@@ -56,7 +56,7 @@ export interface DescribedConfig {
 }
 
 export interface DescribeOptions {
-  /** Null or empty selects all. */
+  /** The configurations to describe. Null or an empty list selects all. */
   readonly names?: readonly string[] | null;
   readonly includeSynonyms?: boolean;
   /** Documentation by name, from `@skarab/config/documentation`. */

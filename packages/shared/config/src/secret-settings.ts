@@ -15,18 +15,18 @@ const WEBHOOK_NAME = /(^|\.)(http(\.api)?|webhook)\.ur[il]$/i;
 const ADDRESS_NAME = /(^|[._])(host(name)?|port|ur[il]s?|servers|endpoint)$/i;
 const PROTECTION_NAME = /security\.protocol|sasl\.mechanism|trust|sslmode|sslrootcert|identification\.algorithm/i;
 
-/** The first group that takes part in a match has the secret. */
+/** Patterns for secrets inside a value. The secret is in the first capture group that matched. */
 const SECRET_PARTS = [
-  // The login in a URL, or a token in its place. Passwords in base64 often have slashes that nobody has escaped.
+  // The password in a URL, or a token in place of the user name. Base64 passwords often contain unescaped slashes.
   /:\/\/[^\s/:@]*:(?:([^\s/@]+)|(?!\d+[/?#,])([^\s@]{1,512}))@|https?:\/\/([^\s/:@]+):?@/gi,
   // An option of a login module, or a parameter of a connection string.
   /(?:password|pwd|secret|token|(?:api|access|account)[_-]?key)=(?:"([^"]+)"|'([^']+)'|([^\s&;"']+))/gi,
   /[?&](?:key|sig|signature|code|auth)=([^\s&#"']+)/gi,
-  // A header.
+  // An HTTP header with credentials.
   /(?:authorization|cookie|-token|-secret|api-?key)"?: ?"?(?:(?:Bearer|Basic) )?([^\s,"]+)/gi,
 ];
 
-/** Returns whether a setting says to whom a connector sends its secrets, or who else could read them on their way. */
+/** Returns whether a setting controls where a connector sends its secrets, or how they are protected in transit. */
 export const isAddressName = (name: string): boolean => ADDRESS_NAME.test(name) || PROTECTION_NAME.test(name);
 
 /** Returns the passwords and tokens within a URL, a header, or the configuration of a login module. */
@@ -34,7 +34,7 @@ export function passwordsIn(value: string): string[] {
   return SECRET_PARTS.flatMap((pattern) => Array.from(value.matchAll(pattern), (groups) => groups.slice(1).join('')));
 }
 
-/** Replaces the passwords and tokens in a text, such as an error message that quotes a URL. */
+/** Replaces the passwords and tokens in a string, such as an error message that quotes a URL. */
 export function redact(text: string): string {
   const redactMatch = (match: string, ...groups: unknown[]): string => {
     const secret = String(groups.find((group) => group !== undefined));
@@ -52,6 +52,6 @@ export function isSecretSetting(name: string, value: string): boolean {
   return url !== null && (url.search !== '' || (url.pathname !== '/' && WEBHOOK_NAME.test(name)));
 }
 
-/** Also true for many harmless settings, such as `token.endpoint.url`. So use it to hide a setting, but not to remove its value from other texts. */
+/** A broader test than `isSecretSetting` that also matches harmless settings, such as `token.endpoint.url`. Use it to redact a setting, but not to remove its value from other strings. */
 export const mayBeSecret = (name: string, value: string): boolean =>
   SUSPECT_NAME.test(name) || SUSPECT_VALUE.test(value) || isSecretSetting(name, value);

@@ -9,7 +9,7 @@ export function parseSecurityConfigs(properties: ReadonlyMap<string, string>): C
   return new ConfigValues(new ConfigDef(securityConfigKeys).parse(properties));
 }
 
-/** The names of all properties by which Java's clients are secured. */
+/** The names of all security properties of Kafka's Java clients. */
 export const SECURITY_PROPERTIES: ReadonlySet<string> = new Set([
   'security.protocol',
   'sasl.mechanism',

@@ -68,7 +68,7 @@ export function text(kafkaName: string, fallback: string | undefined): Setting<s
   return { kafkaName, fallback, values: 'a string', accepts, parse: (value) => value };
 }
 
-/** A text without a default, which must pass `isValid`. `values` says what that means. */
+/** A string setting without a default, which must pass `isValid`. `values` describes the valid values. */
 export function checkedText(
   kafkaName: string,
   values: string,
@@ -97,14 +97,14 @@ export function optionalChoice<const T extends string>(
   return choice<T | undefined>(kafkaName, undefined, choices);
 }
 
-/** Texts that property files separate with commas. */
+/** A list of strings, which property files separate with commas. */
 export function list(kafkaName: string, fallback: readonly string[]): Setting<readonly string[]> {
   const accepts = (value: unknown): boolean => Array.isArray(value) && value.every((word) => typeof word === 'string');
   const parse = (value: string): unknown => value.split(',').flatMap((word) => word.trim() || []);
   return { kafkaName, fallback, values: 'a list, separated by commas', accepts, parse };
 }
 
-/** A list, empty by default, whose entries must pass `isValid`. `values` says what that means. */
+/** A list, empty by default, whose entries must pass `isValid`. `values` describes the valid entries. */
 export function checkedList(
   kafkaName: string,
   values: string,

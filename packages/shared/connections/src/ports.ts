@@ -13,9 +13,9 @@ export interface Address {
   readonly nodeId?: number;
 }
 
-/** Events of a conversation that this side opened. `onClosed` is called exactly once, as the last one. */
+/** The events of a client connection. `onClosed` is called exactly once, as the last one. */
 export interface SocketEvents {
-  /** The connection is open. `descriptor` is that of its socket, if it has one. */
+  /** Called when the connection is open, with the socket's file descriptor if it has one. */
   onOpen(descriptor?: number): void;
   /** `chunk[0, length)` has arrived. The chunk is only valid during the call. */
   onBytes(chunk: Buffer, length: number): void;
@@ -23,17 +23,13 @@ export interface SocketEvents {
   space?(): Buffer | undefined;
   /** The next `length` bytes have been written to the buffer that `space` returned last. */
   onFilled?(length: number): void;
-  /**
-   * The conversation has ended or could not be opened. `isRefused` is true only if the machine at the address has refused the connection,
-   * because nothing listens there. It is false for resets, unknown names and timeouts, which prove nothing. `isUntrusted` is true if one side does
-   * not trust the certificate of the other.
-   */
+  /** Called when the connection has ended or could not be opened. `isRefused` is true only if the remote machine refused the connection because nothing listens there. It is false for resets, unknown names and timeouts, which prove nothing. `isUntrusted` is true if one side does not trust the other's certificate. */
   onClosed(reason: string, isRefused?: boolean, isUntrusted?: boolean): void;
 }
 
 /** A stream of bytes in both directions. */
 export interface SocketChannel {
-  /** Sends chunks in order without concatenating them. Calls `onWritten` once they have left this process, or never will. */
+  /** Sends chunks in order without concatenating them. Calls `onWritten` once they have left this process, or once it is certain that they never will. */
   write(chunks: readonly Uint8Array[], onWritten?: () => void): void;
   /**
    * Closes the stream. `onClosed` follows, possibly before this returns. `code` is that of the TransportError with which the requests in flight fail.

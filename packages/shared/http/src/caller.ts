@@ -14,7 +14,7 @@ export interface Caller {
 /** The secret with which a caller has authenticated. */
 export type CallerCredentials =
   | { readonly kind: 'password'; readonly username: string; readonly password: string }
-  /** `latest` resolves with the newest successor of the token, if the service renews that itself. */
+  /** `latest` resolves with the current token, if the service itself refreshes the caller's token. */
   | { readonly kind: 'token'; readonly token: string; readonly latest?: () => Promise<string> };
 
 /** The caller of every request that is not authenticated. */

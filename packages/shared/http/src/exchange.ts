@@ -28,7 +28,7 @@ export class Exchange {
   #leave: (() => void) | undefined;
   #unwatch: (() => void) | undefined;
   #isOver = false;
-  /** The pool that pays for a body that is read as a whole. Set it before the route's handler runs. */
+  /** The memory pool to which a buffered body is charged. Set it before the route's handler runs. */
   memory: BodyMemory | undefined;
   #body: Body | undefined;
 
@@ -67,7 +67,7 @@ export class Exchange {
     else this.#leave = leave;
   }
 
-  /** Has `close` called if the caller's credentials end before the request does. */
+  /** Calls `close` if the caller's credentials expire or are revoked before the request ends. */
   watchCredentials(watch: CredentialWatch, close: () => void): void {
     if (!this.#isOver) this.#unwatch = watch.add(this.caller, close);
   }

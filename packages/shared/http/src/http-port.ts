@@ -32,7 +32,7 @@ export function isClosed(outgoing: Outgoing): boolean {
 
 export interface HttpPortOptions {
   readonly limits: HttpLimits;
-  /** Default: cleartext. */
+  /** The TLS options of the port. Default: no TLS. */
   readonly tls?: TlsOptions | undefined;
   readonly keepsProcessAlive: boolean;
   readonly onRequest: (incoming: Incoming, outgoing: Outgoing) => void;
@@ -157,7 +157,7 @@ export class HttpPort {
       this.#sockets.delete(socket);
       this.#table.delete(connection);
     });
-    // Close a refused connection a little later, because Node's own listener for TLS runs next and needs an open socket.
+    // Close a rejected connection in a microtask, because Node's own TLS listener runs next and needs an open socket.
     if (!this.#table.add(connection)) queueMicrotask(connection.close);
   }
 
@@ -182,7 +182,7 @@ export class HttpPort {
     };
     socket
       .on('readable', onReadable)
-      // This listener stays. After an error of TLS, Node would go on reading, and keep all further bytes in memory.
+      // The error listener is never removed. After a TLS error, Node would otherwise go on reading, and keep all further bytes in memory.
       .on('error', onEnd)
       .on('end', onEnd)
       .on('timeout', onEnd)

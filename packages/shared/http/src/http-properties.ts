@@ -54,7 +54,7 @@ type Properties = ReadonlyMap<string, string>;
 const CLIENT_AUTH = { NONE: 'none', REQUESTED: 'requested', REQUIRED: 'required' } as const;
 const LOGIN_MODULE = 'PropertyFileLoginModule';
 const NO_LIMIT = Number.MAX_SAFE_INTEGER;
-/** Properties that only one authentication method reads: the name, the method, and a pattern for the values that restrict nothing. */
+/** Properties that only one authentication method reads. Each entry has the name, the method, and a pattern for the values that restrict nothing. */
 const OF_METHOD = [
   [httpSettings.usersFile.kafkaName, 'BASIC', /^$/],
   [httpSettings.roles.kafkaName, 'BASIC', /^\**$/],
@@ -131,7 +131,7 @@ export function parseHttpProperties(
   };
 }
 
-/** Returns the TLS context for connections to another service, with the key and trusted issuers from the properties `ssl.*`. Errors: ConfigError. */
+/** Returns the TLS context for connections to another service, with the key and the trusted CAs from the `ssl.*` properties. Errors: ConfigError. */
 export function parseClientTls(properties: Properties): SecureContext {
   return clientTlsContext(securityConfigs(properties), new StoreFiles().read, false);
 }
@@ -186,7 +186,7 @@ function usersOf({ usersFile, realm, roles }: HttpSettings, { env, clock, logger
       `or the entry ${realm} in the JAAS file that KAFKA_OPTS names`;
     throw new ConfigError('authentication.users.file', null, text, text);
   }
-  // The login module of Kafka Connect knows no roles.
+  // Kafka Connect's login module has no roles in its user file.
   return new UserFile(path, roles, clock, logger, login?.name.startsWith('org.apache.kafka.') !== true);
 }
 

@@ -58,10 +58,7 @@ export interface HttpServerOptions {
   readonly callerLimits?: CallerLimits;
   /** The web pages that may call the server. Default: requests from pages of other origins are refused. */
   readonly cors?: CorsRules;
-  /**
-   * The host names that requests may have, such as `registry.example.com` or `*.example.com`, besides IP addresses,
-   * `ownHosts` and names that the public DNS cannot have. Default: none, or all if TLS or a login protects the server.
-   */
+  /** The allowed values of the Host header, such as `registry.example.com` or `*.example.com`. IP addresses, `ownHosts` and names that cannot exist in the public DNS are always allowed. Default: no others, or all if TLS or authentication protects the server. */
   readonly allowedHosts?: readonly string[];
   /** The names that the server is known to have, such as the one that it advertises. */
   readonly ownHosts?: readonly string[];
@@ -69,9 +66,9 @@ export interface HttpServerOptions {
   readonly publicUrl?: string | undefined;
   /** Whether the routes authenticate their callers themselves, such as by a session cookie. Default: false. */
   readonly hasOwnLogin?: boolean;
-  /** The addresses and networks of the proxies whose header `X-Forwarded-For` is believed. Default: none. */
+  /** The addresses and networks of the proxies whose `X-Forwarded-For` header is trusted. Default: none. */
   readonly trustedProxies?: readonly string[];
-  /** Returns headers for a response at a time. A header of the response itself replaces one of the same name. Default: none. */
+  /** Returns headers to add to each response, given the current time. A header of the response itself replaces one of the same name. Default: none. */
   readonly headers?: (nowMs: number) => Readonly<Record<string, string[]>>;
   /** Receives the durations of requests. Default: they are not measured. */
   readonly metrics?: MetricsRegistry;
@@ -297,7 +294,7 @@ export class HttpServer {
   }
 }
 
-/** A page that has rebound its name has neither the server's certificate nor a login, so either makes the name safe. */
+/** A DNS rebinding attack has neither the server's certificate nor credentials. So with TLS or authentication, the Host header need not be checked by default. */
 function browserGuardOf(options: HttpServerOptions, cors: Cors): BrowserGuard {
   const { host, allowedHosts, ownHosts = [], publicUrl, certificates, authentication, hasOwnLogin } = options;
   const isProtected = certificates !== undefined || authentication?.allowsAnonymous === false || hasOwnLogin === true;

@@ -29,19 +29,16 @@ const methods: Setting<readonly string[]> = {
       .filter((word) => word !== '' && word !== 'NONE'),
 };
 
-/** Returns whether a text is a URL with the scheme http or https. */
+/** Returns whether a string is a URL with the scheme http or https. */
 export const isHttpUrl = (value: string): boolean => /^https?:$/.test(URL.parse(value)?.protocol ?? '');
 
-/**
- * The HTTP server. It also takes Kafka's properties `ssl.*` for its key store and trust store, and `sasl.oauthbearer.*` for the keys, the issuer and the
- * audience of bearer tokens. They mean the same as for a broker's listeners.
- */
+/** The HTTP server. It also takes Kafka's `ssl.*` properties for its key store and trust store, and `sasl.oauthbearer.*` for the keys, the issuer and the audience of bearer tokens. They mean the same as for a broker's listeners. */
 export const httpSettings = {
   /** The address to listen on. `https` needs `ssl.keystore.*`. By default, the service listens on its usual port of 127.0.0.1. */
   listener: checkedText('listeners', 'one address, such as http://0.0.0.0:8081 or https://0.0.0.0:8081', isHttpUrl),
-  /** How callers prove who they are. A request needs one of these methods. */
+  /** The accepted authentication methods. A request needs one of them. */
   methods: restricting(methods),
-  /** The realm that a refused caller is told. It is also the name of the JAAS entry that can name the user file. */
+  /** The realm in the `WWW-Authenticate` header. It is also the name of the JAAS entry that can name the user file. */
   realm: text('authentication.realm', 'Skarab'),
   /** The users for `BASIC`, with a line such as `alice: password,role` for each. Confluent's JAAS file, which names such a file, works too. */
   usersFile: restricting(text('authentication.users.file', undefined)),
@@ -49,11 +46,11 @@ export const httpSettings = {
   roles: restricting(list('authentication.roles', ['*'])),
   /** With `BEARER`, a token needs all of these scopes. */
   scopes: restricting(list('authentication.scopes', [])),
-  /** Whether clients present a certificate. By default, they do not. */
+  /** Whether clients may or must present a certificate (mTLS). By default, they are not asked for one. */
   clientAuthentication: restricting(optionalChoice('ssl.client.authentication', ['NONE', 'REQUESTED', 'REQUIRED'])),
   /** The former way to write `ssl.client.authentication=REQUIRED`. */
   needsCertificate: restricting(flag('ssl.client.auth', false)),
-  /** The secret with which the nodes of a service sign the names of callers when they forward requests. All nodes need the same. */
+  /** The secret with which the nodes of a service sign the caller's name when they forward a request. It must be the same on all nodes. */
   nodeSecret: secret(
     checkedText(
       'inter.instance.secret',
@@ -61,20 +58,17 @@ export const httpSettings = {
       ({ length }) => length >= MIN_SECRET_LENGTH,
     ),
   ),
-  /**
-   * The host names by which clients reach the service, or `*` for all. IP addresses, `localhost`, the names of the machine
-   * and of containers, and `host.name` are always allowed. Without this setting, other names need TLS or a login.
-   */
+  /** The host names by which clients reach the service, or `*` for all. IP addresses, `localhost`, the names of the machine and of containers, and `host.name` are always allowed. Without this setting, other names need TLS or authentication. */
   allowedHosts: restricting(
     checkedList('allowed.hosts', 'names without ports, such as api.example.com or *.example.com', isHostPattern),
   ),
-  /** The reverse proxies whose header `X-Forwarded-For` names the client, for logs and for the limits on clients. */
+  /** The reverse proxies whose `X-Forwarded-For` header is trusted to name the client, for logs and per-client limits. */
   trustedProxies: checkedList('trusted.proxies', 'IP addresses or networks, such as 10.0.0.0/8', isNetwork),
   /** The origins of the web pages that may call the service from a browser, or `*` for all. */
   corsOrigins: list('access.control.allow.origin', []),
-  /** The methods that these pages may use. */
+  /** The HTTP methods that cross-origin pages may use. */
   corsMethods: list('access.control.allow.methods', ['GET', 'POST', 'HEAD']),
-  /** The headers that these pages may send. */
+  /** The headers that cross-origin pages may send. */
   corsHeaders: list('access.control.allow.headers', ['X-Requested-With', 'Content-Type', 'Accept', 'Origin']),
   /** Whether the rate of each caller's requests is limited. */
   isRateLimited: restricting(flag('dos.filter.enabled', false)),

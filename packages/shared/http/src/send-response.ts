@@ -28,7 +28,7 @@ export async function sendResponse(outgoing: Outgoing, response: HttpResponse, o
   if (typeof body === 'string' || body instanceof Uint8Array) {
     const length = Buffer.byteLength(body);
     target.writeHead(status, { ...headers, 'content-length': length });
-    // Node sends a short text together with the headers, which saves the kernel a second buffer.
+    // Node sends a short string in one write together with the headers.
     if (length <= PIECE_BYTES) target.end(body);
     else await sendPieces(target, piecesOf(Buffer.from(body)), options);
   } else if (Symbol.asyncIterator in body) {
@@ -60,7 +60,7 @@ async function sendPieces(
   target.once('close', () => {
     hasLeft = true;
     onWritable?.();
-    // Ends the work for the next piece, if there is any.
+    // Cancel the production of the next piece, if it has begun.
     iterator.return?.()?.catch(() => {});
   });
   while (!hasLeft) {

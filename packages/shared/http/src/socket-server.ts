@@ -80,7 +80,7 @@ export class SocketServer {
         status = response.status;
         return refuse(incoming, socket, response, { acceptsGzip: false, stallMs: limits.stallMs, clock });
       })
-      // Sending the refusal fails if the connection is still busy with the response to an earlier request.
+      // Sending the error response fails if the connection is still busy with the response to an earlier request.
       .catch(() => socket.destroy());
   };
 

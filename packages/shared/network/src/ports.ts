@@ -1,6 +1,4 @@
-/**
- * The ports of this package: the handler of frames, the connection as the handler sees it, and the listener.
- */
+/** The interfaces of this package: the frame handler, the connection as the handler sees it, and the listener. */
 import type { Buffer } from 'node:buffer';
 import type { RecordsPayload } from '@skarab/protocol';
 import type { Principal, SaslAuthenticator } from '@skarab/security';
@@ -17,9 +15,9 @@ export interface PeerConnection {
   readonly remotePort: number;
   /** The client: authenticated by SASL, else by its certificate, else ANONYMOUS. */
   readonly principal: Principal;
-  /** undefined on a listener without SASL. */
+  /** The connection's authenticator, or undefined on a listener without SASL. */
   readonly sasl: SaslAuthenticator | undefined;
-  /** undefined on a listener without TLS. */
+  /** The connection's TLS session, or undefined on a listener without TLS. */
   readonly tls: TlsSession | undefined;
   /** The name and version that the client has sent with ApiVersions (KIP-511). */
   clientSoftware: { readonly name: string; readonly version: string };

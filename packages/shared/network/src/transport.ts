@@ -1,6 +1,4 @@
-/**
- * The transport port: the bytes of one accepted connection in both directions, without frames. Plain TCP and TLS implement it.
- */
+/** The transport interface: the bytes of one accepted connection in both directions, without framing. Plain TCP and TLS implement it. */
 import type { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
 import type { ByteSource } from '@skarab/base';
@@ -14,7 +12,7 @@ export interface Transport {
   readonly localPort: number;
   readonly remoteAddress: string;
   readonly remotePort: number;
-  /** Known before the first bytes arrive; undefined over plain TCP. */
+  /** The TLS session, which is known before the first bytes arrive. It is undefined over plain TCP. */
   readonly tls: TlsSession | undefined;
   /** May become true shortly before `onClosed` is called. Later writes are lost. */
   readonly isClosed: boolean;
@@ -46,7 +44,7 @@ export interface TransportEvents {
   onFilled(length: number): void;
   /** `chunk[0, length)` has arrived. The chunk is only valid during the call. */
   onBytes(chunk: Buffer, length: number): void;
-  /** The peer has read on, after the write queue had exceeded the socket's high-water mark. */
+  /** Called when the write queue has drained after it had exceeded the socket's high-water mark. */
   onDrained(): void;
   /** The peer will send nothing more. The connection stays open until `close`. */
   onEnded(): void;

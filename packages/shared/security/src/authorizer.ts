@@ -1,6 +1,4 @@
-/**
- * The authorizer port, which request handlers call before they act. Source: org.apache.kafka.server.authorizer.Authorizer (KIP-504).
- */
+/** The authorizer interface, which request handlers call before they act. Source: org.apache.kafka.server.authorizer.Authorizer (KIP-504). */
 import type { Principal } from './principal.ts';
 
 export type AclOperation =
@@ -52,7 +50,7 @@ export interface Action {
   readonly audit: Audit;
 }
 
-/** Promises only come from authorizers with `isRemote`, and never reject. */
+/** Whether an action is allowed. Only authorizers with `isRemote` return a promise, and it never rejects. */
 export type AccessDecision = boolean | Promise<boolean>;
 
 /** Decides whether actions are allowed. Its methods must not block. Errors: they throw ApiError if they cannot decide yet. */

@@ -1,6 +1,4 @@
-/**
- * The port of SASL mechanisms, client side. Source: javax.security.sasl.SaslClient.
- */
+/** The interface for the client side of SASL mechanisms. Source: javax.security.sasl.SaslClient. */
 
 /** Authenticates connections to a server, as one user. */
 export interface SaslClient {
@@ -10,7 +8,7 @@ export interface SaslClient {
   begin(host: string, port?: number): SaslClientExchange;
 }
 
-/** One login on one connection. It computes the client's tokens from those of the broker. */
+/** One authentication on one connection. It computes the client's tokens from the broker's. */
 export interface SaslClientExchange {
   /**
    * Returns the next token for the server, or undefined if nothing is left to send. `challenge` is the server's last token; empty at first.

@@ -1,6 +1,4 @@
-/**
- * The port of SASL mechanisms, server side. Source: javax.security.sasl.SaslServer.
- */
+/** The interface for the server side of SASL mechanisms. Source: javax.security.sasl.SaslServer. */
 import type { Principal } from './principal.ts';
 
 export interface SaslMechanism {
@@ -25,7 +23,7 @@ export type SaslResult =
       readonly token: Uint8Array;
       readonly principal: Principal;
       readonly lifetimeMs?: number;
-      /** Returns true once the credentials have ended before their time. It is called for each request. */
+      /** Returns true once the credentials have been revoked. It is called for each request. */
       readonly isRevoked?: () => boolean;
     }
   /** `message` is sent to the client, so it must not reveal whether the user exists. Default: Kafka's text for invalid credentials. */

@@ -20,7 +20,7 @@ import { reconfigurationFault, reconfigurationMessage } from './validate-reconfi
 
 type Configs = ReadonlyMap<string, string>;
 
-/** The defaults that decide which records are deleted. */
+/** Matches the broker configurations that decide which records are deleted. */
 const RETENTION = /^log\.(retention\.|cleanup\.policy|cleaner\.(delete\.retention|min\.compaction\.lag))/;
 
 /** A change from one configuration to another. */
@@ -44,10 +44,10 @@ export class DynamicBrokerConfig {
   #clusterConfigs: Configs = new Map();
   #brokerConfigs: Configs = new Map();
   #current: BrokerConfig;
-  /** The defaults of retention that are not in force: of a layer that could not be read, by `perBroker`, and of invalid results. */
+  /** The retention configurations that could not be applied. The key is `perBroker` for a layer that could not be read, or 'merged' if the combined layers are invalid. */
   readonly #unapplied = new Map<boolean | 'merged', readonly string[]>();
   readonly #providerFor: ConfigProviderFactory;
-  /** Tiered storage reads its settings only at the start. A client could otherwise prevent the next one, or send records to a store of its own. */
+  /** Prefixes that cannot be set dynamically. Tiered storage reads its settings only at startup, so a client could otherwise break the next start, or redirect records to a store of its own. */
   readonly #fixedPrefixes: readonly string[];
   readonly #listeners = new Set<(change: BrokerConfigChange) => void>();
   #check: (next: BrokerConfig) => string | undefined = () => undefined;
@@ -93,10 +93,7 @@ export class DynamicBrokerConfig {
     return () => void this.#listeners.delete(listener);
   }
 
-  /**
-   * Lets `check` reject alterations, in addition to the rules of this package. It returns Kafka's message if the node cannot apply the
-   * configuration, because of its certificates for example.
-   */
+  /** Adds a validation of dynamic updates. `check` returns Kafka's error message if the node cannot apply the new configuration, for example because of its certificates. */
   checkWith(check: (next: BrokerConfig) => string | undefined): void {
     this.#check = check;
   }
@@ -120,7 +117,7 @@ export class DynamicBrokerConfig {
     return catchConfigProblem(() => this.#tryLayer(configs, perBroker, check), invalidRequest);
   }
 
-  /** Returns a problem if one of `names`, which an alteration sets in the valid layer `configs`, is a restriction without effect. */
+  /** Returns a problem if one of `names`, which an update sets in the valid layer `configs`, is meant to restrict access but would have no effect. */
   validateRestrictions(configs: Configs, perBroker: boolean, names: readonly string[]): ConfigProblem | undefined {
     return catchConfigProblem(() =>
       this.#tryLayer(configs, perBroker, (next) => checkAlteredRestrictions(next, names, perBroker)),

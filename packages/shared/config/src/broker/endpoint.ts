@@ -15,7 +15,7 @@ export interface Endpoint {
   /** The listener's name in upper case. */
   readonly listener: string;
   readonly securityProtocol: SecurityProtocol;
-  /** Null binds all addresses. */
+  /** The host, or null to bind all addresses. */
   readonly host: string | null;
   readonly port: number;
 }

@@ -23,7 +23,7 @@ const providers = 'there are no Java security providers';
 const threads = 'the broker uses an event loop instead of thread pools';
 const windows = 'metrics are cumulative, or cover the last minute';
 
-/** Names, or prefixes that end with a dot. Grouped by reason and sorted within each group. */
+/** Pairs of a reason and the affected names. A name that ends with a dot is a prefix. */
 const table: readonly (readonly [string, string])[] = [
   ['auto.include.jmx.reporter', jmx],
   ['kafka.metrics.polling.interval.secs', jmx],
@@ -109,7 +109,7 @@ export function inertConfigsIn(config: ParsedBrokerConfig): InertConfig[] {
   return [...inert, ...unused.map((name) => ({ name, reason: `${enable} is not true` }))];
 }
 
-/** `listener.name.x.ssl.protocol` → `ssl.protocol`, `listener.name.x.plain.sasl.jaas.config` → `sasl.jaas.config`. */
+/** Removes the listener and mechanism prefixes: `listener.name.x.plain.sasl.jaas.config` becomes `sasl.jaas.config`. */
 function withoutListener(name: string): string {
   const base = /^listener\.name\.[^.]+\.(.+)$/.exec(name)?.[1];
   if (base === undefined) return name;

@@ -38,7 +38,7 @@ export class Listeners {
     this.all = parseEndpoints(source.values.get('listeners'), this.securityProtocols, true);
   }
 
-  /** The configured names. Brokers connect to the first one. */
+  /** The value of `controller.listener.names`. Brokers connect to the first one. */
   get controllerNames(): readonly string[] {
     return this.#source.values.get('controller.listener.names');
   }

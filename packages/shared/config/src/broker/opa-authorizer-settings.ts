@@ -7,11 +7,11 @@ import { ConfigError } from '@skarab/base';
 
 export const OPA_AUTHORIZER = 'org.openpolicyagent.kafka.OpaAuthorizer';
 
-/** With their defaults. */
+/** The known settings with their defaults. */
 const DEFAULTS = {
   'opa.authorizer.url': '',
   'opa.authorizer.allow.on.error': 'false',
-  /** Only reserves memory in the JVM. */
+  /** This setting is accepted but unused. In the JVM plugin, it only preallocates memory. */
   'opa.authorizer.cache.initial.capacity': '5000',
   'opa.authorizer.cache.maximum.size': '50000',
   'opa.authorizer.cache.expire.after.seconds': '3600',

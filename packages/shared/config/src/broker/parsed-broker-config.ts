@@ -35,7 +35,7 @@ const hourMs = 3_600_000;
 const minuteMs = 60_000;
 
 export class ParsedBrokerConfig {
-  /** The configured texts. Either of node.id and broker.id sets both, and the URL of an object store enables tiered storage. */
+  /** The configured strings, with two additions: either of node.id and broker.id sets both, and an object store URL enables tiered storage. */
   readonly originals: ReadonlyMap<string, string>;
   readonly values: ConfigValues<BrokerConfigValues>;
   #listeners: Listeners | undefined;
@@ -106,7 +106,7 @@ export class ParsedBrokerConfig {
     return this.get('log.flush.interval.ms') ?? this.get('log.flush.scheduler.interval.ms');
   }
 
-  /** -1: unlimited. */
+  /** The default retention time of topics, or -1 for unlimited. */
   get logRetentionTimeMs(): number {
     const minutes = this.get('log.retention.minutes');
     const fallback = minutes === null ? this.get('log.retention.hours') * hourMs : minutes * minuteMs;
@@ -150,18 +150,18 @@ export class ParsedBrokerConfig {
     return [...this.originals.keys()].filter((name) => !isBrokerConfig(name) && !tieringNames.includes(name));
   }
 
-  /** How the settings of the store and of the metadata topic of tiered storage begin. */
+  /** The prefixes of the tiered storage settings for the object store and for the remote log metadata topic. */
   get tieringPrefixes(): readonly string[] {
     return [this.get('remote.log.storage.manager.impl.prefix'), this.get('remote.log.metadata.manager.impl.prefix')];
   }
 
-  /** The configured names that are such settings. */
+  /** The configured names that begin with one of `tieringPrefixes`. */
   get tieringNames(): readonly string[] {
     const hasPrefix = (name: string): boolean => this.tieringPrefixes.some((prefix) => name.startsWith(prefix));
     return [...this.originals.keys()].filter((name) => hasPrefix(name) && !isBrokerConfig(name));
   }
 
-  /** Returns the configured texts whose names begin with `prefix`, by the rest of their names. */
+  /** Returns the configurations whose names begin with `prefix`, with the prefix removed. */
   withPrefix(prefix: string): Map<string, string> {
     const found = [...this.originals].filter(([name]) => name.startsWith(prefix));
     return new Map(found.map(([name, text]) => [name.slice(prefix.length), text]));
@@ -187,13 +187,13 @@ function parseValues(originals: ReadonlyMap<string, string>): Map<string, Config
   return new Map([...brokerConfigDef.parse(originals), ...brokerQuotaConfigDef.parse(originals)]);
 }
 
-/** The names that a broker knows besides those of its definition. */
+/** Returns the configuration names that a broker accepts besides those in its ConfigDef. */
 export function otherBrokerConfigs(): string[] {
   const quotas = brokerQuotaConfigDef.keys.map(({ name }) => name);
   return [...quotas, ...STANDARD_AUTHORIZER_CONFIGS, ...OPA_AUTHORIZER_CONFIGS, ...OAUTH_WAIVERS];
 }
 
-/** Kafka 4.4 has added these, and Skarab has its rule that OAuth needs an issuer and an audience. */
+/** Kafka 4.4 requires an OAuth issuer and audience, and added these settings to opt out. Skarab follows that rule. */
 const OAUTH_WAIVERS = ['sasl.oauthbearer.allow.unverified.audience', 'sasl.oauthbearer.allow.unverified.issuer'];
 
 /** True if a broker knows the configuration, also after the prefix of a listener. */

@@ -1,7 +1,4 @@
-/**
- * Refuses a file or an alteration in which a configuration that restricts access would have no effect. Kafka accepts
- * it, and is then more open than its operator thinks.
- */
+/** Rejects a properties file or a dynamic update in which a configuration that restricts access would have no effect. Kafka accepts it, and is then more open than its operator thinks. */
 import { ConfigError, nearest } from '@skarab/base';
 import { type ConfigProblem, catchConfigProblem } from '../config-problem.ts';
 import { misspelledName } from '../misspelled-name.ts';
@@ -15,7 +12,7 @@ const AUTHORIZER = 'authorizer.class.name';
 const ALLOW_EVERYONE = 'allow.everyone.if.no.acl.found';
 const SUPER_USERS = 'super.users';
 const OPA_URL = 'opa.authorizer.url';
-/** These have no effect with the prefix of a listener. */
+/** Node-wide configurations, which have no effect with a listener prefix. */
 const OF_WHOLE_NODE = [
   AUTHORIZER,
   'alter.config.policy.class.name',
@@ -56,7 +53,7 @@ const RESTRICTING = [
 ];
 /** These restrict what clients may do only if they are false. Many files misspell them with the value true, which is harmless. */
 const RESTRICTING_IF_FALSE = ['auto.create.topics.enable', 'delete.topic.enable'];
-/** Names that are too far from the right one for a typing error. The last one is that of Confluent's HTTP services. */
+/** Common wrong names that are too different from the right name to be detected as typos. The last one comes from Confluent's HTTP services. */
 const MISTAKEN: ReadonlyMap<string, string> = new Map([
   ['authorizer', AUTHORIZER],
   ['authorizer.class', AUTHORIZER],
@@ -65,9 +62,9 @@ const MISTAKEN: ReadonlyMap<string, string> = new Map([
   ['ssl.client.authentication', 'ssl.client.auth'],
 ]);
 const OF_LISTENER = /^(listeners?\.names?\.)([^.]+)\.((?:plain|gssapi|oauthbearer|scram.sha.\d+)\.)?(.+)$/i;
-/** These have no effect with the prefix of a SASL mechanism. */
+/** Listener-wide configurations, which have no effect with a SASL mechanism prefix. */
 const OF_WHOLE_LISTENER = /^(ssl|max|principal)\.|^sasl\.enabled\./;
-/** What remains of a variable such as KAFKA_AUTHORIZER_CLASS_NAME in a file, or of Bitnami's KAFKA_CFG_AUTHORIZER_CLASS_NAME. */
+/** Matches the prefix of an environment variable that was copied into a file, such as KAFKA_AUTHORIZER_CLASS_NAME or Bitnami's KAFKA_CFG_AUTHORIZER_CLASS_NAME. */
 const OF_VARIABLE = /^(kafka[._])?(cfg[._])?/i;
 
 /** Errors: ConfigError. */
@@ -86,7 +83,7 @@ export function checkRestrictions(config: ParsedBrokerConfig): void {
 }
 
 /**
- * Checks only the names that an alteration sets, so that a stored one prevents no other change. `next` is the result.
+ * Checks only the names that a dynamic update sets, so that a bad name stored earlier does not block other changes. `next` is the resulting configuration.
  *
  * @throws ConfigError
  */
@@ -116,7 +113,7 @@ function checkNames(config: ParsedBrokerConfig, names: readonly string[]): void 
   for (const name of names) {
     const value = config.originals.get(name) ?? '';
     checkSpelling(name, meantName(name, listeners, config.originals) ?? meantDefault(config, name, value));
-    // Those without the prefix of a listener were checked with all other values.
+    // Names without a listener prefix were already checked with all other values.
     const base = OF_LISTENER.exec(name)?.[4] ?? '';
     const reason = refusedReason(base);
     if (reason !== undefined && value.trim() !== (brokerConfigDef.get(base)?.default ?? ''))
@@ -156,7 +153,7 @@ function meantName(
   return nameFor(isMeant ? near : listener.toLowerCase());
 }
 
-/** Returns the right spelling of a name that was meant to replace an open default. Without `listeners`, a node serves plain text on all addresses. */
+/** Returns the right spelling of a name that was meant to override a permissive default. For example, without `listeners`, a node serves plaintext on all addresses. */
 function meantDefault(config: ParsedBrokerConfig, name: string, value: string): string | undefined {
   if (isBrokerConfig(name)) return undefined;
   const names =
@@ -166,7 +163,7 @@ function meantDefault(config: ParsedBrokerConfig, name: string, value: string): 
   return unset.includes(bare) ? bare : misspelledName(bare, unset);
 }
 
-/** Completes `listener.external.…` and `external.…`, and removes a `listener.name.` that no listener follows. */
+/** Repairs a listener prefix: completes `listener.external.…` and `external.…`, and removes a `listener.name.` that no listener name follows. */
 function withWholePrefix(name: string, listeners: readonly string[]): string {
   if (brokerConfigDef.get(name) !== undefined) return name;
   const rest = name.replace(/^listeners?\.(names?\.)?/i, '');
@@ -176,7 +173,7 @@ function withWholePrefix(name: string, listeners: readonly string[]): string {
   return isOfListener ? `listener.name.${rest}` : name;
 }
 
-/** The variables of a container turn the listener SASL_SSL into `sasl.ssl`, unless its underscore is doubled. */
+/** Repairs a listener name. A container's environment variables turn the listener SASL_SSL into `sasl.ssl`, unless its underscore is doubled. */
 function withWholeListener(name: string, listeners: readonly string[]): string {
   // The name is right as it is, even if another listener's name begins like it.
   if (isBrokerConfig(OF_LISTENER.exec(name)?.[4] ?? '') && listeners.includes(name.split('.')[2] ?? '')) return name;

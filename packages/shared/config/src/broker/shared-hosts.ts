@@ -7,7 +7,7 @@
 /** The distance between the IDs of a host's nodes. The first ID is below it, so hosts with different first IDs have no ID in common. */
 export const NODE_ID_STEP = 10_000;
 
-/** In each log directory of a host's first node, this directory contains those of the further nodes, named by their IDs. */
+/** The subdirectory, in each log directory of a host's first node, that holds the log directories of the other nodes, named by node ID. */
 export const FURTHER_NODES_DIRECTORY = 'nodes';
 
 export interface BrokerPlace {
@@ -17,7 +17,7 @@ export interface BrokerPlace {
   readonly host: string;
 }
 
-/** Returns the brokers that share their host with others: for each ID, a number that stands for its host and is the ID of a broker there. */
+/** Finds the brokers that share their host with others. The result maps each such broker ID to one broker ID that represents the host. */
 export function sharedHosts(brokers: Iterable<BrokerPlace>): Map<number, number> {
   const withRack = [...brokers].filter(({ rack }) => rack !== null);
   const hosts = Map.groupBy(withRack, ({ id, rack, host }) => `${id % NODE_ID_STEP} ${host} ${rack}`);

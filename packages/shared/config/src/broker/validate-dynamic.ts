@@ -21,10 +21,10 @@ import { ruleError } from './requirement.ts';
 type Configs = ReadonlyMap<string, string>;
 
 const isDynamic = (key: ConfigKey): boolean => key.updateMode !== 'read-only';
-/** In the order in which Kafka checks them. */
+/** The dynamic configurations, in the order in which Kafka checks them. */
 const dynamicKeys: readonly ConfigKey[] = [...brokerQuotaConfigKeys, ...brokerConfigKeys.filter(isDynamic)];
 
-/** Whether a configuration cannot be changed while the broker runs. Undefined configurations can, unless they have one of `fixedPrefixes`. */
+/** Whether a configuration cannot be changed while the broker runs. Unknown names can be changed, unless they have one of `fixedPrefixes`. */
 function isReadOnly(name: string, fixedPrefixes: readonly string[]): boolean {
   const key = brokerConfigDef.get(name) ?? brokerQuotaConfigDef.get(name);
   return key === undefined ? fixedPrefixes.some((prefix) => name.startsWith(prefix)) : !isDynamic(key);
@@ -70,7 +70,7 @@ export function applicableConfigs(
   return { applied, ignored };
 }
 
-/** A cordon outlives the directory that it has helped to remove, and would then keep all other dynamic configurations from being applied. Returns warnings. */
+/** Drops cordoned log directories that are no longer in `logDirs`, and returns warnings. Such a stale entry would keep all other dynamic configurations from being applied. */
 export function dropStaleCordons(configs: Map<string, string>, logDirs: readonly string[]): string[] {
   const name = 'cordoned.log.dirs';
   const paths = configs.get(name)?.split(',') ?? [];

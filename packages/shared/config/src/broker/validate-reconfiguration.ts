@@ -71,7 +71,7 @@ function localRetentionFault(to: BrokerConfig): string | undefined {
   );
 }
 
-/** -1: unlimited; -2: same as the limit of the whole log. */
+/** Checks a local retention limit against the limit of the whole log. -1 means unlimited, and -2 means the same as the whole log. */
 function localLimitFault(unit: 'ms' | 'bytes', local: number, all: number): string | undefined {
   if (all <= -1 || local === -2) return undefined;
   const refused = `Invalid value ${local} for configuration log.local.retention.${unit}: Value must not be`;
@@ -99,7 +99,7 @@ function listenerFault(from: BrokerConfig, to: BrokerConfig): string | undefined
   return undefined;
 }
 
-/** With these values, no client could connect any more, not even to revert the change. */
+/** Rejects connection limits with which no client could connect any more, not even to revert the change. */
 function connectionsFault(to: BrokerConfig): string | undefined {
   for (const { listener } of to.listeners.all) {
     const config = to.forListener(listener);

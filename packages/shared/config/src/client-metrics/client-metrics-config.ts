@@ -37,7 +37,7 @@ export interface ClientMetricsSubscription {
   /** Prefixes of metric names; `*` selects all metrics. */
   readonly metrics: readonly string[];
   readonly intervalMs: number;
-  /** Java regular expressions by client attribute, such as `client_id`. The whole attribute must match, for all of them. */
+  /** Java regular expressions by client attribute, such as `client_id`. A client is selected if each expression matches the whole value of its attribute. */
   readonly patterns: ReadonlyMap<string, string>;
 }
 

@@ -11,7 +11,7 @@ import { topicConfigDef } from '../resource-defs.ts';
 /** The values of `compression.type`; `producer` keeps the producer's compression. */
 type BrokerCompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
-/** The value of `local.retention.*` that stands for that of `retention.*`. */
+/** The value of `local.retention.*` that means "the same as `retention.*`". */
 export const SAME_AS_WHOLE_LOG = -2;
 
 export interface LogConfig {
@@ -24,9 +24,9 @@ export interface LogConfig {
   /** `flush.messages`: once this many records are not synced, further ones become visible only after a sync. */
   readonly flushMessages: number;
   readonly flushMs: number;
-  /** -1: unlimited. */
+  /** `retention.bytes`, or -1 for unlimited. */
   readonly retentionBytes: number;
-  /** -1: unlimited. */
+  /** `retention.ms`, or -1 for unlimited. */
   readonly retentionMs: number;
   /** `remote.storage.enable`: the log may start in remote storage. */
   readonly isTiered: boolean;

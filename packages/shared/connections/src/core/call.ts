@@ -1,4 +1,4 @@
-/** A request that a core asks its host to send, with callbacks for the outcome. The host calls either `onResponse` or `onFailure`, exactly once. */
+/** A request that a pure state machine asks its I/O layer (the host) to send. The host calls either `onResponse` or `onFailure`, exactly once. */
 import type { KafkaError } from '@skarab/base';
 import type { Api } from '@skarab/protocol';
 
@@ -20,9 +20,9 @@ export interface BrokerCall<Request = object, Response = object> extends Call<Re
 
 /** A call of a group member. */
 export interface MemberCall extends Call {
-  /** Requests for metadata go to any broker. */
+  /** The destination: the group coordinator, or any broker for metadata requests. */
   readonly to: 'coordinator' | 'any';
-  /** Whether the response waits for other members. Such a call must not block commits in the meantime. */
+  /** Whether the response waits for other members, as JoinGroup does. Such a request uses another connection, so that it does not block offset commits. */
   readonly isPatient?: boolean;
 }
 

@@ -71,7 +71,7 @@ const NO_GENERATION = -1;
 const JOIN_MARGIN_MS = 5000;
 
 export class ClassicMembership {
-  /** The ID that the coordinator has given this member, or '' before that. Only this class changes it, like the following fields. */
+  /** The ID that the coordinator has given this member, or '' before that. Only this class may write this field and the following ones. */
   memberId = '';
   generationId: number = NO_GENERATION;
   /** In `idle`, the member must join. It is `joining` from JoinGroup until its assignment arrives. */
@@ -116,7 +116,7 @@ export class ClassicMembership {
 
   /** Ends an attempt to join. The member tries again after a back-off. */
   fail(error: KafkaError, nowMs: number): void {
-    // A refused heartbeat is simply retried.
+    // A failed heartbeat is simply retried, so only a failed join changes the phase.
     if (this.phase === 'joining') this.phase = 'idle';
     this.#joinAtMs = nowMs + this.#ports.backoff.delayMs(this.#failures++);
     this.#protocol.onFailure(error);

@@ -15,7 +15,7 @@ export interface PartitionLeader {
   readonly topicId: Uuid;
 }
 
-/** As in responses; -1 if the broker does not know it. */
+/** The current leader as a response reports it. The fields are -1 if the broker does not know it. */
 interface NamedLeader {
   readonly leaderId: number;
   readonly leaderEpoch: number;
@@ -25,7 +25,7 @@ type NodeEndpoint = Required<Address>;
 
 interface KnownTopic {
   readonly errorCode: ErrorCode;
-  /** By partition. */
+  /** The leaders, by partition index. */
   readonly leaders: Map<number, PartitionLeader>;
 }
 
@@ -82,10 +82,7 @@ export class ClusterMetadata {
     this.#unavailable.add(nodeId);
   }
 
-  /**
-   * Applies the leader that a broker has named when it refused a request (KIP-951). `endpoints` are the addresses in the same response. Returns false
-   * if that is not news.
-   */
+  /** Applies the new leader that a broker has named in an error response (KIP-951). `endpoints` are the broker addresses in the same response. Returns false if the leader is not newer than the known one. */
   applyLeader(topic: string, partition: number, named: NamedLeader, endpoints: readonly NodeEndpoint[]): boolean {
     const known = this.#topics.get(topic)?.leaders;
     const before = known?.get(partition);

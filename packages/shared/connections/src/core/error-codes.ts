@@ -1,6 +1,4 @@
-/**
- * Finds error codes in any response, and says what they call for.
- */
+/** Finds error codes in any response, and classifies them. */
 import { type AnyApi, ErrorCode } from '@skarab/protocol';
 
 /** Returns whether a response contains such an error code, at any depth. */

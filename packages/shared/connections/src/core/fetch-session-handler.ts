@@ -21,7 +21,7 @@ export interface FetchPosition {
   readonly logStartOffset: number;
   readonly maxBytes: number;
   readonly currentLeaderEpoch: number;
-  /** -1 if unknown. */
+  /** The leader epoch of the last fetched record, or -1 if unknown. */
   readonly lastFetchedEpoch: number;
 }
 
@@ -43,7 +43,7 @@ export class FetchSessionHandler {
   /** The partitions of the session, as the broker has them. */
   #partitions = new Map<string, FetchPosition>();
 
-  /** Returns the request that fetches exactly these partitions, by any unique key; undefined if it would be empty. */
+  /** Returns the request that fetches exactly the `wanted` partitions, which may have any unique keys. Returns undefined if the request would be empty. */
   build(wanted: ReadonlyMap<string, FetchPosition>): SessionRequest | undefined {
     if (this.#nextEpoch === INITIAL_EPOCH) {
       this.#partitions = new Map(wanted);

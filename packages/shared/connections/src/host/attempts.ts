@@ -1,5 +1,5 @@
 /**
- * Spaces out attempts at something that may fail: the first starts immediately, each one after a failure waits longer.
+ * Retries an operation with exponential backoff: the first attempt starts immediately, and each one after a failure waits longer.
  *
  * Shape: host around `ExponentialBackoff`; the caller reports the outcome of each attempt.
  */

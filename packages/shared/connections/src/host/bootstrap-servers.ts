@@ -1,5 +1,5 @@
 /**
- * The addresses at which a client enters a cluster: those of its settings first, and then the brokers that it has seen since.
+ * The addresses through which a client first connects to a cluster: the configured ones, and then the brokers that it has seen since.
  *
  * Source: org.apache.kafka.clients.admin.internals.AdminMetadataManager, KIP-899.
  */
@@ -19,7 +19,7 @@ export class BootstrapServers {
   readonly #bootstrap: Bootstrap;
   readonly #seen: SeenBrokers;
   readonly #settings: ChannelSettings;
-  /** By HOST:PORT, in the order in which they are tried. */
+  /** The channels by HOST:PORT, in the order in which they are tried. */
   readonly #channels = new Map<string, NodeChannel>();
   #configured: readonly Address[];
   #needsLookUp: boolean;
@@ -60,10 +60,7 @@ export class BootstrapServers {
     return [...this.#channels.values()].includes(channel);
   }
 
-  /**
-   * Puts a server behind the others. One that is cut off from the cluster accepts connections, but may know no brokers, not respond, or respond with
-   * retriable errors.
-   */
+  /** Moves a server to the end of the order. A server that is partitioned from the cluster accepts connections, but may know no brokers, not respond, or respond with retriable errors. */
   passOver(channel: NodeChannel): void {
     const [node] = [...this.#channels].find(([, one]) => one === channel) ?? [];
     if (node === undefined) return;

@@ -36,16 +36,16 @@ export interface ClientConnectionOptions {
   readonly clientId: string;
   readonly maxInFlight: number;
   readonly maxResponseBytes: number;
-  /** For opening the connection: `socket.connection.setup.timeout.ms`. */
+  /** The timeout for opening the connection: `socket.connection.setup.timeout.ms`. */
   readonly setupTimeoutMs: number;
-  /** For version negotiation, for authentication, and for requests without a timeout of their own. */
+  /** The timeout for version negotiation, for authentication, and for requests without a timeout of their own. */
   readonly requestTimeoutMs: number;
   readonly clock: Clock;
   /** Authenticates the connection. Default: none, for listeners without SASL. */
   readonly sasl?: SaslClient;
   /** Provides the buffers for responses; by default new ones, left to the garbage collector. */
   readonly frameMemory?: FrameMemory;
-  /** Ends the opening of the connection with DISCONNECTED. Has no effect once `open` has resolved. */
+  /** Aborts the opening of the connection, which then fails with DISCONNECTED. It has no effect once `open` has resolved. */
   readonly openingSignal?: AbortSignal;
   /** Called when the node has named its versions and features. */
   readonly onVersions?: (response: ApiVersionsResponse) => void;
@@ -78,7 +78,7 @@ const versionsApi: Api<ApiVersionsRequest, ApiVersionsResponse> = {
 
 /** Sent with ApiVersions. The version is that of the Kafka release whose protocol this is. */
 const SOFTWARE = { clientSoftwareName: 'skarab', clientSoftwareVersion: '4.3.1' };
-/** Codes of failures that another attempt would repeat. */
+/** The error codes for which a retry would fail in the same way. */
 const PERMANENT: ReadonlySet<string> = new Set(['UNSUPPORTED_VERSION', 'AUTHENTICATION']);
 const UNPOOLED: FrameMemory = { acquire: (length) => Buffer.allocUnsafe(length), release: () => {} };
 
@@ -197,7 +197,7 @@ export class ClientConnection {
     return this.#sendInOrder(api, request, timeoutMs, use);
   }
 
-  /** Sends a request that has no response. Resolves once the bytes have left this process. Errors: as of `send`. */
+  /** Sends a request that has no response. Resolves once the bytes have left this process. Errors: the same as for `send`. */
   async post<Request>(api: Api<Request, unknown>, request: Request): Promise<void> {
     const pending = this.#session?.pending();
     if (pending !== undefined) await this.#ended(pending);
@@ -238,7 +238,7 @@ export class ClientConnection {
     this.#options.onVersions?.(response);
   }
 
-  /** Closes the connection if this authentication fails. Errors: as of `SaslSession.authenticate`. */
+  /** Waits for an authentication, and closes the connection if it fails. Errors: the same as for `SaslSession.authenticate`. */
   async #ended(authentication: Promise<void> | undefined): Promise<void> {
     await authentication?.catch((error: TransportError) => {
       throw this.#fail(error.code, error.message, error.cause);
@@ -284,7 +284,7 @@ export class ClientConnection {
         reject,
       };
       const correlationId = this.#requests.nextCorrelationId();
-      // First, because a request that cannot be encoded gets no response.
+      // Encode before the request is registered as in flight, because a request that cannot be encoded gets no response.
       const chunks = this.#encode(api, version, correlationId, request);
       this.#requests.add({ correlationId, apiKey: api.key, apiVersion: version, deadlineMs, context: caller });
       this.#socket.write(chunks);

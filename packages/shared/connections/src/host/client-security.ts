@@ -28,9 +28,9 @@ import { type ClientTls, tlsDialer } from './tls-dialer.ts';
 export interface ClientSecurity {
   readonly protocol: string;
   readonly dialer: Dialer;
-  /** Undefined without TLS. */
+  /** The TLS settings, or undefined without TLS. */
   readonly tls: ClientTls | undefined;
-  /** Undefined without a login. */
+  /** The SASL client, or undefined without SASL. */
   readonly sasl: SaslClient | undefined;
 }
 
@@ -90,7 +90,7 @@ function loginModule(configured: string | undefined, mechanism: string): LoginMo
   throw new ConfigError('sasl.jaas.config', null, text, text);
 }
 
-/** Logs in with tokens, by the configurations `sasl.oauthbearer.*` and `sasl.login.*`. Errors: `ConfigError`. */
+/** Returns an OAUTHBEARER client for the `sasl.oauthbearer.*` and `sasl.login.*` configurations. Errors: `ConfigError`. */
 export function oauthClient(properties: ReadonlyMap<string, string>, module?: LoginModule): SaslClient {
   const configs = parseSecurityConfigs(properties);
   return bearerLogin(
@@ -99,10 +99,7 @@ export function oauthClient(properties: ReadonlyMap<string, string>, module?: Lo
   );
 }
 
-/**
- * Logs in with a keytab, or with the tickets of kinit. The realm is that of the file that `java.security.krb5.conf` in `KAFKA_OPTS` or the environment variable KRB5_CONFIG names,
- * or of /etc/krb5.conf. `serviceName` null stands for the option of the module. Errors: `ConfigError`.
- */
+/** Returns a GSSAPI client that uses a keytab or the tickets of kinit. The realm comes from the krb5.conf that `java.security.krb5.conf` in `KAFKA_OPTS` or KRB5_CONFIG names, or from /etc/krb5.conf. If `serviceName` is null, the login module's option applies. Errors: `ConfigError`. */
 export function kerberosClient(module: LoginModule, serviceName: string | null): SaslClient {
   const { KRB5_CONFIG: file } = process.env;
   const system = new Map([

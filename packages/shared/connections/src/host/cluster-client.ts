@@ -40,7 +40,7 @@ export interface ClusterClientSettings extends ChannelSettings {
   readonly retry: BackoffSettings;
   /** Whether brokers may create the topics that metadata is requested for (`allow.auto.create.topics`). */
   readonly createsTopics: boolean;
-  /** Age from which on metadata counts as old (`metadata.max.age.ms`). */
+  /** The age after which metadata is refreshed (`metadata.max.age.ms`). */
   readonly metadataMaxAgeMs: number;
   /**
    * How long metadata requests may fail before the client starts again with the bootstrap servers (`metadata.recovery.rebootstrap.trigger.ms`);
@@ -52,19 +52,19 @@ export interface ClusterClientSettings extends ChannelSettings {
 /** Omitted settings have the defaults of Kafka's own clients. */
 export interface ClusterClientOptions extends Partial<ClusterClientSettings> {
   readonly bootstrap: Bootstrap;
-  /** Default: this client shares them with no other. */
+  /** The known broker addresses, to share with other clients of the cluster. By default, they are not shared. */
   readonly seen?: SeenBrokers;
   readonly clientId: string;
 }
 
-/** How long `lookForBrokers` relies on a response. A replacement of all brokers takes longer. */
+/** How long `lookForBrokers` caches the broker addresses. Replacing all brokers of a cluster takes longer than this. */
 const SEEN_MAX_AGE_MS = 10_000;
 
 const DEFAULTS: Omit<ClusterClientSettings, 'clientId'> = {
   dialer: tcpDialer,
   // Producers keep fewer batches in flight, and must leave room for metadata requests.
   maxInFlight: 100,
-  // Less than the lengths that the first bytes of HTTP and TLS would mean, so that a port of another protocol is detected.
+  // The first bytes of an HTTP or TLS response would read as a larger size, so this limit detects a port that speaks another protocol.
   maxResponseBytes: 256 << 20,
   setupTimeout: { initialMs: 10_000, maxMs: 30_000 },
   reconnect: { initialMs: 50, maxMs: 1000 },
@@ -82,7 +82,7 @@ export class ClusterClient {
   readonly settings: ClusterClientSettings;
   readonly #bootstrap: BootstrapServers;
   readonly #seen: SeenBrokers;
-  /** Until when `lookForBrokers` does nothing. */
+  /** `lookForBrokers` sends no request before this time. */
   #seenUntilMs = Number.NEGATIVE_INFINITY;
   readonly #brokers: NodeChannels;
   readonly #urgent: NodeChannels;
@@ -125,7 +125,7 @@ export class ClusterClient {
     this.#refreshes = new Attempts(this.settings.retry, this.settings);
   }
 
-  /** Sends a request to one broker, after finding its address if necessary. Errors: as of `NodeChannel.send`. */
+  /** Sends a request to one broker, after finding its address if necessary. Errors: the same as for `NodeChannel.send`. */
   send<Request, Response>(
     nodeId: number,
     api: Api<Request, Response>,
@@ -145,10 +145,7 @@ export class ClusterClient {
     return this.#sendThrough(this.#urgent, nodeId, api, request, timeoutMs);
   }
 
-  /**
-   * As `send`, but over a third connection, for requests that brokers answer only when other clients have done something. Until then, brokers read nothing
-   * else from the connection.
-   */
+  /** Like `send`, but over a third connection, for requests such as JoinGroup whose response waits for other clients. The broker reads nothing else from that connection in the meantime. */
   sendPatient<Request, Response>(
     nodeId: number,
     api: Api<Request, Response>,
@@ -188,10 +185,7 @@ export class ClusterClient {
     throw failure ?? new StateError('the client is closed');
   }
 
-  /**
-   * Requests the addresses of the brokers, unless they are recent. For callers that need no metadata, so that they go on when the bootstrap servers have
-   * left. Never rejects.
-   */
+  /** Refreshes the broker addresses, unless they are recent. Callers that need no other metadata use it to keep working after the bootstrap servers have left the cluster. It never rejects. */
   async lookForBrokers(): Promise<void> {
     const { clock, requestTimeoutMs } = this.settings;
     if (clock.monotonicMs() < this.#seenUntilMs) return;
@@ -301,10 +295,7 @@ export class ClusterClient {
     }
   }
 
-  /**
-   * Returns a function that finds out whether a broker has lost partitions since this call. A client without a connection to a broker misses its
-   * restart, and the old address of a pod drops all packets.
-   */
+  /** Returns a function that checks whether a broker has lost partition leaderships since this call. This ends a hopeless connection attempt: a client without a connection misses a broker's restart, and a pod's old address drops all packets. */
   #watchLeader(nodeId: number): () => Promise<boolean> {
     const led = this.metadata.partitionsLedBy(nodeId);
     return async () => {
@@ -388,7 +379,7 @@ function isUnreachable(error: unknown): error is TransportError {
   return error instanceof TransportError && (error.code === 'REFUSED' || error.code === 'CONNECT');
 }
 
-/** Says where an address comes from that cannot be reached: users look for it in their own settings. */
+/** Adds to a connection error where the address came from, because users would otherwise look for it in their own settings. */
 function explained(error: unknown, nodeId: number): unknown {
   if (!isUnreachable(error)) return error;
   const text = `broker ${nodeId} cannot be reached at the address that it advertises (advertised.listeners): ${error.message}`;

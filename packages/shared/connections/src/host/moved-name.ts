@@ -1,8 +1,7 @@
 /**
- * Ends an attempt to connect once the host name has moved to another address.
+ * Aborts a connection attempt once the host name resolves to another address.
  *
- * A restarted pod has a new address, but DNS caches return the old one for a while. Packets to it are often dropped silently. Without this check,
- * an attempt would last until its timeout of up to 30 s, long after DNS has the new address.
+ * A restarted pod has a new address, but DNS caches return the old one for a while. Packets to it are often dropped silently. Without this check, an attempt would last until its timeout of up to 30 s, long after DNS has the new address.
  */
 import { isIP, type Socket } from 'node:net';
 import type { Clock, Timer } from '@skarab/base';
@@ -10,10 +9,10 @@ import type { Clock, Timer } from '@skarab/base';
 /** Resolves with all IP addresses of a host name. Rejects if it has none. */
 export type AddressLookup = (host: string) => Promise<string[]>;
 
-/** Connections on a working network open sooner, and so cause no further lookup. */
+/** The interval between DNS lookups. On a healthy network, connections open before the first one. */
 const CHECK_INTERVAL_MS = 1000;
 
-/** Looks names up as sockets do. */
+/** Resolves a host name in the same way as sockets do. */
 export const lookUpAddresses: AddressLookup = async (host) => {
   const found = await process.getBuiltinModule('node:dns').promises.lookup(host, { all: true });
   return found.map(({ address }) => address);

@@ -34,11 +34,11 @@ export interface NodeChannelOptions extends ChannelSettings {
   readonly node: string;
   /** Returns undefined while the address is unknown. */
   readonly address: () => Address | undefined;
-  /** Called when an attempt to connect begins. The result is called if the attempt is slow, and ends it by resolving with true. It never rejects. */
+  /** Called when a connection attempt begins. If the attempt is slow, the returned function is called, and resolves with true to abort it. That function must never reject. */
   readonly onAttempt?: (() => () => Promise<boolean>) | undefined;
 }
 
-/** Connections on a working network open sooner. */
+/** A connection attempt counts as slow after this time. On a healthy network, connections open sooner. */
 const SLOW_ATTEMPT_MS = 1000;
 
 export class NodeChannel {

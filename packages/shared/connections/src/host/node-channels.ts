@@ -8,7 +8,7 @@ import type { Api } from '@skarab/protocol';
 import type { Address } from '../ports.ts';
 import { type ChannelSettings, NodeChannel } from './node-channel.ts';
 
-/** The options of a `NodeChannel` with these names, for any node. */
+/** The `NodeChannel` callbacks of the same names, for all nodes. */
 interface NodeCallbacks {
   readonly onLost: (nodeId: number) => void;
   readonly onAttempt: (nodeId: number) => () => Promise<boolean>;

@@ -1,8 +1,7 @@
 /**
- * A conversation over a Node socket, whether plain or secured.
+ * A client connection over a Node socket, with or without TLS.
  *
- * All connections of a process receive into one shared buffer, from which the owner of a conversation copies what it keeps. Most of a large frame
- * is received directly into the frame's own buffer (`SocketEvents.space`).
+ * All connections of a process receive into one shared buffer, from which each connection's owner copies what it keeps. Most of a large frame is received directly into the frame's own buffer (`SocketEvents.space`).
  */
 import { Buffer } from 'node:buffer';
 import type { OnReadOpts, Socket } from 'node:net';
@@ -12,7 +11,7 @@ const RECEIVE_BUFFER_BYTES = 128 * 1024;
 
 let sharedReceiveBuffer: Buffer | undefined;
 
-/** Returns the option with which a socket must be created. */
+/** Returns the `onread` option with which a socket must be created. */
 export function onreadOption(events: SocketEvents): OnReadOpts {
   sharedReceiveBuffer ??= Buffer.allocUnsafeSlow(RECEIVE_BUFFER_BYTES);
   const shared = sharedReceiveBuffer;
@@ -43,7 +42,7 @@ export function wrapSocket(
     events.onOpen((socket as { _handle?: { fd?: number } })._handle?.fd);
   });
   socket.on('error', (error) => {
-    // A connection that cannot be opened fails with another code.
+    // A reset before the connection is open comes from the TLS handshake, because a failed TCP connect has another error code.
     const isHandshake = openEvent === 'secureConnect' && !isOpen && isReset(error);
     failure = isHandshake ? 'closed during the TLS handshake: the listener may not use TLS' : error.message;
     isRefused = isRefusal(error);
@@ -72,7 +71,7 @@ function isReset({ code }: NodeJS.ErrnoException): boolean {
   return code === 'ECONNRESET' || code === 'EPIPE';
 }
 
-/** Returns true for errors of TLS, whose codes are ERR_SSL_… or names such as CERT_HAS_EXPIRED. Those of the system are like ECONNRESET. */
+/** Returns true for TLS errors, whose codes are ERR_SSL_… or names such as CERT_HAS_EXPIRED. System errors have codes like ECONNRESET. */
 function isTlsFailure({ code }: NodeJS.ErrnoException): boolean {
   return code !== undefined && (code.startsWith('ERR_') || !code.startsWith('E'));
 }

@@ -11,7 +11,7 @@ import { onreadOption, wrapSocket } from './socket-channel.ts';
 export interface ClientTls {
   /** Trusted certificates and, if the client has one, its own. */
   readonly context: SecureContext;
-  /** Whether the certificate must have the name or address that the connection is opened to (`ssl.endpoint.identification.algorithm`). */
+  /** Whether the server's certificate must match the host name or address (`ssl.endpoint.identification.algorithm`). */
   readonly isHostVerified: boolean;
 }
 
@@ -23,7 +23,7 @@ export function tlsDialer(tls: () => ClientTls, addressOf = (host: string, _port
     dial({ host, port }, events) {
       const { context, isHostVerified } = tls();
       const address = addressOf(host, port);
-      // The declarations lack `onread`.
+      // Node's type declarations for TLS lack the `onread` option.
       const options: ConnectionOptions & { readonly onread: OnReadOpts } = {
         host: address,
         port,

@@ -7,7 +7,7 @@ import { type CallerLimits, CallerUsage } from './caller-limits.ts';
 
 export interface AdmittedRequest {
   readonly caller: Caller;
-  /** Call it once when the response is sent or the client has gone. */
+  /** Releases the request's share of the caller's limits. Call it once, when the response is sent or the client has disconnected. */
   readonly leave: () => void;
 }
 
@@ -30,7 +30,7 @@ export class Admission {
   }
 
   /**
-   * Errors: HttpError.
+   * Admits a request or rejects it. Errors: HttpError.
    *
    * Walk: gateway-request 3 — authenticates the caller, and applies the caller's limits on rate and concurrency.
    */

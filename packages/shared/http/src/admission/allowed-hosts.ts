@@ -14,7 +14,7 @@ const AUTHORITY = /^(?:\[([^\]]+)\]|([\w.-]+?)\.?)(?::\d*)?$/;
 /** Returns whether only this machine can reach a host, which may be in brackets. */
 export const isLoopback = (host: string): boolean => /^((.+\.)?localhost|127(\.\d+){3}|\[?::1\]?)$/i.test(host);
 
-/** Returns whether a text is a host name without a port, `*.DOMAIN`, or `*`. */
+/** Returns whether a string is a host name without a port, `*.DOMAIN`, or `*`. */
 export const isHostPattern = (text: string): boolean => /^(\*|(\*\.)?[\w-]+(\.[\w-]+)*)$/.test(text);
 
 export class AllowedHosts {
@@ -25,7 +25,7 @@ export class AllowedHosts {
     this.#patterns = ['localhost', host, hostname(), ...PRIVATE_DOMAINS, ...patterns].map((one) => one.toLowerCase());
   }
 
-  /** `authority` is the value of the header, such as `localhost:8081`. */
+  /** Returns whether the value of a Host header, such as `localhost:8081`, names an allowed host. */
   has(authority: string): boolean {
     const [, bracketed, name = bracketed] = AUTHORITY.exec(authority.toLowerCase()) ?? [];
     if (name === undefined) return false;

@@ -13,7 +13,7 @@ import { PasswordAuthenticator, type PasswordCredentials } from './password-auth
 import type { UserFile } from './user-file.ts';
 
 export interface AuthenticationOptions {
-  /** Users who may log in with HTTP Basic. */
+  /** The users who may authenticate with HTTP Basic. */
   readonly users?: UserFile | undefined;
   /** Checks the tokens of HTTP Bearer. */
   readonly tokens?: BearerCheck | undefined;
@@ -54,7 +54,7 @@ export class Authentication {
     return this.#options.allowsAnonymous;
   }
 
-  /** Errors: HttpError 401 without valid credentials, 403 if a token lacks a scope, 429 after too many attempts, 503 if too many clients log in. */
+  /** Returns the authenticated caller. Errors: HttpError 401 without valid credentials, 403 if a token lacks a scope, 429 after too many attempts, 503 if too many checks are pending. */
   async callerOf(incoming: Incoming, address = incoming.socket.remoteAddress): Promise<Caller> {
     const { users, tokens, nodes, allowsAnonymous } = this.#options;
     const forwarded = nodes?.callerOf(incoming);
@@ -93,7 +93,7 @@ export class Authentication {
     return { principal, credentials: { kind: 'password', ...login }, isRevoked };
   }
 
-  /** Invalid tokens do not count as failed logins: tokens cannot be guessed, and an expired token must not lock out other clients behind the same proxy. */
+  /** Invalid tokens do not count as failed attempts: tokens cannot be guessed, and an expired token must not lock out other clients behind the same proxy. */
   async #tokenCaller(tokens: BearerCheck, token: string): Promise<Caller> {
     let running = this.#tokenChecks.get(token);
     if (running === undefined) {

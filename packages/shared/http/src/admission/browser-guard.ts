@@ -1,7 +1,4 @@
-/**
- * Refuses the requests that a web page can make its visitor's browser send. Every request passes here before it is
- * authenticated, so a route needs no check of its own.
- */
+/** Rejects the requests that a malicious web page can make its visitor's browser send (CSRF and DNS rebinding). Every request passes here before it is authenticated, so a route needs no check of its own. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { HttpError } from '../http-error.ts';
 import type { Incoming } from '../http-port.ts';
@@ -37,7 +34,7 @@ export class BrowserGuard {
   check({ method, headers }: Incoming, isPage = false): void {
     const { hosts, cors } = this.#options;
     const authority = authorityOf(headers);
-    // Browsers always send the header. Some health checks do not.
+    // Browsers always send a Host header. Some health checks do not, so a request without one is allowed.
     if (authority !== '' && hosts?.has(authority) === false) {
       const name = authority.slice(0, MAX_QUOTED_LENGTH).replace(/:\d*$/, '');
       throw new HttpError(

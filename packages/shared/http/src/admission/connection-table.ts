@@ -1,8 +1,7 @@
 /**
  * Limits the connections of a port so that no client can lock others out.
  *
- * One network may use all connections while no other network needs any, because it may be a proxy. A connection on which no request has been admitted yet is a
- * "stranger". When the port is full, a new connection replaces a stranger, or else a connection of a network that has far more than the newcomer's network.
+ * One network may use all connections while no other network needs any, because it may be a proxy. When the port is full, a new connection replaces one on which no request has been admitted yet, or else a connection of a network that has far more than the new client's network.
  */
 
 export interface Connection {
@@ -12,7 +11,7 @@ export interface Connection {
   readonly close: () => void;
 }
 
-/** While strangers make up at most this share of the limit, they count as clients that are about to log in, and are not singled out. */
+/** Connections without an admitted request are closed first only if they exceed this share of the limit. Below it, they are probably about to authenticate. */
 const STRANGERS_SHARE = 0.1;
 
 /** Connections by network, the oldest first. */

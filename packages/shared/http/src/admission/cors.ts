@@ -23,7 +23,7 @@ export class Cors {
     return origin !== undefined && (this.allowsCredentials(origin) || this.#rules.origins.includes(ANY_ORIGIN));
   }
 
-  /** Returns whether they may also use the credentials that the browser has stored. */
+  /** Returns whether the pages of an origin may also send the credentials that the browser has stored. */
   allowsCredentials(origin: string | undefined): boolean {
     return origin !== undefined && this.#rules.origins.includes(origin);
   }

@@ -20,7 +20,7 @@ export class CredentialWatch {
     this.#clock = clock;
   }
 
-  /** Returns a function that stops watching, or undefined if the caller's credentials never end. */
+  /** Returns a function that stops watching, or undefined if the caller's credentials can neither expire nor be revoked. */
   add(caller: Caller, close: () => void): (() => void) | undefined {
     if (caller.expiresAtMs === undefined && caller.isRevoked === undefined) return undefined;
     const watched = { caller, close, hasEnded: false };

@@ -1,4 +1,4 @@
-/** Counts wrong passwords, so that guessing can be throttled and the slow checks do not monopolize the processor. */
+/** Counts wrong passwords, so that guessing can be throttled and slow password hashing does not monopolize the CPU. */
 
 const MAX_ATTEMPTS = 10;
 const WINDOW_MS = 60_000;

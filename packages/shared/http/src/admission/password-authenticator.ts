@@ -1,9 +1,7 @@
 /**
- * Checks passwords and throttles guessing, without mistaking a burst of logins, or many users behind one proxy, for an attack.
+ * Checks passwords and throttles guessing, without mistaking a burst of valid requests, or many users behind one proxy, for an attack.
  *
- * The passwords from one network are checked one at a time, and not at all while the network is blocked for too many failures. A "familiar" user, who has
- * logged in from that network before, is exempt and has a separate count of failures. A response reveals whether a password is right only if a wrong password
- * would have been counted.
+ * The passwords from one network are checked one at a time, and not at all while the network is blocked for too many failures. A "familiar" user, who has authenticated from that network before, is exempt and has a separate count of failures. A response reveals whether a password is right only if a wrong password would have been counted.
  */
 import { type Clock, ConcurrencyLimit } from '@skarab/base';
 import { HttpError } from '../http-error.ts';
@@ -29,7 +27,7 @@ export class PasswordAuthenticator {
   readonly #clock: Clock;
   readonly #ofNetworks = new FailedAttempts();
   readonly #ofFamiliar = new FailedAttempts();
-  /** Pairs of a network and a user who has logged in from it. */
+  /** Pairs of a network and a user who has authenticated from it. */
   readonly #familiar = new Set<string>();
   /** The queue of checks for each network. */
   readonly #queues = new Map<string, ConcurrencyLimit>();

@@ -8,9 +8,9 @@ import { ConfigError, crypto } from '@skarab/base';
 const SCRYPT = 'SCRYPT';
 const KEY_BYTES = 32;
 const SALT_BYTES = 16;
-/** With these parameters, scrypt takes 16 MiB and about 0.2 s of processor time. */
+/** With these parameters, scrypt takes 16 MiB and about 0.2 s of CPU time. */
 const COST = { N: 1 << 14, r: 8, p: 5 };
-/** Jetty's forms of stored passwords, which are refused because they are easy to reverse. */
+/** Jetty's formats for stored passwords, which are rejected because they are easy to reverse. */
 const REFUSED = /^(MD5|CRYPT|OBF):/;
 
 /** Hashes a password with a random salt, and returns it in the form `SCRYPT:SALT:KEY` for a user file. */

@@ -5,7 +5,7 @@ import type { Incoming } from '../http-port.ts';
 
 const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIP(address) === 6 ? 'ipv6' : 'ipv4');
 
-/** Returns whether a text is an IP address, or a network such as `10.0.0.0/8`. */
+/** Returns whether a string is an IP address, or a network such as `10.0.0.0/8`. */
 export function isNetwork(text: string): boolean {
   const [, address = '', bits = '0'] = /^([^/]+)(?:\/(\d+))?$/.exec(text) ?? [];
   return isIP(address) !== 0 && Number(bits) <= (isIP(address) === 6 ? 128 : 32);
@@ -24,7 +24,7 @@ export class TrustedProxies {
     }
   }
 
-  /** Returns the last address on the request's way that is not a trusted proxy. A client can forge the earlier ones. */
+  /** Returns the client's address: the last hop in X-Forwarded-For, or the peer itself, that is not a trusted proxy. A client can forge the earlier entries. */
   clientOf({ socket, headers }: Incoming): string | undefined {
     let address = socket.remoteAddress && canonicalAddress(socket.remoteAddress);
     if (this.#networks === undefined) return address;

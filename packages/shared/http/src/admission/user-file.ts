@@ -21,7 +21,7 @@ export class UserFile {
   /** Checked in place of an unknown user's password, so that the time of the response does not reveal which users exist. */
   readonly #decoy = new PasswordEntry('', crypto().randomUUID());
 
-  /** Only users with one of the roles may log in; `*` stands for all users. Without `hasRoles`, commas belong to the passwords. Errors: ConfigError. */
+  /** Only users with one of `allowedRoles` may authenticate; `*` allows all users. If `hasRoles` is false, commas are part of the passwords. Errors: ConfigError. */
   constructor(path: string, allowedRoles: readonly string[], clock: Clock, logger: Logger, hasRoles = true) {
     const parse = (text: string) => parseUsers(text, hasRoles);
     this.#allowedRoles = allowedRoles;

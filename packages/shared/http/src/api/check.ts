@@ -26,7 +26,7 @@ export type QueryOf<Entries extends v.ObjectEntries> = v.InferOutput<v.ObjectSch
 
 const badRequest: Refuse = ({ message }) => new HttpError(400, message);
 
-/** What the types of valibot are called in messages. The only custom schema without a message of its own is that of objects. */
+/** The words for valibot's types in error messages. `custom` means an object, because all other custom schemas have their own message. */
 const TYPES: Readonly<Record<string, string>> = {
   string: 'a string',
   number: 'a number',

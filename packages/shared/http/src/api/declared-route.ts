@@ -1,4 +1,4 @@
-/** Declares a route once. The checks of its request, the types of its handler and its description in OpenAPI all follow from the declaration. */
+/** Declares a route once. The request validation, the handler's types and the OpenAPI description are all derived from the declaration. */
 import type { Clock } from '@skarab/base';
 import type * as v from 'valibot';
 import type { HttpRequest } from '../http-request.ts';
@@ -13,9 +13,9 @@ export interface RouteDetails<
   Body extends Schema | undefined = Schema | undefined,
   Result extends Schema | undefined = Schema | undefined,
 > extends Pick<Route, 'isPublic' | 'acceptsEndSlash'> {
-  /** The schemas of the query parameters. They receive texts, or undefined for a missing parameter. */
+  /** The schemas of the query parameters. They receive strings, or undefined for a missing parameter. */
   readonly query?: Query;
-  /** The headers that the handler reads, each with a sentence. */
+  /** The request headers that the handler reads, each with its description for OpenAPI. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Body;
   /** The schema of the response's body. The compiler checks the handler against it, so it costs nothing at run time. Default: no body. */
@@ -32,10 +32,10 @@ export interface DeclaredRoute extends Route, RouteDetails {}
 
 /** What all routes of one API have in common. */
 export interface ApiStyle<Context> {
-  /** The beginning of all paths. Default: none. */
+  /** The prefix of all paths. Default: none. */
   readonly prefix?: string;
   readonly defaults?: Pick<RouteDetails, 'bodyTypes' | 'responseTypes'>;
-  /** Surrounds each request: it checks rights, calls `respond` with the first argument of the handler, and converts errors. Nothing is parsed before that call. */
+  /** Wraps each request: it checks permissions, calls `respond` with the handler's first argument, and converts errors. Nothing is parsed before `respond` is called. */
   readonly serve: (
     request: HttpRequest,
     respond: (context: Context) => Promise<HttpResponse>,
@@ -43,7 +43,7 @@ export interface ApiStyle<Context> {
   ) => Promise<HttpResponse>;
   /** Reads and parses the body. Default: `request.json()`. */
   readonly readJson?: (request: HttpRequest) => Promise<unknown>;
-  /** Default: HttpError 400 with the problem's message. */
+  /** Creates the error for a request that fails validation. Default: HttpError 400 with the problem's message. */
   readonly refuse?: Refuse;
   readonly clock: Pick<Clock, 'monotonicMs' | 'soon'>;
 }
@@ -67,7 +67,7 @@ export function asIs(response: HttpResponse): WholeResponse {
 
 interface RouteInput<Query extends v.ObjectEntries, Body> {
   readonly query: QueryOf<Query>;
-  /** Reads and checks the body. The body is not touched before this call, so a handler can check rights first. Call it only once. */
+  /** Reads and validates the body. The body is not touched before this call, so a handler can check permissions first. Call it only once. */
   readonly body: () => Promise<Body extends Schema ? v.InferOutput<Body> : never>;
 }
 

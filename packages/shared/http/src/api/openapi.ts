@@ -4,13 +4,13 @@ import { json } from '../http-response.ts';
 import type { DeclaredRoute } from './declared-route.ts';
 import type { Schema } from './schemas.ts';
 
-/** What a description says besides its routes. */
+/** The contents of an OpenAPI document besides its routes. */
 export interface ApiInfo {
   readonly title: string;
   readonly description: string;
   /** The body of an error response. */
   readonly error: Schema;
-  /** The schemas of the path parameters that are not just texts, by name. */
+  /** The schemas of the path parameters that are not plain strings, by name. */
   readonly params?: Readonly<Record<string, Schema>>;
 }
 

@@ -15,17 +15,17 @@ export type Shape<Of extends v.GenericSchema> = Frozen<v.InferOutput<Of>>;
 
 type Fields<Entries extends v.ObjectEntries> = v.InferOutput<v.ObjectSchema<Entries, undefined>>;
 
-/** Not in TypeScript's library yet. */
+/** TypeScript's standard library does not declare `JSON.isRawJSON` yet. */
 const { isRawJSON } = JSON as unknown as { readonly isRawJSON: (value: unknown) => boolean };
 
-/** Returns whether a value is an object of JSON. The result of `JSON.rawJSON`, in which a parser keeps the digits of a long number, is none. */
+/** Returns whether a value is a JSON object. A result of `JSON.rawJSON`, in which a parser keeps the digits of a long number, does not count as one. */
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value) && !isRawJSON(value);
 }
 
 /** Returns a schema that checks as `schema` does, and that OpenAPI describes as `description`. */
 export function describedAs<Value>(description: v.GenericSchema, schema: Schema<Value>): Schema<Value> {
-  // The converter reads `pipe` if there is one, whereas a check does not.
+  // The OpenAPI converter reads `pipe` if there is one, whereas validation ignores it.
   return { ...schema, pipe: [description] } as Schema<Value>;
 }
 
@@ -35,7 +35,7 @@ export const ANY_OBJECT = describedAs(
   v.custom<Readonly<Record<string, unknown>>>(isObject),
 );
 
-/** An object that refuses unknown fields. It reports them before any other problem, because a misspelled field would also count as missing. */
+/** An object that rejects unknown fields. It reports them before any other problem, because a misspelled field would also count as missing. */
 export function object<Entries extends v.ObjectEntries>(entries: Entries): Schema<Fields<Entries>> {
   const hasKnownFields = v.rawCheck<Readonly<Record<string, unknown>>>(({ dataset, addIssue }) => {
     if (!dataset.typed) return;
@@ -85,7 +85,7 @@ export const INTEGER: Schema<number> = v.pipe(v.number(), v.integer());
 /** An integer that is not negative. */
 export const COUNT: Schema<number> = v.pipe(INTEGER, v.minValue(0));
 
-/** Also accepts the integer as a text, which is how query parameters arrive. */
+/** Also accepts the integer as a string, which is how query parameters arrive. */
 export function orDigits(schema: Schema<number>): Schema<number> {
   const convert = (value: unknown): unknown =>
     typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value;

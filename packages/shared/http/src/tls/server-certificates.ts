@@ -1,6 +1,4 @@
-/**
- * Keys, certificates and trusted issuers of an HTTPS port, from the configurations `ssl.*` of Kafka. Changed files apply to new connections.
- */
+/** The keys, certificates and trusted CAs of an HTTPS port, from Kafka's `ssl.*` configurations. Changed files apply to new connections. */
 import type { SecureContext, TlsOptions } from 'node:tls';
 import { type Clock, ConfigError, type Logger, type Timer } from '@skarab/base';
 import {
@@ -46,7 +44,7 @@ export class ServerCertificates {
     return this.#tls;
   }
 
-  /** The options for connections to other nodes of the same service, which have the same trusted issuers and may require a client certificate. */
+  /** The TLS options for connections to other nodes of the same service, which trust the same CAs and may require a client certificate. */
   get clientOptions(): { readonly secureContext: SecureContext; readonly checkServerIdentity?: () => undefined } {
     const { configs } = this.#options;
     this.#clientContext ??= clientTlsContext(configs, this.#files.read, false);

@@ -1,4 +1,4 @@
-/** Received bytes that wait for the end of a pause. They are packed into blocks, so that many tiny pieces take no more memory than one large one. */
+/** Buffers the bytes that arrive while a connection is paused. They are packed into blocks, so that many tiny pieces take no more memory than one large one. */
 import type { Buffer } from 'node:buffer';
 import type { FramePool } from './frame-pool.ts';
 

@@ -74,7 +74,7 @@ export class ConnectionSlots {
     for (const each of this.#counts.keys()) each.onFree();
   }
 
-  /** Closes a connection of another listener after a protected one has exceeded the common limit. */
+  /** Closes a connection of another listener after the inter-broker listener has exceeded the broker-wide limit. */
   #endOne(): void {
     for (const listener of this.#counts.keys()) if (!listener.isProtected && listener.closeLongestIdle()) return;
   }

@@ -1,14 +1,14 @@
 /**
- * Limits the bytes that a network thread has read and the main thread has not taken yet, because a pause would reach the thread too late.
+ * Flow control between a network thread and the main thread. It limits the bytes that the network thread has read and the main thread has not consumed yet, because a pause message would arrive too late.
  *
  * Each connection has a small credit of its own, so that none starves. Beyond that, it borrows from an allowance that all connections of the thread share.
  */
 
 /** The main thread confirms what it has taken in steps of at least this size. */
 export const CONFIRMATION_BYTES: number = 32 * 1024;
-/** More than can stay unconfirmed, so a connection without credit always has a confirmation to come. */
+/** Each connection's own credit. It exceeds what the main thread may leave unconfirmed, so a connection without credit is sure to get a confirmation. */
 const OWN_BYTES = 2 * CONFIRMATION_BYTES;
-/** The usual size of a large request, so that one is decrypted while the one before is handled. */
+/** The most unconfirmed bytes of one connection. This is the usual size of a large request, so one request can be decrypted while the previous one is handled. */
 const MAX_CONNECTION_BYTES = 1024 * 1024;
 const SHARED_BYTES = 3 * 1024 * 1024;
 
@@ -40,7 +40,7 @@ export class ReadCredit {
     this.#set(this.#unconfirmedBytes - bytes);
   }
 
-  /** Returns what the connection has borrowed. */
+  /** Gives the connection's borrowed credit back to the shared allowance. */
   onClosed(): void {
     this.#set(0);
   }

@@ -1,23 +1,21 @@
 /**
- * Limits the bytes of requests that busy connections start, all together, in one turn of the event loop. However many clients flood a listener, the
- * request of a small one is then read and answered soon.
+ * Limits the total bytes of requests that busy connections start in one turn of the event loop. However many clients flood a listener, a request from a low-volume ("small") client is then read and answered soon.
  *
- * Connections that find a turn used up continue in later ones, in the order in which they came. Turns are short only while there are small clients,
- * because longer ones join more appends into one write.
+ * Connections that find the turn's budget used up continue in later turns, in order of arrival. The budget is low only while there are small clients, because a higher one batches more appends into one write.
  */
 import type { Clock } from '@skarab/base';
 
 export const SHORT_TURN_BYTES = 64 * 1024;
 export const LONG_TURN_BYTES = 1024 * 1024;
-/** How long turns stay short after the request of a small client. */
+/** How long the low budget per turn stays in force after a request from a low-volume client. */
 export const SHORT_TURNS_MS = 100;
 
 export class RequestAdmission {
   readonly #clock: Clock;
-  /** The last request of a turn may exceed it. */
+  /** The byte budget of the current turn. The last request of a turn may exceed it. */
   #turnBytes = LONG_TURN_BYTES;
   #shortUntilMs = 0;
-  /** `#nextTurn` is scheduled while this is above 0. */
+  /** The bytes started in the current turn. `#nextTurn` is scheduled while this is above 0. */
   #usedBytes = 0;
   /** The `onTurn` callbacks of connections that wait, in order. */
   readonly #waiting = new Set<() => void>();
@@ -26,7 +24,7 @@ export class RequestAdmission {
     this.#clock = clock;
   }
 
-  /** Called for each request of a small client, which needs no turn, with the monotonic time of its arrival. */
+  /** Called for each request from a low-volume client, which bypasses the budget. `nowMs` is the monotonic time of its arrival. */
   onSmallClient(nowMs: number): void {
     this.#turnBytes = SHORT_TURN_BYTES;
     this.#shortUntilMs = nowMs + SHORT_TURNS_MS;

@@ -19,7 +19,7 @@ interface Sample {
 
 export class SampledRate {
   readonly #windows: RateWindows;
-  /** The oldest first. */
+  /** The samples, oldest first. */
   #samples: Sample[] = [];
 
   constructor(windows: RateWindows) {

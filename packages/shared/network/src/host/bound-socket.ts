@@ -1,9 +1,9 @@
 import net, { isIPv4 } from 'node:net';
 
 /**
- * Binds a numeric IPv4 address; returns undefined for other hosts and in versions of Node before 26.4.
+ * Binds a numeric IPv4 address. Returns undefined for other hosts, and on Node before 26.4.
  *
- * Otherwise Node resolves the host, and compiles an expression for IPv6 addresses that takes a twelfth of the time in which a broker starts.
+ * This shortens startup: Node would otherwise resolve the host, and compile an IPv6 regular expression that takes a twelfth of a broker's startup time.
  * Errors: those of `bind(2)`.
  */
 export function bindSocket(host: string, port: number): net.BoundSocket | undefined {

@@ -37,15 +37,15 @@ export interface ListenerOptions {
   /** Returns 0, or the milliseconds after which the new connection is closed because its address creates connections too fast. Default: 0. */
   readonly connectionRefusalMs?: (address: string, nowMs: number) => number;
   readonly backlog: number;
-  /** Of each connection. By default, the kernel adapts them. */
+  /** The socket buffer sizes of each connection. By default, the kernel tunes them. */
   readonly buffers?: SocketBuffers;
   /** Whether the port and its connections keep the process alive. Default: true. */
   readonly keepsProcessAlive?: boolean;
-  /** Default: plain TCP. */
+  /** Creates the transport of each connection. Default: plain TCP. */
   readonly transport?: TransportFactory;
   /** Creates the authenticator of each connection. By default, clients need not authenticate. */
   readonly sasl?: () => SaslAuthenticator;
-  /** A connection is closed if its client needs longer than this to log in. Default: 60 s. */
+  /** A connection is closed if its client needs longer than this to authenticate. Default: 60 s. */
   readonly maxLoginMs?: number;
   readonly handler: FrameHandler;
   readonly framePool?: FramePool;
@@ -71,7 +71,7 @@ export class Listener implements ServerListener {
   readonly #connections = new Set<ServerConnection>();
   readonly #slots: ConnectionSlots;
   readonly #counted: CountedListener;
-  /** Accepted before `open`. */
+  /** The connections that were accepted before `open` was called. */
   #early: Socket[] = [];
   /** Accepted connections that are not served yet, in order. The first one waits for its delay (`#delayTimer`), then for a slot. */
   #waiting: Socket[] = [];
@@ -300,7 +300,7 @@ export class Listener implements ServerListener {
     if (this.#connections.size === 0) this.#onEmpty?.();
   }
 
-  /** Periodically closes idle connections, those without a valid login, and those whose stalled requests keep memory that others need. */
+  /** Periodically closes connections that are idle, that have not authenticated in time, or whose stalled requests hold memory that others need. */
   #armReaper(): void {
     const { maxIdleMs: idleMs, maxLoginMs = DEFAULT_MAX_LOGIN_MS, clock } = this.#options;
     const maxIdleMs = idleMs < 0 ? Number.POSITIVE_INFINITY : idleMs;

@@ -1,7 +1,7 @@
 /**
- * Makes an open socket read into a buffer of the caller, which Node offers only for sockets that the program creates itself.
+ * Makes an open socket read into the caller's buffer, which Node offers only for sockets that the program creates itself.
  *
- * TLS sockets otherwise allocate memory for each record of 16 KiB, and V8 collects all garbage again and again to free it: a quarter of the processor's time.
+ * TLS sockets otherwise allocate memory for each 16 KiB record, and the full garbage collections that free it take a quarter of the CPU time.
  */
 import type { Buffer } from 'node:buffer';
 import { Socket } from 'node:net';
@@ -12,10 +12,7 @@ interface SocketInternals {
   [field: symbol]: unknown;
 }
 
-/**
- * `onRead` is called with the length of what has arrived in `buffer`, and stops reading by returning false. Returns false, and changes nothing, if this version of
- * Node works differently or something has already arrived.
- */
+/** Redirects a socket's reads into `buffer`. `onRead` is called with the number of bytes read, and stops reading by returning false. Returns false, and changes nothing, if this Node version works differently or bytes have already arrived. */
 export function readInto(buffer: Buffer, socket: Socket, onRead: (length: number) => boolean): boolean {
   const internals = socket as unknown as SocketInternals;
   const donor = new Socket({ onread: { buffer, callback: onRead } }) as unknown as SocketInternals;

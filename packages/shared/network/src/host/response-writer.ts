@@ -11,9 +11,9 @@ import type { Transport } from '../transport.ts';
 import { nextSendingTurn, onShortResponse } from './sending-turns.ts';
 
 const PIECE_BYTES = 128 * 1024;
-/** Connections that send so much at once take turns. */
+/** A connection that has sent this many bytes at once yields to the other connections. */
 const LONG_PIECE_BYTES = 128 * 1024;
-/** Written to a full socket to find out when it takes bytes again. */
+/** The size of the piece that is written to a full socket to learn when it is writable again. */
 const SHORT_PIECE_BYTES = 4 * 1024;
 /** No further request of the connection starts while more bytes than this are queued. */
 const HIGH_WATER_BYTES = 512 * 1024;
@@ -117,7 +117,7 @@ export class ResponseWriter {
         if (typeof sent === 'number') {
           offset += sent;
           this.#probe.onBytesOut(sent);
-          // The socket may take one response after the other at once, while other connections wait.
+          // Yield after a large piece. The socket may accept piece after piece without blocking, while other connections wait.
           if (sent >= LONG_PIECE_BYTES) await nextSendingTurn();
           else if (offset < total) await nextTurn();
           continue;

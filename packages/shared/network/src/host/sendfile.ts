@@ -53,7 +53,7 @@ export function canSendFile(): boolean {
   return kernel !== null;
 }
 
-/** Lets other threads of the machine run first, so that busy processors delay small clients less. */
+/** Yields the CPU to other threads of the machine, so that low-volume clients are delayed less on busy cores. */
 export function yieldCpu(): void {
   kernel?.sched_yield();
 }

@@ -1,9 +1,7 @@
 /**
- * Connections that send large amounts take turns: one of them continues in each turn of the event loop. Thus many readers of old data delay small requests
- * no more than a single one does.
+ * Schedules connections that send large amounts round-robin: one of them continues in each turn of the event loop. So many consumers of old data delay small requests no more than a single one does.
  *
- * While other clients get short responses, the thread also yields the processor before each turn. Otherwise it would keep it for milliseconds, and these
- * clients could not run. Without such clients, yielding would only cost throughput.
+ * While other clients get short responses, the thread also yields the CPU before each turn. Otherwise it would keep the CPU for milliseconds, and clients on the same machine could not run. Without such clients, yielding would only cost throughput.
  */
 import { realTimers } from '@skarab/base';
 import { yieldCpu } from './sendfile.ts';
@@ -11,7 +9,7 @@ import { yieldCpu } from './sendfile.ts';
 /** The number of turns after a short response in which the thread yields: a few milliseconds. */
 const YIELDING_TURNS = 64;
 
-/** `continueOne` is scheduled while it is not empty. */
+/** The connections that wait for their turn. `continueOne` is scheduled while the list is not empty. */
 const waiting: (() => void)[] = [];
 let turnsToYield = 0;
 

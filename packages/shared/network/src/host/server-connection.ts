@@ -21,9 +21,9 @@ import { ResponseWriter, UNREADABLE_FILE } from './response-writer.ts';
 
 const MAX_RUNNING_REQUESTS = 32;
 const MAX_WAITING_REQUESTS = 16;
-/** A connection with more bytes in requests without a response is busy: it takes turns with the other busy ones. */
+/** A connection counts as busy while its pending requests exceed this size. Busy connections share a byte budget per turn of the event loop. */
 const MAX_LIGHT_BYTES = 8 * 1024;
-/** A connection that has not been busy for so long belongs to a small client. */
+/** A connection that has not been busy for this long counts as a low-volume client. */
 const SMALL_AFTER_MS = 1000;
 /** The first two bytes of a TLS connection. */
 const TLS_HANDSHAKE = 0x1603;
@@ -135,10 +135,7 @@ export class ServerConnection implements PeerConnection {
     return this.#requests.running > 0 || this.#requests.waiting > 0;
   }
 
-  /**
-   * Whether nothing has happened since this time, and not because the client waits for a response. A client that does not
-   * read its responses counts as idle: they keep memory, and the files of deleted logs.
-   */
+  /** Whether the connection has been idle since this time, other than waiting for a response. A client that does not read its responses counts as idle, because unread responses hold memory and the files of deleted logs. */
   isUnusedSince(monotonicMs: number): boolean {
     return this.lastActiveMs < monotonicMs && (!this.#hasRequests || !this.#writer.isIdle || this.#hasEnded);
   }
@@ -150,7 +147,7 @@ export class ServerConnection implements PeerConnection {
     return this.#stall.check(this.#reservedBytes + this.#requestBytes, awaitsAppends || isExcused, intervalMs);
   }
 
-  /** Whether a client has not finished a login that was due, or that it began, before this time. */
+  /** Whether an authentication that was due or had begun before this time is still unfinished. */
   lacksLoginSince(monotonicMs: number): boolean {
     const { sasl } = this;
     if (sasl === undefined) return false;

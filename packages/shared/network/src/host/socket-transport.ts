@@ -1,10 +1,9 @@
 /**
- * The common part of the TCP and TLS transports: turns, writing, back-pressure and closing, over a Node socket.
+ * The common part of the TCP and TLS transports over a Node socket: fair reading, writing, back-pressure and closing.
  *
  * All connections of the process read through one receive buffer, so an idle connection owns none.
  *
- * Node reads from one socket until it is empty, or 32 times. A client that sends faster than its requests are handled would keep the event loop
- * from all other connections for hundreds of milliseconds. So such a client waits for the next turn after each `MAX_BURST_BYTES`.
+ * Node reads from one socket until it is empty, or 32 times. A client that sends faster than its requests are handled would starve all other connections for hundreds of milliseconds. So such a connection yields to the event loop after each `MAX_BURST_BYTES`.
  */
 
 import { Buffer } from 'node:buffer';

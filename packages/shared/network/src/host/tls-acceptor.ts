@@ -20,7 +20,7 @@ import {
 import type { TransportFactory } from '../transport.ts';
 import { type TlsSettings, TlsTransport } from './tls-transport.ts';
 
-/** Connections whose handshake has not started. Each has received at most 64 KiB. */
+/** The maximum number of connections whose handshake has not started. Each has buffered at most 64 KiB. */
 const MAX_WAITING = 5_000;
 const MAX_HANDSHAKES = 1_000;
 

@@ -94,7 +94,7 @@ export class TlsTransport extends SocketTransport {
     if (!readInto(sharedReceiveBuffer, secured, onRead))
       secured.on('data', (chunk: Buffer) => events.onBytes(chunk, chunk.length));
     secured.on('drain', () => events.onDrained());
-    // After an error of TLS, Node would go on reading, and keep all further bytes in memory.
+    // After a TLS error, Node would go on reading, and keep all further bytes in memory.
     secured.on('error', (error) => this.close(error));
     secured.allowHalfOpen = true;
     secured.on('end', () => events.onEnded());

@@ -1,6 +1,4 @@
-/**
- * Creates X.509 certificates for TLS tests: an authority, and the certificates that it signs. All keys use the curve P-256.
- */
+/** Creates X.509 certificates for TLS tests: a CA, and the certificates that it signs. All keys use the curve P-256. */
 
 import { Buffer } from 'node:buffer';
 import { generateKeyPairSync, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';

@@ -10,7 +10,7 @@ export interface FilePart extends FileRegion {
   readonly isRecent: boolean;
 }
 
-/** A part of a write. A number stands for so many of the bytes that come with the message. */
+/** A part of a write: either a file region, or a count of bytes to take from the buffer that comes with the message. */
 export type WritePart = number | FilePart;
 
 /** The fields of an error that explain it. Copying an `Error` to another thread would lose OpenSSL's. */
@@ -24,7 +24,7 @@ export type ToConnection =
   | { readonly kind: 'write'; readonly id: number; readonly parts: readonly WritePart[] }
   /** The main thread waits for the confirmation of its writes. */
   | { readonly kind: 'flush'; readonly id: number }
-  /** The main thread has taken so many received bytes. */
+  /** The main thread has consumed this many received bytes, which returns read credit. */
   | { readonly kind: 'taken'; readonly id: number; readonly bytes: number }
   | { readonly kind: 'close'; readonly id: number };
 
@@ -42,9 +42,9 @@ export type ToThread =
 
 export type FromConnection =
   | { readonly kind: 'secured'; readonly id: number; readonly session: TlsSession }
-  /** Comes with the received bytes. */
+  /** Bytes have arrived. They are attached to the message. */
   | { readonly kind: 'received'; readonly id: number }
-  /** The operating system has accepted the oldest `writes` writes; with 0, a part of the oldest one. */
+  /** The operating system has accepted the oldest `writes` writes. 0 means that it has accepted a part of the oldest one. */
   | { readonly kind: 'written'; readonly id: number; readonly writes: number }
   | { readonly kind: 'ended'; readonly id: number }
   | { readonly kind: 'closed'; readonly id: number; readonly failure: Failure | undefined }

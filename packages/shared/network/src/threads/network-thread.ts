@@ -7,7 +7,7 @@ import type { TlsConfiguration } from '../host/tls-transport.ts';
 import { type FromThread, failureOf, type ToThread } from './messages.ts';
 import { Relay, type RelaySettings } from './relay.ts';
 
-/** For the pieces of files. */
+/** The most idle memory that the pool keeps for reading pieces of files. */
 const IDLE_POOL_BYTES = 1024 * 1024;
 
 const acceptors = new Map<string, TlsAcceptor>();

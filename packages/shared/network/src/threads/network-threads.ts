@@ -18,7 +18,7 @@ import type { TlsConfiguration, TlsSettings } from '../host/tls-transport.ts';
 import { errorOf, type FromThread, type ToThread } from './messages.ts';
 import { ThreadTransport } from './thread-transport.ts';
 
-/** For what connections receive during a pause. */
+/** The most idle memory that the pool keeps for bytes that paused connections receive. */
 const IDLE_POOL_BYTES = 4 * 1024 * 1024;
 const TICKET_KEY_BYTES = 48;
 
@@ -64,7 +64,7 @@ export class NetworkThreads {
   acceptor(listener: string, settings: Omit<TlsSettings, 'clock'>, threadCount: () => number): Acceptor {
     const { principalRules, handshakeTimeoutMs } = settings;
     certificatePrincipal(principalRules);
-    // With the same keys for their tickets, a client can resume its session in any thread.
+    // All threads get the same session ticket keys, so that a client can resume its TLS session in any of them.
     const configurationOf = (options: ServerTlsOptions): TlsConfiguration => ({
       options: { ...options, ticketKeys: crypto().randomBytes(TICKET_KEY_BYTES) },
       principalRules,
@@ -104,7 +104,7 @@ export class NetworkThreads {
     const transport = new ThreadTransport(id, socket, mailbox, this.#pool);
     const handle = (socket as unknown as { readonly _handle: SocketHandle })._handle;
     mailbox.move({ kind: 'open', id, listener, address: transport.remoteAddress, socket }, socket);
-    // A move duplicates the descriptor and closes the original. If the process has none left, the original stays open.
+    // Moving a socket duplicates its descriptor and closes the original. If the process is out of descriptors, the move fails and the original stays open.
     if (handle.fd < 0) target.transports.set(id, transport);
     else handle.close(() => transport.onLost(new Error('the process has no descriptor left to move it to a thread')));
     return transport;

@@ -11,7 +11,7 @@ import type { Transport } from '../transport.ts';
 import { filePartSource } from './file-part-source.ts';
 import { type FromConnection, failureOf, type ToConnection, type WritePart } from './messages.ts';
 
-/** Smaller writes are confirmed without waking the main thread. It starts no further request only at a multiple of this size. */
+/** Writes are confirmed without waking the main thread until they add up to this size. The main thread stops starting requests only at a multiple of it. */
 const URGENT_BYTES = 128 * 1024;
 
 /** How often the main thread learns that a long response advances, so that it does not take the connection for idle. */
@@ -22,7 +22,7 @@ export interface RelaySettings {
   readonly mailbox: Pick<Mailbox<FromConnection>, 'post' | 'postLater'>;
   readonly pool: FramePool;
   readonly credit: SharedCredit;
-  /** The connection takes no more messages. */
+  /** Called when the connection accepts no more messages. */
   readonly onClosed: (id: number) => void;
 }
 
@@ -32,7 +32,7 @@ export class Relay {
   readonly #settings: RelaySettings;
   readonly #writer: ResponseWriter;
   readonly #credit: ReadCredit;
-  /** Always the same object, so that the mailbox joins consecutive bytes. */
+  /** The `received` message. It is always the same object, so that the mailbox merges consecutive bytes. */
   #received: FromConnection | undefined;
   #isReading = true;
   #unconfirmedWrites = 0;

@@ -16,7 +16,7 @@ import type { ResponseChunks } from '../ports.ts';
 import type { TlsSession, Transport, TransportEvents } from '../transport.ts';
 import { errorOf, type FromConnection, type ToConnection, type WritePart } from './messages.ts';
 
-/** A pause takes effect after at most so many bytes, as with a socket. */
+/** Received bytes are delivered in slices of this size, so that a pause takes effect as promptly as with a socket. */
 const SLICE_BYTES = 128 * 1024;
 
 /** A write that the thread has not confirmed. */
@@ -36,7 +36,7 @@ export class ThreadTransport implements Transport {
 
   readonly #id: number;
   readonly #mailbox: Pick<Mailbox<ToConnection>, 'post'>;
-  /** Undefined before `start`, and after the last event. */
+  /** The event handlers. They are undefined before `start`, and after the last event. */
   #events: TransportEvents | undefined;
   readonly #writes: PendingWrite[] = [];
   #flushed: PromiseWithResolvers<void> | undefined;
@@ -146,7 +146,7 @@ export class ThreadTransport implements Transport {
     }
   }
 
-  /** No thread has the socket any more, so no message will follow. */
+  /** Called when no thread has the socket any more, so that no message will follow. */
   onLost(error: Error): void {
     this.#onClosed(error);
     this.#onReleased();
@@ -161,7 +161,7 @@ export class ThreadTransport implements Transport {
     this.#passBacklog();
   }
 
-  /** The thread reads no file of this connection any more. */
+  /** Called when the network thread no longer reads any file of this connection. */
   #onReleased(): void {
     for (const { files } of this.#writes.splice(0)) for (const file of files) file.release();
   }

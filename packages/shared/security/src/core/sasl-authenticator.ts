@@ -32,15 +32,15 @@ export interface SaslSettings {
   readonly failureDelayMs: number;
 }
 
-/** `authenticate`: call `SaslAuthenticator.authenticate` with the frame. Otherwise, unless it is `serve`, the connection must be closed. */
+/** What to do with a frame. `serve`: handle it as a request. `authenticate`: pass it to `SaslAuthenticator.authenticate`. Any other value: close the connection. */
 export type Admission = 'serve' | 'authenticate' | 'unauthenticated' | 'expired' | 'revoked';
 
 export interface AuthenticationResult {
-  /** null if the client gets no response. */
+  /** The response to send, or null if the client gets none. */
   readonly response: readonly Uint8Array[] | null;
   /** Why the connection must be closed after the response; undefined if it stays open. */
   readonly failure?: string;
-  /** True for a request of another API in the middle of a login. The caller responds with ILLEGAL_SASL_STATE in the format of that API. */
+  /** True for a request of another API in the middle of the authentication. The caller responds with ILLEGAL_SASL_STATE in the format of that API. */
   readonly isOutOfOrder?: true;
 }
 
@@ -48,12 +48,12 @@ export interface AuthenticationResult {
 interface Session {
   readonly mechanism: string;
   readonly principal: Principal;
-  /** Infinity if it does not expire. */
+  /** When the session expires, or Infinity if it never does. */
   readonly expiresAtMs: number;
   readonly isRevoked: (() => boolean) | undefined;
 }
 
-/** An authentication after its SaslHandshake. */
+/** An authentication that is in progress, after its SaslHandshake. */
 interface Exchange {
   readonly mechanism: string;
   readonly maxReauthMs: number;
@@ -71,7 +71,7 @@ export class SaslAuthenticator {
   #exchange: Exchange | undefined;
   #session: Session | undefined;
   #reauthenticationMs = Number.NEGATIVE_INFINITY;
-  /** Requests that arrive before the connection is closed are rejected, or a client could send many passwords at once. */
+  /** After a failure, all further requests are rejected until the connection is closed. Otherwise a client could pipeline many password guesses. */
   #hasFailed = false;
 
   constructor(settings: SaslSettings) {
@@ -88,17 +88,17 @@ export class SaslAuthenticator {
     return this.#session !== undefined;
   }
 
-  /** False before the first authentication, and while the client authenticates again. */
+  /** False before the first authentication, and while the client re-authenticates. */
   get isAuthenticated(): boolean {
     return this.#session !== undefined && this.#exchange === undefined;
   }
 
-  /** Whether the credentials of the session have ended before their time. */
+  /** Whether the session's credentials have been revoked. */
   get isRevoked(): boolean {
     return this.#session?.isRevoked?.() === true;
   }
 
-  /** Whether the client began to authenticate again before this time, and has not finished. */
+  /** Whether the client began to re-authenticate before this time, and has not finished. */
   isReauthenticatingSince(monotonicMs: number): boolean {
     return this.hasSession && !this.isAuthenticated && this.#reauthenticationMs < monotonicMs;
   }
@@ -113,7 +113,7 @@ export class SaslAuthenticator {
     return this.#settings.failureDelayMs;
   }
 
-  /** Decides about the next frame. `nowMs` is monotonic. */
+  /** Decides whether the next frame is served, is part of the authentication, or closes the connection. `nowMs` is monotonic time. */
   admit(frame: Buffer, nowMs: number): Admission {
     if (this.#hasFailed) return 'unauthenticated';
     if (this.#exchange !== undefined) return 'authenticate';
@@ -224,7 +224,7 @@ function rejection(token: ReceivedToken, failure: string): AuthenticationResult 
   return { response: token.reject(failure), failure };
 }
 
-/** Returns Kafka's error text if a client has changed its mechanism or principal when it authenticated again. */
+/** Returns Kafka's error message if a client has changed its mechanism or principal during re-authentication. */
 function changeOf(before: Session | undefined, after: Pick<Session, 'mechanism' | 'principal'>): string | undefined {
   if (before === undefined) return undefined;
   if (before.mechanism !== after.mechanism)

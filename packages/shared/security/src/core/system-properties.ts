@@ -1,7 +1,7 @@
 /**
- * Reads Java's system properties from `KAFKA_OPTS`, so that those which configure security take effect here too: for nodes, tools and clients.
+ * Reads Java system properties from `KAFKA_OPTS`, so that the security-related ones also apply to Skarab's nodes, tools and clients.
  *
- * Like Kafka's scripts, splits the text at white space and knows no quotes.
+ * Like Kafka's scripts, it splits the value at white space and does not interpret quotes.
  */
 
 /** `env` are the environment variables of the process. */

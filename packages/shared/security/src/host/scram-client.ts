@@ -13,9 +13,9 @@ import { saltPassword } from './salt-password.ts';
 
 export interface ScramClientOptions {
   readonly mechanism: ScramMechanism;
-  /** The ID if the client logs in with a delegation token. */
+  /** The user name, or the token ID for a delegation token. */
   readonly user: string;
-  /** The HMAC, in Base64, if the client logs in with a delegation token. */
+  /** The password, or the Base64 HMAC for a delegation token. */
   readonly password: string;
   readonly isToken: boolean;
   readonly random: Random;

@@ -8,7 +8,7 @@ import { crypto } from '@skarab/base';
 /** A private key with its certificate, which is followed by those of its issuers. */
 export interface KeyEntry {
   readonly alias: string;
-  /** Decrypts the key. Trust stores are read without that. Errors: StorePasswordError, CorruptDataError. */
+  /** Decrypts the key on demand, so that a trust store can be read without the key password. Errors: StorePasswordError, CorruptDataError. */
   readonly privateKey: () => KeyObject;
   readonly chain: readonly X509Certificate[];
 }
@@ -38,7 +38,7 @@ export function parseCertificate(der: Buffer): X509Certificate {
   return new (crypto().X509Certificate)(der);
 }
 
-/** `pkcs8`: a PrivateKeyInfo. */
+/** Parses a DER-encoded PKCS #8 PrivateKeyInfo. */
 export function parsePrivateKey(pkcs8: Buffer): KeyObject {
   return crypto().createPrivateKey({ key: pkcs8, format: 'der', type: 'pkcs8' });
 }

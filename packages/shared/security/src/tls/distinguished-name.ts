@@ -34,7 +34,7 @@ export function subjectOf({ raw }: X509Certificate): string {
   return formatName(fields[fields[0]?.tag === EXPLICIT_VERSION ? 5 : 4]);
 }
 
-/** Returns the text of an X.501 name. */
+/** Formats an X.501 name as a string. */
 export function formatName(name: DerValue | undefined): string {
   return readElements(name)
     .reverse()

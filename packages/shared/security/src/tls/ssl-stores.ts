@@ -21,16 +21,13 @@ export type FileReader = (path: string) => Buffer;
 type Option = 'ssl.keystore' | 'ssl.truststore';
 
 const PEM = 'PEM';
-/** The reasons for errors of node:crypto with encrypted keys. */
+/** Explanations for the error codes that node:crypto reports for encrypted keys. */
 const PASSWORD_FAULTS: Readonly<Record<string, string>> = {
   ERR_OSSL_CRYPTO_INTERRUPTED_OR_CANCELLED: 'the key is encrypted; set ssl.key.password',
   ERR_OSSL_BAD_DECRYPT: 'ssl.key.password is wrong',
 };
 
-/**
- * Decrypted stores by the bytes that contain them, then by use and passwords. Decryption takes tens of milliseconds, so callers can avoid it by
- * passing the same buffer again.
- */
+/** A cache of decrypted stores, keyed by the file's buffer and then by purpose and passwords. Decryption takes tens of milliseconds, which callers avoid by passing the same buffer again. */
 const decryptedStores = new WeakMap<Buffer, Map<string, CertificateStore>>();
 
 /** Returns undefined if none is configured. Errors: ConfigError. */
@@ -76,7 +73,7 @@ export function loadKeyStore(configs: SslConfigs, readFile: FileReader): Certifi
   }));
 }
 
-/** Returns undefined if none is configured; the authorities that the platform trusts apply then. Errors: ConfigError. */
+/** Returns the trusted certificates, or undefined if no trust store is configured, in which case the platform's CAs apply. Errors: ConfigError. */
 export function loadTrustStore(configs: SslConfigs, readFile: FileReader): readonly X509Certificate[] | undefined {
   const type = configs.get('ssl.truststore.type');
   const path = configs.get('ssl.truststore.location');
@@ -161,7 +158,7 @@ function readText(option: Option, type: string, path: string, readFile: FileRead
   return readBytes(option, type, path, readFile).toString('utf8');
 }
 
-/** Runs `load`, whose errors then name the configuration. */
+/** Runs `load`, and adds the name of the configuration to its errors. */
 function loadPem<Result>(source: string, load: () => Result): Result {
   try {
     return load();

@@ -44,7 +44,7 @@ const digests: Readonly<Record<string, string>> = {
   '2.16.840.1.101.3.4.2.3': 'sha512',
   '2.16.840.1.101.3.4.2.4': 'sha224',
 };
-/** More would block the event loop for seconds. Java writes 10,000. */
+/** Limits the key derivation, which would otherwise block the event loop for seconds. Java writes stores with 10,000 iterations. */
 const MAX_ITERATIONS = 5_000_000;
 
 /** Decrypts by an AlgorithmIdentifier. Errors: StorePasswordError, CorruptDataError. */
@@ -78,7 +78,7 @@ export function checkMac(macData: DerValue, content: Buffer, password: string): 
   if (!actual.equals(mac)) throw new StorePasswordError();
 }
 
-/** Returns the code that shows that a store is unchanged. `length` is that of the digest, in bytes. */
+/** Returns the MAC that protects the integrity of a store. `length` is the digest length in bytes. */
 export function computeMac(
   content: Buffer,
   password: string,

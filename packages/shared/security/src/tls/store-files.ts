@@ -1,7 +1,4 @@
-/**
- * Reads the files of key stores and trust stores, each once per change. The listeners of a node often share them, and decrypting one takes tens of
- * milliseconds, which happens once per buffer.
- */
+/** Reads key store and trust store files, and returns the same buffer until a file changes. The listeners of a node often share a store, and its slow decryption happens only once per buffer. */
 import type { Buffer } from 'node:buffer';
 import { statSync } from 'node:fs';
 import { readNamedFile } from '@skarab/config';
@@ -20,7 +17,7 @@ export class StoreFiles {
   };
 }
 
-/** Returns a text that changes with the file; '' if it is missing or cannot be read. */
+/** Returns a fingerprint that changes with the file, or '' if the file is missing or cannot be read. */
 export function stateOfFile(path: string): string {
   try {
     const { ino, size, ctimeMs } = statSync(path);

@@ -13,7 +13,7 @@ interface Entry {
   readonly certificate: X509Certificate;
 }
 
-/** The numbers of subject alternative names in certificates, with which Java writes them. */
+/** The GeneralName tag of each type of subject alternative name. Java's messages print these numbers. */
 const nameTypes: Readonly<Record<string, number>> = { email: 1, DNS: 2, URI: 6, 'IP Address': 7 };
 
 /** Returns Kafka's message if the store may not be replaced, else undefined. */

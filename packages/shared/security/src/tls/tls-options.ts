@@ -1,8 +1,7 @@
 /**
  * Node's TLS options for Kafka's `ssl.*` configurations.
  *
- * As in Java, a certificate in the trust store is trusted itself, whether or not it is an authority's. If a key store has several certificates, clients
- * that name a host (SNI) get the one for it, as with `ssl.keymanager.algorithm=PKIX` in Java.
+ * As in Java, any certificate in the trust store is a trust anchor, even if it is not a CA certificate. If a key store has several certificates, clients that name a host (SNI) get the one for it, as with `ssl.keymanager.algorithm=PKIX` in Java.
  */
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import type { SecureContext, SecureContextOptions, SecureVersion, TlsOptions } from 'node:tls';
@@ -11,12 +10,12 @@ import { type CertificateStore, isTrustedChain, type KeyEntry } from './certific
 import { toOpenSslName } from './cipher-suites.ts';
 import { type FileReader, loadKeyStore, loadTrustStore, type SslConfigs } from './ssl-stores.ts';
 
-/** Java, too, no longer speaks older versions, even if they are enabled. */
+/** The supported TLS versions. Java also rejects older versions, even if they are configured. */
 const versions: readonly SecureVersion[] = ['TLSv1.2', 'TLSv1.3'];
 
 /** The options of a listener as plain data, which can be sent to a thread. `nodeTlsOptions` completes them. */
 export interface ServerTlsOptions extends TlsOptions {
-  /** Further keys, each with its certificate, for clients that name a host which the standard certificates lack. */
+  /** Further keys with their certificates, for clients whose SNI host name the default certificates do not cover. */
   readonly alternatives?: readonly SecureContextOptions[];
 }
 
@@ -38,7 +37,7 @@ export function serverTlsOptions(configs: SslConfigs, clientAuth: ClientAuth, re
     throw new ConfigError('ssl.keystore.location', null, '', text);
   }
   const isRequested = clientAuth !== 'none';
-  // Without it, Node would load all authorities that the platform trusts.
+  // Without the empty list, Node would load all of the platform's CAs.
   const trusted = isRequested ? loadTrustStore(configs, readFile) : [];
   const options = contextOptions(configs, keyStore.keys, trusted);
   const standard = firstOfEachType(keyStore.keys);
@@ -59,8 +58,7 @@ export function serverTlsOptions(configs: SslConfigs, clientAuth: ClientAuth, re
 }
 
 /**
- * Returns the context of connections to other nodes. If they use the same listener configuration, `mustTrustItself` checks that nodes with this
- * configuration can connect to each other.
+ * Returns the TLS context for connections to other nodes. With `mustTrustItself`, it also checks that two nodes with this configuration can connect to each other.
  * Errors: ConfigError.
  */
 export function clientTlsContext(configs: SslConfigs, readFile: FileReader, mustTrustItself: boolean): SecureContext {

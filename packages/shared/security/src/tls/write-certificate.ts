@@ -8,7 +8,7 @@ import { encodeDer, encodeInteger, explicit, NULL, objectId, octets, sequence, s
 import { parseCertificate } from './certificate-store.ts';
 
 export interface CertificateRequest {
-  /** A name, or a certificate whose subject is taken over byte for byte. */
+  /** The subject's name, or a certificate whose subject is copied byte for byte. */
   readonly subject: { readonly commonName: string; readonly organization?: string | undefined } | X509Certificate;
   readonly publicKey: KeyObject;
   /** The DNS names and IP addresses at which clients reach the subject. */
@@ -20,7 +20,7 @@ export interface CertificateRequest {
   readonly serial: Uint8Array;
 }
 
-/** An RSA or EC key. Without its certificate, the new certificate signs itself. */
+/** The RSA or EC key that signs. Without the issuer's certificate, the new certificate is self-signed. */
 export interface Issuer {
   readonly key: KeyObject;
   readonly certificate?: X509Certificate | undefined;
@@ -41,7 +41,7 @@ export function writeCertificate(request: CertificateRequest, issuer: Issuer): X
   const issuerKeyId = issuer.certificate === undefined ? keyId : keyIdOf(issuer.certificate);
   const extensions = [
     extension('2.5.29.19', isCa ? sequence(TRUE) : sequence(), TRUE),
-    // Signatures, and either certificates and lists of revocations, or the exchange of keys.
+    // The keyUsage extension: digitalSignature, plus keyCertSign and cRLSign for a CA, or keyEncipherment otherwise.
     extension('2.5.29.15', isCa ? bits(1, Buffer.from([0x86])) : bits(5, Buffer.from([0xa0])), TRUE),
     extension(KEY_ID, octets(keyId)),
     ...(issuerKeyId === undefined ? [] : [extension('2.5.29.35', sequence(encodeDer(0x80, issuerKeyId)))]),
@@ -104,7 +104,7 @@ function alternativeName(host: string): Uint8Array {
   return encodeDer(0x87, Buffer.from(groups.map((group) => group.padStart(4, '0')).join(''), 'hex'));
 }
 
-/** Years have two digits until 2049. */
+/** Encodes a time as UTCTime, with a two-digit year, until 2049, and as GeneralizedTime after that. */
 function time(timeMs: number): Uint8Array {
   const digits = new Date(timeMs).toISOString().replace(/[-:T]|\.\d+/g, '');
   return digits < '2050' ? encodeDer(0x17, Buffer.from(digits.slice(2))) : encodeDer(0x18, Buffer.from(digits));

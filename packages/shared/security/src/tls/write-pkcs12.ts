@@ -8,11 +8,11 @@ import { computeMac, utf16PasswordOf } from './store-encryption.ts';
 
 export interface Pkcs12Contents {
   readonly key?: { readonly alias: string; readonly privateKey: KeyObject; readonly chain: readonly X509Certificate[] };
-  /** By their aliases. */
+  /** The trusted certificates, by alias. */
   readonly trusted?: ReadonlyMap<string, X509Certificate>;
 }
 
-/** As many as OpenSSL uses for the key. */
+/** The number of key derivation iterations, which is OpenSSL's default. */
 const ITERATIONS = 2048;
 
 const attribute = (id: string, value: Uint8Array): Uint8Array => sequence(objectId(id), setOf(value));

@@ -27,9 +27,9 @@ export const DerTag = {
   UNIVERSAL_STRING: 0x1c,
   BMP_STRING: 0x1e,
   SEQUENCE: 0x30,
-  /** Add the number of the application type. */
+  /** The base of `[APPLICATION n]` tags: add n to it. */
   APPLICATION: 0x60,
-  /** Add the number of the field. */
+  /** The base of context-specific `[n]` tags: add n to it. */
   FIELD: 0xa0,
 } as const;
 

@@ -1,4 +1,4 @@
-/** Writes the values of DER that certificates, key stores and Kerberos messages consist of. */
+/** Writes the DER values that certificates, key stores and Kerberos messages consist of. */
 import { Buffer } from 'node:buffer';
 import { DerTag } from './reader.ts';
 
@@ -25,10 +25,10 @@ export const NULL = encodeDer(0x05);
 export const sequence = (...parts: readonly Uint8Array[]): Uint8Array => encodeDer(DerTag.SEQUENCE, ...parts);
 export const setOf = (...parts: readonly Uint8Array[]): Uint8Array => encodeDer(0x31, ...parts);
 export const octets = (content: Uint8Array): Uint8Array => encodeDer(DerTag.OCTET_STRING, content);
-/** `[number] EXPLICIT`. */
+/** Wraps an encoded value in the ASN.1 tag `[number] EXPLICIT`. */
 export const explicit = (number: number, content: Uint8Array): Uint8Array => encodeDer(DerTag.FIELD + number, content);
 
-/** Takes the dotted form, such as `2.5.4.3`. */
+/** Encodes an object identifier that is given in dotted form, such as `2.5.4.3`. */
 export function objectId(text: string): Uint8Array {
   const [first, second, ...rest] = text.split('.').map(Number);
   const bytes = [first! * 40 + second!, ...rest].flatMap((arc) => {

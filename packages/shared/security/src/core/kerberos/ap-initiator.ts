@@ -19,27 +19,27 @@ import {
   readKey,
 } from './messages.ts';
 
-/** What both sides use after the authentication. */
+/** The state of the GSS-API security context after the authentication. */
 export interface InitiatedContext {
   readonly key: KerberosKey;
   readonly hasAcceptorKey: boolean;
 }
 
-/** The number of the checksum that carries the flags of the context. */
+/** The checksum type that carries the GSS-API context flags. */
 const GSS_CHECKSUM = 0x8003;
 const MUTUAL_REQUIRED = 0x20000000;
-/** Mutual authentication, detection of repeated and reordered messages, integrity. */
+/** The GSS-API flags for mutual authentication, replay detection, sequence checking and integrity. */
 const CONTEXT_FLAGS = 2 | 4 | 8 | 32;
 
 /** How a client authenticates to one kind of service. */
 interface Authentication {
-  /** The usage of the ticket's key. */
+  /** The key usage number with which the authenticator is encrypted. */
   readonly usage: number;
   readonly isMutual: boolean;
   readonly checksum: { readonly type: number; readonly value: Uint8Array };
 }
 
-/** `confounder` are 16 random bytes. The sequence numbers of the client begin with 0. */
+/** Builds the AP-REQ for a GSS-API service. `confounder` is 16 random bytes. The client's sequence numbers begin with 0. */
 export function serviceRequest(ticket: ServiceTicket, nowMs: number, confounder: Uint8Array): Uint8Array {
   const flags = Buffer.alloc(24);
   flags.writeUInt32LE(16);
@@ -48,7 +48,7 @@ export function serviceRequest(ticket: ServiceTicket, nowMs: number, confounder:
   return apRequest(ticket, { usage: KeyUsage.AUTHENTICATOR, isMutual: true, checksum }, nowMs, confounder);
 }
 
-/** Authenticates with a ticket. `confounder` are 16 random bytes. */
+/** Builds an AP-REQ, which authenticates the client with a ticket. `confounder` is 16 random bytes. */
 export function apRequest(
   { client, realm, ticket, key }: ServiceTicket,
   { usage, isMutual, checksum }: Authentication,
@@ -73,7 +73,7 @@ export function apRequest(
   });
 }
 
-/** `nowMs` is that of the request. Errors: StateError, CorruptDataError if the service does not know the key of the ticket. */
+/** Verifies the service's AP-REP. `nowMs` is the time that was sent in the request. Errors: StateError, CorruptDataError if the service does not know the ticket's session key. */
 export function readServiceResponse(bytes: Uint8Array, { key }: ServiceTicket, nowMs: number): InitiatedContext {
   const response = readFields(bytes, Application.AP_RESPONSE);
   const plain = decrypt(key, KeyUsage.AP_RESPONSE, readEncrypted(requiredField(response, 2)).bytes);
@@ -90,15 +90,15 @@ function microsecondsOf(ms: number): number {
   return (ms % 1000) * 1000;
 }
 
-/** A client with its key. */
+/** A client principal with its key. */
 export interface KeyCredential {
-  /** `kafka/host`, without the realm. */
+  /** The client principal without the realm, such as `kafka/host`. */
   readonly client: string;
   readonly realm: string;
   readonly key: KerberosKey;
 }
 
-/** A ticket with the key that only the client and the service know. */
+/** A ticket with its session key, which only the client and the service know. */
 export interface ServiceTicket extends KeyCredential {
   /** The encoded ticket, which only the service can read. */
   readonly ticket: Uint8Array;

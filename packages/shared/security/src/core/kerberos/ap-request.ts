@@ -21,21 +21,21 @@ import {
 
 /** A client that has proved its identity. */
 export interface KerberosPeer {
-  /** `alice@REALM`. */
+  /** The client principal, such as `alice@REALM`. */
   readonly principal: string;
-  /** The encrypted authenticator. It identifies the request, whose other bytes anyone can change. */
+  /** The encrypted authenticator. It identifies the request for replay detection, because an attacker can change the request's other bytes. */
   readonly authenticator: Uint8Array;
-  /** Protects the messages that follow. */
+  /** The key that protects the messages after the authentication. */
   readonly key: KerberosKey;
   /** The first sequence number of the server's messages. */
   readonly sequence: number;
-  /** Proves the identity of the service (AP-REP); undefined unless the client asks for it. */
+  /** The AP-REP, which proves the service's identity. Undefined unless the client asks for mutual authentication. */
   readonly response: Uint8Array | undefined;
 }
 
 export interface AcceptorOptions {
   readonly keytab: readonly KeytabEntry[];
-  /** The service whose tickets are accepted; undefined for all in the keytab. */
+  /** The service principal whose tickets are accepted, or undefined to accept all principals in the keytab. */
   readonly service: string | undefined;
   readonly nowMs: number;
   /** 16 random bytes. */
@@ -96,7 +96,7 @@ function checkTimes(
   if (!(skewMs <= MAX_CLOCK_SKEW_MS)) throw new CorruptDataError(`the clock of the client differs by ${skewMs} ms`);
 }
 
-/** Returns the time of the request, encrypted with the key of the ticket, which only the service can read. */
+/** Builds the AP-REP: the request's timestamp, encrypted with the session key. Only the real service can read that key from the ticket. */
 function respond(
   key: KerberosKey,
   authenticator: ReadonlyMap<number, DerValue>,

@@ -50,7 +50,7 @@ export function encodeText(text: string): Uint8Array {
   return encodeDer(DerTag.GENERAL_STRING, Buffer.from(text));
 }
 
-/** `ms` is since 1970; seconds are the unit of the result. */
+/** Encodes a time, given in milliseconds since the epoch, with a precision of seconds. */
 export function encodeTime(ms: number): Uint8Array {
   const text = `${new Date(ms).toISOString().replace(/[-:T]/g, '').slice(0, 14)}Z`;
   return encodeDer(DerTag.GENERALIZED_TIME, Buffer.from(text));

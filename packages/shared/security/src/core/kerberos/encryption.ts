@@ -15,7 +15,7 @@ export interface KerberosKey {
 interface EncryptionType {
   readonly keyBytes: number;
   readonly digest: 'sha1' | 'sha256' | 'sha384';
-  /** The length of checksums, and for SHA-2 that of the keys for them. */
+  /** The length of checksums. For the SHA-2 types, it is also the length of the checksum keys. */
   readonly checksumBytes: number;
 }
 
@@ -29,7 +29,7 @@ const types: Readonly<Record<number, EncryptionType>> = {
 /** The supported types, the strongest one first. */
 export const ENCRYPTION_TYPES: readonly number[] = [20, 18, 19, 17];
 
-/** The numbers of their checksums. */
+/** The checksum type of each encryption type. */
 export const CHECKSUM_TYPES: Readonly<Record<number, number>> = { 17: 15, 18: 16, 19: 19, 20: 20 };
 
 const BLOCK_BYTES = 16;
@@ -49,7 +49,7 @@ export function decrypt(key: KerberosKey, usage: number, bytes: Uint8Array): Uin
   return plain.subarray(BLOCK_BYTES);
 }
 
-/** `confounder` are 16 random bytes. */
+/** Encrypts a message for one key usage. `confounder` is 16 random bytes. */
 export function encrypt(key: KerberosKey, usage: number, bytes: Uint8Array, confounder: Uint8Array): Uint8Array {
   const plain = Buffer.concat([confounder, bytes]);
   const encrypted = encryptCts(derive(key, usage, Purpose.ENCRYPTION), plain);
@@ -115,7 +115,7 @@ export function nFold(input: Uint8Array, size: number): Uint8Array {
     }
     sum[i % size]! += byte;
   }
-  // Addition with the carry of the first byte added to the last one.
+  // One's complement addition: the carry out of the first byte is added to the last byte.
   let carry = 0;
   do {
     for (let i = size - 1; i >= 0; i--) {

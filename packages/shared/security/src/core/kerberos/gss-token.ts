@@ -8,7 +8,7 @@ import { DerTag, readUntrustedDer } from '../der/reader.ts';
 import { encodeDer } from '../der/writer.ts';
 import { checksum, type KerberosKey } from './encryption.ts';
 
-/** 1.2.840.113554.1.2.2 */
+/** The object identifier of the Kerberos mechanism, 1.2.840.113554.1.2.2. */
 const KERBEROS = encodeDer(DerTag.OBJECT_ID, Buffer.from('2a864886f712010202', 'hex'));
 const WRAP = 0x0504;
 const HEADER_BYTES = 16;
@@ -35,7 +35,7 @@ export function readContextToken(id: number, token: Uint8Array): Uint8Array {
   return content.subarray(start + 2);
 }
 
-/** One direction of a context. */
+/** The settings for wrapping messages in one direction of a security context. */
 export interface WrapSettings {
   readonly key: KerberosKey;
   readonly sentBy: 'acceptor' | 'initiator';

@@ -1,5 +1,5 @@
 /**
- * The server side of GSSAPI (RFC 4752): after Kerberos has authenticated the client, both agree to protect no further messages.
+ * The server side of GSSAPI (RFC 4752). After Kerberos has authenticated the client, both sides agree to use no SASL security layer.
  *
  * Source: com.sun.security.sasl.gsskerb.GssKrb5Server, with Kafka's callback, which ignores the authorization ID.
  */
@@ -19,20 +19,17 @@ export interface GssapiOptions extends Pick<AcceptorOptions, 'service'> {
   readonly newConfounder: () => Uint8Array;
   /** Returns wall-clock time. */
   readonly nowMs: () => number;
-  /** Called with the reason why a client is rejected, which the client does not get. */
+  /** Called with the reason why a client is rejected. The reason is not sent to the client. */
   readonly onRejected: (reason: string) => void;
 }
 
-/** Takes some 30 MB. Only clients with a valid ticket add requests. */
+/** The size of the replay cache, which takes about 30 MB when full. Only clients with a valid ticket add entries. */
 const MAX_REQUESTS = 200_000;
 
-/**
- * Remembers requests for as long as they are valid, so that nobody can log in by repeating those of another client. Beyond the maximum, the oldest are
- * forgotten.
- */
+/** The replay cache. It remembers each AP-REQ for as long as it is valid, so that an attacker cannot authenticate by replaying one. When it is full, the oldest entries are dropped. */
 export class RequestReplays {
   readonly #maxRequests: number;
-  /** When a request expires, by its digest. In the order of their arrival. */
+  /** The expiry time of each request, by its digest, in order of arrival. */
   readonly #seen = new Map<string, number>();
 
   constructor(maxRequests = MAX_REQUESTS) {
@@ -53,7 +50,7 @@ export class RequestReplays {
 }
 
 const NO_LAYER = 1;
-/** No security layer, so no maximum size of its messages. */
+/** The server's offer: no security layer, and therefore a maximum message size of 0. */
 const OFFER = Buffer.of(NO_LAYER, 0, 0, 0);
 
 export function gssapiExchange(options: GssapiOptions): SaslExchange {

@@ -8,7 +8,7 @@ import { CorruptDataError, StateError } from '@skarab/base';
 import { ENCRYPTION_TYPES, type KerberosKey } from './encryption.ts';
 
 export interface KeytabEntry {
-  /** `kafka/host@REALM`. */
+  /** The principal, such as `kafka/host@REALM`. */
   readonly principal: string;
   readonly version: number;
   readonly key: KerberosKey;

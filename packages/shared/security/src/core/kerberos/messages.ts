@@ -1,11 +1,11 @@
-/** Parts that several messages of Kerberos share (RFC 4120, section 5). */
+/** Structures that several Kerberos messages share (RFC 4120, section 5). */
 import { Buffer } from 'node:buffer';
 import { DerTag, type DerValue, readInteger, readUntrustedDer } from '../der/reader.ts';
 import { encodeDer, encodeInteger } from '../der/writer.ts';
 import { encodeFields, encodeText, readFields, requiredField, textOf } from './asn1-types.ts';
 import type { KerberosKey } from './encryption.ts';
 
-/** The numbers of the messages as application types. */
+/** The ASN.1 application tag of each message type. */
 export const Application = {
   TICKET: 1,
   AUTHENTICATOR: 2,
@@ -21,7 +21,7 @@ export const Application = {
   ERROR: 30,
 } as const;
 
-/** The usages of keys in messages (RFC 4120, section 7.5.1). */
+/** The key usage numbers (RFC 4120, section 7.5.1). */
 export const KeyUsage = {
   AS_TIMESTAMP: 1,
   TICKET: 2,
@@ -67,7 +67,7 @@ export function readName(value: DerValue): string {
   return readUntrustedDer(names.content).map(textOf).join('/');
 }
 
-/** Encodes `kafka/host`. */
+/** Encodes a name such as `kafka/host` as a PrincipalName. */
 export function encodeName(name: string): Uint8Array {
   const components = name.split('/');
   const type = components.length === 1 ? 1 : 3;
@@ -78,7 +78,7 @@ export function encodeMessage(application: number, fields: Parameters<typeof enc
   return encodeDer(DerTag.APPLICATION + application, encodeFields(fields));
 }
 
-/** Encodes 32 flags. */
+/** Encodes a 32-bit KerberosFlags value. */
 export function encodeFlags(flags: number): Uint8Array {
   const bytes = Buffer.alloc(5);
   bytes.writeUInt32BE(flags, 1);

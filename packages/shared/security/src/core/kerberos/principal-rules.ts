@@ -1,5 +1,5 @@
 /**
- * Maps the principals of Kerberos to user names by `sasl.kerberos.principal.to.local.rules`, such as `RULE:[2:$1](app.*)/L` and `DEFAULT`.
+ * Maps Kerberos principals to user names by `sasl.kerberos.principal.to.local.rules`, such as `RULE:[2:$1](app.*)/L` and `DEFAULT`.
  *
  * Source: org.apache.kafka.common.security.kerberos.KerberosShortNamer, KerberosRule.
  */
@@ -50,7 +50,7 @@ function parseRule(defaultRealm: string, text: string): Rule {
   };
 }
 
-/** Returns null if the name is too costly to match. A later rule must not apply instead. */
+/** Applies one rule. Returns undefined if it does not match, and null if matching is too costly, in which case no later rule may apply. */
 function applied(rule: Rule, realm: string, components: readonly string[]): string | undefined | null {
   try {
     return rule(realm, ...components);

@@ -45,7 +45,7 @@ function readEntry(cursor: ByteCursor): { readonly service: Principal; readonly 
   const key = { type: cursor.unsigned(2), value: cursor.counted(4) };
   cursor.take(8);
   const endMs = cursor.unsigned(4) * 1000;
-  // The end of the renewal, whether the ticket is encrypted in the session key, and flags.
+  // Skip the renew-till time, the is_skey flag and the ticket flags.
   cursor.take(9);
   for (const _ of ['addresses', 'authorization data']) {
     for (let count = cursor.unsigned(4); count > 0; count--) {

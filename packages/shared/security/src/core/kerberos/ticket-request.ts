@@ -1,8 +1,7 @@
 /**
- * Requests a ticket for a service from the key distribution centre (RFC 4120, section 3).
+ * Requests a service ticket from the KDC (RFC 4120, section 3).
  *
- * A client with a key gets the ticket directly from the authentication service (AS-REQ), because a node needs few services. One that has only a
- * ticket-granting ticket, as after kinit, uses that (TGS-REQ).
+ * A client with a key gets the ticket directly from the authentication service (AS-REQ), because a node needs only a few services. A client that has only a ticket-granting ticket, as after kinit, sends a TGS-REQ.
  */
 import { StateError } from '@skarab/base';
 import { DerTag, readInteger, readUntrustedDer } from '../der/reader.ts';
@@ -24,16 +23,16 @@ import {
 } from './messages.ts';
 
 export interface TicketRequestOptions {
-  /** A `ServiceTicket` must be a ticket-granting ticket. */
+  /** The client's key, or its ticket-granting ticket. */
   readonly credential: KeyCredential | ServiceTicket;
-  /** That of the service and of its key distribution centre. */
+  /** The realm of the service and of the KDC. */
   readonly realm: string;
-  /** `kafka/host`, without the realm. */
+  /** The service principal without the realm, such as `kafka/host`. */
   readonly service: string;
   readonly nowMs: number;
   /** 16 random bytes. */
   readonly confounder: Uint8Array;
-  /** Random, below 2^31. */
+  /** A random number below 2^31. */
   readonly nonce: number;
 }
 
@@ -98,7 +97,7 @@ export function realmGrantedBy({ ticket }: ServiceTicket): string {
   return readName(requiredField(readFields(ticket, Application.TICKET), 2)).replace(/^krbtgt\//, '');
 }
 
-/** Errors: StateError if the request was rejected, CorruptDataError for a response that the centre cannot have sent. */
+/** Returns the ticket in the KDC's response. Errors: StateError if the request was rejected, CorruptDataError for a response that the KDC cannot have sent. */
 export function readTicketResponse(bytes: Uint8Array, { credential, nonce }: TicketRequestOptions): ServiceTicket {
   if (readUntrustedDer(bytes)[0]?.tag === DerTag.APPLICATION + Application.ERROR) {
     const error = readFields(bytes, Application.ERROR);
@@ -113,7 +112,7 @@ export function readTicketResponse(bytes: Uint8Array, { credential, nonce }: Tic
       : [Application.AS_RESPONSE, KeyUsage.AS_RESPONSE];
   const response = readFields(bytes, application);
   const plain = decrypt(key, usage, readEncrypted(requiredField(response, 6)).bytes);
-  // MIT Kerberos may use the type of a response for a ticket-granting ticket.
+  // MIT Kerberos may tag the encrypted part of an AS-REP as that of a TGS-REP, so accept either tag.
   const [outer] = readUntrustedDer(plain);
   const part = readFields(outer!.content);
   if (readInteger(requiredField(part, 2)) !== nonce)

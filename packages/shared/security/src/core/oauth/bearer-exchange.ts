@@ -1,8 +1,7 @@
 /**
- * The server side of OAUTHBEARER (RFC 7628): the client sends a token, which a port checks.
+ * The server side of OAUTHBEARER (RFC 7628): the client sends a token, which a `BearerCheck` validates.
  *
- * After a rejected token, the server sends the reason as JSON, and fails at the next message of the client. Kafka would check another token, without
- * the delay of a failed login. Extensions are accepted and ignored.
+ * After a rejected token, the server sends the reason as JSON, and fails the authentication at the client's next message. Kafka would check another token instead, without the delay for a failed authentication. Extensions are accepted and ignored.
  * Source: org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslServer.
  */
 import { Buffer } from 'node:buffer';
@@ -28,7 +27,7 @@ export interface BearerRejection {
 export type BearerCheck = (token: string, onChecked: (result: BearerToken | BearerRejection) => void) => void;
 
 interface InitialResponse {
-  /** '' unless the client gives one. */
+  /** The SASL authorization ID, or '' if the client sends none. */
   readonly authorizationId: string;
   readonly token: string;
 }

@@ -69,7 +69,7 @@ function encode(part: object): string {
   return Buffer.from(JSON.stringify(part)).toString('base64url');
 }
 
-/** A text is one scope, even if it contains spaces. */
+/** Returns the scopes in a claim. A string is one scope, even if it contains spaces. */
 function scopeOf(claim: unknown): readonly unknown[] {
   if (typeof claim === 'string') return [claim.trim()];
   return Array.isArray(claim) ? claim : [];

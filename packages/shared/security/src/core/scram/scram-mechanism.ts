@@ -49,7 +49,6 @@ export function hmac({ digest }: ScramMechanism, key: Uint8Array, text: string):
   return crypto().createHmac(digest, key).update(text).digest();
 }
 
-/** Combines two keys of the same length. */
 export function xor(a: Uint8Array, b: Uint8Array): Uint8Array {
   return a.map((byte, index) => byte ^ b[index]!);
 }

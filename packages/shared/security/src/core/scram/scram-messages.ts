@@ -6,7 +6,7 @@
 import { Buffer } from 'node:buffer';
 
 interface ClientFirst {
-  /** '' unless the client gives one. */
+  /** The SASL authorization ID, or '' if the client sends none. */
   readonly authorizationId: string;
   readonly user: string;
   readonly nonce: string;

@@ -18,7 +18,7 @@ import {
 } from './scram-mechanism.ts';
 import { parseClientFinal, parseClientFirst } from './scram-messages.ts';
 
-/** A user or a delegation token that clients can log in with. */
+/** A user or a delegation token that clients can authenticate with. */
 export interface ScramAccount {
   readonly credential: ScramCredential;
   readonly principal: Principal;
@@ -32,7 +32,7 @@ export interface ScramServerOptions {
   readonly mechanism: ScramMechanism;
   /** Finds a user, or the delegation token with the ID `name`; calls `onFound` once, synchronously or later. */
   readonly find: (name: string, isToken: boolean, onFound: (account: ScramAccount | undefined) => void) => void;
-  /** Returns printable text without commas. */
+  /** Returns a new nonce of printable characters without commas. */
   readonly newNonce: () => string;
 }
 
@@ -45,7 +45,7 @@ interface Challenge {
   readonly messages: string;
 }
 
-/** Far more than a name, its extensions and a nonce need; a larger token would take long to parse. */
+/** The size limit for a SCRAM message. It is far more than a name, extensions and a nonce need, and a larger message would take long to parse. */
 const MAX_TOKEN_BYTES = 8 * 1024;
 const FAILED: SaslResult = { state: 'failed' };
 const OTHER_ID: SaslResult = {
@@ -78,7 +78,7 @@ export function scramExchange({ mechanism, find, newNonce }: ScramServerOptions)
     });
   };
 
-  // The account may have changed or ended since the first message.
+  // The account may have been changed or deleted since the first message.
   const finish = (sent: Challenge, message: string, onEvaluated: (result: SaslResult) => void): void =>
     find(sent.user, sent.isToken, (account) =>
       onEvaluated(account === undefined ? FAILED : verify(mechanism, account, sent, message)),

@@ -1,5 +1,5 @@
 /**
- * The client side of GSSAPI (RFC 4752), with tickets that a key or a ticket-granting ticket gives access to.
+ * The client side of GSSAPI (RFC 4752). It obtains service tickets with a key from a keytab, or with a ticket-granting ticket.
  *
  * Tickets are reused until shortly before they expire. Source: com.sun.security.sasl.gsskerb.GssKrb5Client.
  */
@@ -33,7 +33,7 @@ export interface GssapiClientOptions {
 
 const CONFOUNDER_BYTES = 16;
 const MIN_REMAINING_MS = 60_000;
-/** Realms between those of the client and of the service. */
+/** The maximum number of realms that cross-realm authentication may traverse. */
 const MAX_REALMS = 8;
 const NO_LAYER = 1;
 const EMPTY = Buffer.alloc(0);
@@ -78,19 +78,19 @@ function newExchange(
   };
 }
 
-/** Asks the realm of the client first. Its ticket for another realm gives access to the next one, until that of the service is reached. */
+/** Obtains a service ticket, starting at the KDC of the client's realm. Each cross-realm ticket leads to the next realm, until the service's realm is reached. */
 async function requestTicket(host: string, options: GssapiClientOptions): Promise<ServiceTicket> {
   const { serviceName, conf, clock, random } = options;
   let credential = options.credential();
   let { realm } = credential;
-  // The principals of services contain names.
+  // Service principals contain host names, so an IP address needs a reverse lookup.
   const name = (isIP(host) === 0 ? host : (await lookupService(host, 0)).hostname).toLowerCase();
   const target = conf.realmOf(name) ?? realm;
   for (let i = 0; i < MAX_REALMS; i++) {
     const request = {
       credential,
       realm,
-      // Only requests with a ticket-granting ticket lead to realms in between.
+      // Only a request with a ticket-granting ticket can be referred to an intermediate realm.
       service: realm === target ? `${serviceName}/${name}` : `krbtgt/${'ticket' in credential ? target : realm}`,
       nowMs: clock.nowMs(),
       confounder: random.bytes(CONFOUNDER_BYTES),

@@ -1,4 +1,4 @@
-/** Sends requests to the key distribution centres of a realm over TCP. Source: RFC 4120, section 7.2.2. */
+/** Sends requests to the KDCs of a realm over TCP. Source: RFC 4120, section 7.2.2. */
 import { Buffer } from 'node:buffer';
 import { connect } from 'node:net';
 import { StateError } from '@skarab/base';
@@ -10,7 +10,7 @@ export interface KdcAddress {
 
 const TIMEOUT_MS = 5_000;
 
-/** Tries the centres in their order. Errors: StateError if none responds. */
+/** Tries the KDCs in order, and returns the first response. Errors: StateError if none responds. */
 export async function sendToKdc(kdcs: readonly KdcAddress[], request: Uint8Array): Promise<Uint8Array> {
   let failure = 'no key distribution centre is configured for the realm';
   for (const { host, port } of kdcs) {

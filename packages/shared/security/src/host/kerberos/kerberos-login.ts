@@ -1,7 +1,7 @@
 /**
- * The keytab that a JAAS login module names, for clients that log in to a node with Kerberos, and for logins to nodes.
+ * The Kerberos login of a JAAS login module with a keytab. It both authenticates clients to this node, and authenticates connections to other nodes.
  *
- * The keytab is read at each login, so that its keys can be replaced. Source: com.sun.security.auth.module.Krb5LoginModule.
+ * The keytab is read at each authentication, so that its keys can be rotated. Source: com.sun.security.auth.module.Krb5LoginModule.
  */
 
 import { type Clock, ConfigError, KafkaError, type Logger, type Random } from '@skarab/base';
@@ -23,14 +23,14 @@ export interface KerberosLoginOptions {
 }
 
 const CONFOUNDER_BYTES = 16;
-/** One for the process, because a request that was recorded on one listener is valid on all with the same principal. */
+/** The process has one replay cache, because a request that was recorded on one listener is valid on all listeners with the same principal. */
 const replays = new RequestReplays();
 
 export class KerberosLogin {
   readonly #options: KerberosLoginOptions;
   readonly #conf: Krb5Conf;
   readonly #module: LoginModule | undefined;
-  /** With its realm. */
+  /** The principal, including its realm. */
   readonly #principal: string;
   readonly #keytab: () => KeytabEntry[];
 
@@ -73,7 +73,7 @@ export class KerberosLogin {
       });
   }
 
-  /** Returns the login to nodes. `serviceName` is `sasl.kerberos.service.name`. Errors: `ConfigError` if that is missing. */
+  /** Returns the SASL client for connections to nodes. `serviceName` is `sasl.kerberos.service.name`. Errors: `ConfigError` if that is missing. */
   client(serviceName: string | null): SaslClient {
     const [client = '', realm = ''] = this.#principal.split('@');
     return gssapiClient({

@@ -1,7 +1,7 @@
 /**
  * Reads krb5.conf: the file that the system property `java.security.krb5.conf` names, or /etc/krb5.conf.
  *
- * Key distribution centres that the file does not list are found in DNS. Source: MIT Kerberos, krb5.conf(5).
+ * KDCs that the file does not list are looked up in DNS. Source: MIT Kerberos, krb5.conf(5).
  */
 import { resolveSrv } from 'node:dns/promises';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -10,14 +10,14 @@ import type { KdcAddress } from './kdc.ts';
 
 const DEFAULT_FILE = '/etc/krb5.conf';
 const KERBEROS_PORT = 88;
-/** Files can include each other. */
+/** Limits the depth of includes, because files can include each other. */
 const MAX_INCLUDES = 5;
 
 export class Krb5Conf {
-  /** '' if none is configured. */
+  /** The default realm, or '' if none is configured. */
   readonly defaultRealm: string;
   readonly #text: string;
-  /** From the system property `java.security.krb5.kdc`, which separates hosts by colons. */
+  /** The KDCs from the system property `java.security.krb5.kdc`, which separates hosts by colons. */
   readonly #kdcs: readonly KdcAddress[];
 
   constructor(systemProperties: ReadonlyMap<string, string>) {
@@ -41,7 +41,7 @@ export class Krb5Conf {
     return realm;
   }
 
-  /** Returns the key distribution centres of a realm. Errors: those of DNS if the file lists none. */
+  /** Returns the KDCs of a realm. Errors: a DNS error if the file lists none and the lookup fails. */
   async centresOf(realm: string): Promise<readonly KdcAddress[]> {
     const blocks = this.#text.matchAll(/^\s*(\S+)\s*=\s*\{([^}]*)\}/gm);
     const block = [...blocks].find(([, name]) => name === realm)?.[2] ?? '';
@@ -55,7 +55,7 @@ export class Krb5Conf {
   }
 }
 
-/** Returns the text with that of the files which it includes; '' if the file cannot be read. */
+/** Returns the contents of a file and of the files that it includes, or '' if the file cannot be read. */
 function textOf(file: string, depth = 0): string {
   let text: string;
   try {
@@ -69,7 +69,7 @@ function textOf(file: string, depth = 0): string {
   );
 }
 
-/** Editors and package managers leave files with other names. */
+/** Returns the configuration files in an included directory. Other names are skipped, because editors and package managers leave backup files. */
 function filesIn(directory: string): string[] {
   try {
     const names = readdirSync(directory).filter((name) => /^[\w-]+$|^[^.].*\.conf$/.test(name));

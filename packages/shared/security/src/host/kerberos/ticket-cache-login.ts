@@ -20,7 +20,7 @@ export function usesTicketCache({ options }: LoginModule): boolean {
   return options.get('useTicketCache')?.toLowerCase() === 'true' && !options.has('keyTab');
 }
 
-/** `serviceName` is `sasl.kerberos.service.name`. Errors: `ConfigError` if that is missing. */
+/** Returns a SASL client that uses the ticket cache. `serviceName` is `sasl.kerberos.service.name`. Errors: `ConfigError` if that is missing. */
 export function ticketCacheClient(
   module: LoginModule,
   serviceName: string | null,
@@ -40,7 +40,7 @@ export function ticketCacheClient(
 function validTicketIn(file: string, nowMs: number): ServiceTicket {
   let ticket: ServiceTicket | undefined;
   try {
-    // The usual cache has a predictable name in /tmp.
+    // The default cache has a predictable name in /tmp, so another user could have planted the file.
     checkOwnership(file);
     ticket = grantingTicketIn(readNamedFile(file));
   } catch (error) {

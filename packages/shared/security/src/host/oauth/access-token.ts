@@ -1,8 +1,7 @@
 /**
- * Keeps the token with which a node logs in, and replaces it before it expires.
+ * Caches the OAuth access token with which a node authenticates, and refreshes it before it expires.
  *
- * Source: org.apache.kafka.common.security.oauthbearer.internals.expiring.ExpiringCredentialRefreshingLogin. Kafka replaces the token in a thread; here,
- * the next login does.
+ * Source: org.apache.kafka.common.security.oauthbearer.internals.expiring.ExpiringCredentialRefreshingLogin. Kafka refreshes the token in a background thread; here, the next authentication does it.
  */
 import { Buffer } from 'node:buffer';
 import type { Clock, Logger, Random } from '@skarab/base';
@@ -73,7 +72,7 @@ export class AccessToken {
     const wantedMs = lifetimeMs * (refresh.windowFactor + refresh.windowJitter * random.next());
     const latestMs = lifetimeMs - refresh.bufferSeconds * 1000;
     const earliestMs = refresh.minPeriodSeconds * 1000;
-    // Too short a lifetime for both limits: neither applies.
+    // If the token's lifetime is too short for both the minimum period and the buffer, neither applies.
     const isLimited = earliestMs <= latestMs;
     const refreshMs = isLimited ? Math.max(earliestMs, Math.min(wantedMs, latestMs)) : wantedMs;
     return { text, expiresAtMs, refreshAtMs: nowMs + refreshMs };

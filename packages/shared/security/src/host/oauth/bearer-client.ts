@@ -25,7 +25,7 @@ export function bearerClient(
           }
           if (challenge.length === 0) return undefined;
           if (state === 'rejected') throw new StateError(`the server rejects the token: ${Buffer.from(challenge)}`);
-          // The server reports the rejection once it is confirmed.
+          // The server fails the authentication only after the client has acknowledged its error message.
           state = 'rejected';
           return Buffer.from(SEPARATOR);
         },

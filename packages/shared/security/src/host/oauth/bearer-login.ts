@@ -1,5 +1,5 @@
 /**
- * Creates the OAuth login to nodes: tokens of an identity provider, from a file, or without a signature.
+ * Creates the OAUTHBEARER client for connections to nodes. Its tokens come from an identity provider or a file, or are unsecured JWTs.
  *
  * Source: org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler, DefaultJwtRetriever, AssertionSupplierFactory.
  */

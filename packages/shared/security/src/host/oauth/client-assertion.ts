@@ -29,7 +29,7 @@ interface Template {
   readonly payload?: Readonly<Record<string, unknown>>;
 }
 
-/** The files are read each time, so that they can be replaced. */
+/** Returns a new signed assertion. The key and the template are read each time, so that they can be rotated. */
 export async function clientAssertion(options: ClientAssertionOptions): Promise<string> {
   const { algorithm, keyFile, passphrase, claims, templateFile, expirySeconds, notBeforeSeconds, hasId } = options;
   const { SignJWT } = await import('jose');

@@ -1,8 +1,7 @@
 /**
  * The public keys of an identity provider (JWKS), from a URL or a file.
  *
- * The keys are loaded at the first login, and again when they are older than the refresh interval or a token names an unknown key. Logins wait for that. The last known keys
- * remain in use while the provider cannot be reached. Source: org.apache.kafka.common.security.oauthbearer.internals.secured.RefreshingHttpsJwks.
+ * The keys are loaded at the first authentication, and again when they are older than the refresh interval or a token names an unknown key. Authentications wait for that. The last known keys remain in use while the provider is unreachable. Source: org.apache.kafka.common.security.oauthbearer.internals.secured.RefreshingHttpsJwks.
  */
 
 import { Buffer } from 'node:buffer';
@@ -14,18 +13,18 @@ import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
 import type { ProviderFetch } from './provider-fetch.ts';
 
 export interface KeySetOptions {
-  /** With the protocol http, https or file. */
+  /** The location of the JWKS: an http, https or file URL. */
   readonly url: URL;
   readonly fetch: ProviderFetch;
   readonly refreshMs: number;
-  /** The pause after failed attempts, which doubles from `initialMs`. Unknown keys are looked up every `maxMs`. */
+  /** The backoff after failed loads, which doubles from `initialMs`. An unknown key causes a reload at most every `maxMs`. */
   readonly retry: { readonly initialMs: number; readonly maxMs: number };
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 const TIMEOUT_MS = 10_000;
-/** How long a login waits for a provider that has failed before. */
+/** How long an authentication waits for a provider that has failed before. */
 const OUTAGE_WAIT_MS = 1000;
 
 export class KeySet {
@@ -36,7 +35,7 @@ export class KeySet {
   #failures = 0;
   #loading: Promise<void> | undefined;
   #refreshing: Promise<void> | undefined;
-  /** Of the published keys: see `numberOf`. */
+  /** The identifying number of each published key; see `numberOf`. */
   #numbers: ReadonlySet<string> = new Set();
   readonly #numbersOfKeys = new WeakMap<object, string>();
 
@@ -86,7 +85,7 @@ export class KeySet {
     timer?.cancel();
   }
 
-  /** Never rejects. */
+  /** Reloads the keys. The promise never rejects. */
   #refresh(): Promise<void> {
     const { url, logger } = this.#options;
     this.#refreshing ??= this.#load()
@@ -126,7 +125,7 @@ export class KeySet {
   }
 }
 
-/** Returns the number that identifies a public key, whatever its ID and its padding. */
+/** Returns the public number of a JWK, such as its RSA modulus, which identifies the key regardless of its key ID and padding. */
 function numberOf({ n, x, pub }: { readonly n?: unknown; readonly x?: unknown; readonly pub?: unknown }): string {
   return Buffer.from(String(n ?? x ?? pub), 'base64url')
     .toString('hex')

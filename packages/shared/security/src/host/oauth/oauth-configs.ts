@@ -1,5 +1,5 @@
 /**
- * The configurations of OAUTHBEARER for one login, with Kafka's restrictions for URLs and files.
+ * The OAUTHBEARER configurations of one login module, with Kafka's allowlists for URLs and files.
  *
  * Source: org.apache.kafka.common.security.oauthbearer.internals.secured.ConfigurationUtils.
  */
@@ -30,7 +30,7 @@ export function allowedByKafkaOpts(
 interface OAuthContext {
   /** Java's system properties, which list the URLs and files that are allowed. */
   readonly systemProperties: ReadonlyMap<string, string>;
-  /** Whether a list that is not set allows nothing, as at Kafka's brokers. Default: it allows all. */
+  /** Whether an allowlist that is not set allows nothing, as on Kafka's brokers. By default, it allows everything. */
   readonly needsAllowlists?: boolean;
   /** Returns a property that Kafka 4.3 does not define. Default: there are none. */
   readonly original?: (name: string) => string | undefined;

@@ -1,5 +1,5 @@
 /**
- * Sends requests to an identity provider. The options `ssl.*` of the login module name its authority, and the certificate of the client if it needs one.
+ * Sends requests to an identity provider. The login module's `ssl.*` options name the provider's CA, and a client certificate if one is needed.
  *
  * Source: org.apache.kafka.common.security.oauthbearer.internals.secured.JaasOptionsUtils.
  */

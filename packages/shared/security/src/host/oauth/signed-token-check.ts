@@ -11,12 +11,12 @@ export interface SignedTokenOptions {
   readonly findKey: JWTVerifyGetKey;
   /** Whether the provider still has a key that `findKey` has returned. */
   readonly isPublished: (key: object) => boolean;
-  /** A token must be for one of them. Empty for any audience. */
+  /** The accepted audiences, of which a token must name one. If the list is empty, any audience is accepted. */
   readonly audiences: readonly string[];
-  /** Null for any issuer. */
+  /** The required issuer, or null to accept any. */
   readonly issuer: string | null;
   readonly clockSkewSeconds: number;
-  /** A token must have all of them. Default: none, as in Kafka. */
+  /** The scopes that a token must all have. Default: none, as in Kafka. */
   readonly requiredScopes?: readonly string[];
   readonly scopeClaim: string;
   readonly userClaim: string;
@@ -25,9 +25,9 @@ export interface SignedTokenOptions {
   readonly logger: Logger;
 }
 
-/** Anyone can send tokens, so those that are rejected in this time share one line of the log. */
+/** Rejected tokens are logged at most once in this interval, because anyone can send them. */
 const LOG_INTERVAL_MS = 10_000;
-/** A reason can quote the token. */
+/** Limits the length of a logged reason, which can quote parts of the token. */
 const MAX_REASON_LENGTH = 300;
 
 export function signedTokenCheck(options: SignedTokenOptions): BearerCheck {

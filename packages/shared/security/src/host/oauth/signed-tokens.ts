@@ -1,6 +1,4 @@
-/**
- * Creates the check of clients' signed tokens that the configurations `sasl.oauthbearer.*` describe.
- */
+/** Creates the validator for clients' signed tokens from the `sasl.oauthbearer.*` configurations. */
 import { type Clock, ConfigError, type Logger } from '@skarab/base';
 import type { BearerCheck } from '../../core/oauth/bearer-exchange.ts';
 import { KeySet } from './key-set.ts';
@@ -53,7 +51,7 @@ export function signedTokens(
   });
 }
 
-/** A provider signs the tokens of all its tenants and applications with the same keys (CVE-2026-110952). */
+/** Requires an explicit opt-out before the issuer or audience goes unchecked, because a provider signs the tokens of all its tenants and applications with the same keys (CVE-2026-110952). */
 function requireWaiver(claim: 'issuer' | 'audience', configs: OAuthConfigs, logger: Logger): void {
   const name = `sasl.oauthbearer.expected.${claim}`;
   if (!configs.allowsUnverified(claim)) {

@@ -22,7 +22,7 @@ export interface TokenEndpointOptions {
   readonly fetch: ProviderFetch;
   readonly grant: Grant;
   readonly scope: string | null;
-  /** Limits one attempt. Default: 10 s. */
+  /** The timeout of one attempt. Default: 10 s. */
   readonly timeoutMs: number | null;
   /** `sasl.login.retry.backoff.ms` up to `sasl.login.retry.backoff.max.ms`. */
   readonly retry: { readonly initialMs: number; readonly maxMs: number };
@@ -31,7 +31,7 @@ export interface TokenEndpointOptions {
 const DEFAULT_TIMEOUT_MS = 10_000;
 const ASSERTION_TYPE = 'urn:ietf:params:oauth:client-assertion-type:jwt-bearer';
 const JWT_BEARER = 'urn:ietf:params:oauth:grant-type:jwt-bearer';
-/** Other client errors are permanent. */
+/** The HTTP 4xx statuses that are retried. All other 4xx statuses are permanent failures. */
 const RETRIABLE: ReadonlySet<number> = new Set([408, 425, 429]);
 
 /** Resolves with the access token. Errors: StateError. */

@@ -6,7 +6,7 @@ interface CachedDecision {
 }
 
 export class DecisionCache {
-  /** In the order of their last use. */
+  /** The cached decisions, least recently used first. */
   readonly #decisions = new Map<string, CachedDecision>();
   readonly #maxSize: number;
   readonly #lifetimeMs: number;

@@ -1,8 +1,8 @@
 /**
- * Asks Open Policy Agent whether actions are allowed, and remembers its decisions.
+ * Asks Open Policy Agent whether actions are allowed, and caches its decisions.
  *
- * Known decisions are returned immediately, others as promises. Requests about the same action share one query. Failed queries are not remembered.
- * Source: org.openpolicyagent.kafka.OpaAuthorizer 1.5.1, whose cache also ignores everything but principal, address and action.
+ * Cached decisions are returned immediately, others as promises. Requests about the same action share one query. Failed queries are not cached.
+ * Source: org.openpolicyagent.kafka.OpaAuthorizer 1.5.1, whose cache key is also only the principal, the address and the action.
  */
 import { type Clock, type Logger, StateError, stackOf } from '@skarab/base';
 import type { AccessDecision, Action, Authorizer } from '../../authorizer.ts';
@@ -10,7 +10,7 @@ import { formatPrincipal } from '../../principal.ts';
 import { DecisionCache } from './decision-cache.ts';
 import { type PolicyQuery, policyInput } from './policy-input.ts';
 
-/** Counts, which the caller may add up over several authorizers. */
+/** The authorizer's counters, which the caller may sum over several authorizers. */
 export interface OpaMetrics {
   onDecided(isAllowed: boolean): void;
   onQuery(): void;
@@ -30,13 +30,13 @@ interface OpaAuthorizerOptions {
   readonly logger: Logger;
 }
 
-/** Further queries wait. */
+/** The maximum number of concurrent queries. Further queries are queued. */
 const MAX_RUNNING_QUERIES = 32;
-/** Further queries fail. A client that lists thousands of topics causes a query for each. */
+/** Beyond this many pending queries, new ones fail. The limit is high, because a client that lists thousands of topics causes a query for each. */
 const MAX_PENDING_QUERIES = 200_000;
-/** Queries that have waited longer fail, so that requests get a response while the policy does not respond. */
+/** Queries that have been queued for longer fail, so that requests get a response even while OPA is unresponsive. */
 const MAX_WAIT_MS = 10_000;
-/** Failures in this time share one line of the log. */
+/** Failed queries are logged at most once in this interval. */
 const FAILURE_LOG_INTERVAL_MS = 10_000;
 
 export class OpaAuthorizer implements Authorizer {
@@ -46,7 +46,7 @@ export class OpaAuthorizer implements Authorizer {
   readonly #cache: DecisionCache;
   readonly #pending = new Map<string, Promise<boolean>>();
   #running = 0;
-  /** Start the queries that wait, in this order. */
+  /** The callbacks that start the queued queries, in order. */
   readonly #waiting = new Set<() => void>();
   #nextFailureLogMs = 0;
   #failures = 0;

@@ -18,7 +18,7 @@ interface PolicyEndpointOptions {
 /** A response with a decision is much smaller than the limit. */
 const LIMITS = { timeoutMs: 5000, maxResponseBytes: 64 << 10, maxConnections: 32 };
 
-/** Returns a function that resolves with the decision about an input document. A response without a result is a refusal. */
+/** Returns a function that resolves with the decision about an input document. A response without a result is a denial. */
 export function policyEndpoint({ url, token, trustStore }: PolicyEndpointOptions): (input: object) => Promise<boolean> {
   const ca = trustStore === null ? undefined : authoritiesIn(trustStore.bytes, trustStore.password);
   const client = new HttpClient({ ...LIMITS, tls: { ca } });
