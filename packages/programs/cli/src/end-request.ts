@@ -1,7 +1,7 @@
 /** What SIGINT and SIGTERM do to the process. */
 import { constants } from 'node:os';
 
-/** Knows whether anything waits for it. */
+/** A promise that records whether anything has awaited it. */
 class WatchedPromise<Value> extends Promise<Value> {
   isAwaited = false;
 

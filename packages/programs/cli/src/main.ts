@@ -86,12 +86,12 @@ async function* readLines({ prompt, complete }: Dialog = { prompt: '', complete:
       lines.prompt();
     }
   } finally {
-    // While the terminal is in raw mode, Ctrl+C is no signal, and would end the program without its cleanup.
+    // Leave raw mode now. In raw mode, Ctrl+C sends no signal, and would end the program without its cleanup.
     lines.close();
   }
 }
 
-// Timers such as those between the attempts to connect don't keep the process alive.
+// Keep the process alive, because timers such as those between connection attempts do not.
 setInterval(() => {}, 2 ** 31 - 1);
 const args = [...commandOfLink(process.argv0), ...process.argv.slice(2)];
 const [name, ...rest] = args;

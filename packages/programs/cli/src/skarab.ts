@@ -22,7 +22,7 @@ export function skarab(commands: readonly Command[], version: string): Program {
     const command = commands.find((candidate) => shortName(candidate) === name);
     if (command === undefined) {
       const names = commands.map(shortName);
-      // `quorum` stands for `metadata-quorum`.
+      // Also suggest a command by one word of its name, such as `metadata-quorum` for `quorum`.
       const near = names.find((candidate) => candidate.split('-').includes(name)) ?? nearest(name, names);
       const hint = near === undefined ? 'see: skarab --help' : `did you mean: skarab ${near}?`;
       context.stderr.write(`skarab: unknown command '${name}'; ${hint}\n`);

@@ -55,7 +55,7 @@ export class Progress {
     this.#nextUpdateMs = elapsedMs + (isTTY ? TERMINAL_UPDATE_MS : LOG_UPDATE_MS);
     if (isTTY) {
       const bar = '#'.repeat(BAR_WIDTH * share).padEnd(BAR_WIDTH, '-');
-      // A line that wraps could not be redrawn.
+      // Shorten the line to the terminal's width, because a line that wraps cannot be redrawn.
       this.#output.write(CLEAR_LINE + `[${bar}] ${text}`.slice(0, columns - 1));
       this.#isDrawn = true;
     } else this.print(text);

@@ -16,11 +16,11 @@ export interface Column<Row> {
   readonly title: string;
   /** Null and undefined are printed as `-`. */
   readonly cell: (row: Row) => string | number | boolean | null | undefined;
-  /** A longer value shifts the rest of its line. */
+  /** The fixed width of the column. A longer value shifts the rest of its line. */
   readonly width?: number;
   /** Instead of `width`: the column is as wide as its longest value, but at least this wide. */
   readonly minWidth?: number;
-  /** Default: true. */
+  /** Whether the column is printed. Default: true. */
   readonly isShown?: boolean;
 }
 

@@ -7,14 +7,14 @@ import { StateError } from '@skarab/base';
 import { UsageError } from '@skarab/command-line';
 import { ToolArguments, type ToolOption, type ToolOptions } from './tool-arguments.ts';
 
-/** Words that belong to no option. */
+/** The positional arguments that a tool or subcommand takes. */
 export interface PositionalArguments {
   readonly name: string;
-  /** By default 0. */
+  /** The minimum number of arguments. Default: 0. */
   readonly least?: number;
-  /** Unlimited by default. */
+  /** The maximum number of arguments. Default: unlimited. */
   readonly most?: number;
-  /** Size of the integers that they must be. */
+  /** If set, each argument must be an integer of this many bits. */
   readonly bits?: 16 | 32 | 64;
 }
 
@@ -31,7 +31,7 @@ export interface CommandLine {
   /** Options before the subcommand. */
   readonly options: ToolOptions;
   readonly commands: Readonly<Record<string, ToolCommand>>;
-  /** Only if there are no subcommands. */
+  /** The positional arguments, if the tool has no subcommands. */
   readonly words?: PositionalArguments;
 }
 
@@ -75,7 +75,7 @@ function findCommand(names: readonly string[], word: string): string {
   throw new UsageError(`invalid choice: '${word}' (choose from ${choices.join(', ')})`);
 }
 
-/** Returns the words that belong to no option. Stops at `--help`. */
+/** Reads the options, and returns the positional arguments. Stops at `--help`. */
 function readOptionsAndWords(
   { options, words }: Pick<ToolCommand, 'options' | 'words'>,
   args: readonly string[],
@@ -97,7 +97,7 @@ function readOptionsAndWords(
 
 const unrecognized = (word: string): UsageError => new UsageError(`unrecognized arguments: '${word}'`);
 
-/** Reads options from `at` on. Returns the index of the first word that is none. */
+/** Reads options from `at` on. Returns the index of the first argument that is not an option. */
 function readOptions(options: ToolOptions, args: readonly string[], at: number, values: Map<string, string[]>): number {
   let next = at;
   while (next < args.length) {
@@ -202,7 +202,7 @@ export function commandLineHelp(line: CommandLine, command: string | undefined):
   return [`${usage}\n${help}\n`, commands.join(''), rows.join('')].filter(Boolean).join('\n');
 }
 
-/** The synopsis is part of Kafka's error texts, so `--json` is only in the list of options. */
+/** Returns the options for the usage line. That line is part of Kafka's error messages, so it omits Skarab's `--json`. */
 function placeholders(options: ToolOptions): string[] {
   const entries = Object.entries(options).filter(([name]) => name !== 'json');
   return entries.map(([name, { value, required, group }], index) => {

@@ -52,7 +52,7 @@ export interface ToolFailure {
 }
 
 export interface KafkaTool<Name extends string = string> {
-  /** Of the command. `tools.ts` lists the names of the scripts. */
+  /** The name of the command. `tools.ts` lists the names of the scripts. */
   readonly name: string;
   readonly summary: string;
   readonly description: readonly string[];
@@ -62,9 +62,9 @@ export interface KafkaTool<Name extends string = string> {
   readonly options: ToolOptions<Name>;
   /** The subcommands, if the tool has any. Its options then stand before the subcommand. */
   readonly commands?: Readonly<Record<string, ToolCommand>>;
-  /** The words that the tool takes besides its options, if it has no subcommands. */
+  /** The positional arguments of the tool, if it has no subcommands. */
   readonly words?: PositionalArguments;
-  /** Turns the arguments of former versions of the script into present ones. Errors: `TerseFailure`. */
+  /** Converts the arguments of older versions of the script into the current form. Errors: `TerseFailure`. */
   modernize?(words: readonly string[], stdout: Output): readonly string[];
   /** Errors: `UsageError` if the options don't fit together. */
   check?(args: ToolArguments<Name>, output: { readonly stdout: Output; readonly stderr: Output }): void;
@@ -87,12 +87,12 @@ export const CONNECTION_OPTIONS = {
   version: { help: 'Show the version of Kafka.' },
 } as const;
 
-/** For tools that can also connect to controllers. */
+/** The option of tools that can also connect to controllers. */
 export const CONTROLLER_OPTION = {
   'bootstrap-controller': { value: 'HOST:PORT', help: 'Controllers to connect to instead of brokers.' },
 } as const;
 
-/** For tools with subcommands that connect either to brokers or to controllers. */
+/** The options of tools with subcommands that connect either to brokers or to controllers. */
 export const NODE_OPTIONS = {
   'bootstrap-server': { ...CONNECTION_OPTIONS['bootstrap-server'], group: 'connection', required: true },
   'bootstrap-controller': { ...CONTROLLER_OPTION['bootstrap-controller'], group: 'connection', required: true },
@@ -203,7 +203,7 @@ async function runTool(tool: KafkaTool, args: ToolArguments, context: ProgramCon
   const { env, stdout, stderr, readLines, endRequested } = context;
   let client: AdminClient | undefined;
   const connect = async ({ timeoutMs, brokers, configFile }: ConnectOptions = {}): Promise<AdminClient> => {
-    // Only loaded for commands that connect, because it takes most of their start.
+    // Import the admin client only for commands that connect, because loading it takes most of their startup time.
     const { connectAdminClient } = await import('./client/admin-client.ts');
     client ??= connectAdminClient({
       brokers: brokers ?? args.value('bootstrap-server'),

@@ -1,6 +1,6 @@
-/** Why and when a tool stops that would otherwise run on: a signal to the process, or the tool itself. */
+/** Tracks why a long-running tool stops: a signal to the process, or the tool's own decision. */
 
-/** Exit codes after signals, as of any process that they end. */
+/** The conventional exit codes of a process that a signal has ended. */
 const SIGNAL_CODES: Readonly<Record<string, number>> = { SIGINT: 130, SIGTERM: 143 };
 
 /** The longest time for which a timer of Node.js can be set. */
@@ -19,7 +19,7 @@ export class StopRequest {
     });
   }
 
-  /** For consumers, whose loops then end. */
+  /** The abort signal for consumers, which ends their loops. */
   get signal(): AbortSignal {
     return this.#controller.signal;
   }
@@ -29,7 +29,7 @@ export class StopRequest {
     return this.#processSignal !== undefined;
   }
 
-  /** 0 unless the process has received a signal. */
+  /** The exit code, which is 0 unless the process has received a signal. */
   get exitCode(): number {
     return this.#processSignal === undefined ? 0 : (SIGNAL_CODES[this.#processSignal] ?? 1);
   }

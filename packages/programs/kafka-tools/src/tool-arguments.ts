@@ -12,10 +12,10 @@ export interface ToolOption {
   readonly value?: string;
   /** The value may be omitted. */
   readonly isOptional?: true;
-  /** Options of which at least one must be present. */
+  /** This option is allowed only if at least one of these options is present. */
   readonly availableIf?: readonly string[];
   readonly required?: true;
-  /** Size of the integer that the value must be. */
+  /** If set, the value must be an integer of this many bits. */
   readonly bits?: 16 | 32 | 64;
   readonly help: string;
   // The rest is only for tools with subcommands.
@@ -37,7 +37,7 @@ export class ToolArguments<Name extends string = string> {
   readonly command: string | undefined;
   /** The names of the options in the order of the command line; empty for a tool with subcommands. */
   readonly sequence: readonly string[];
-  /** The words that belong to no option; empty for most tools. */
+  /** The positional arguments. Most tools have none. */
   readonly words: readonly string[];
 
   constructor(
@@ -70,7 +70,7 @@ export class ToolArguments<Name extends string = string> {
     return values[0];
   }
 
-  /** Errors: `UsageError` if the value is not an integer of 64 bits, or another limit. */
+  /** Errors: `UsageError` if the value is not an integer of `bits` bits. */
   long(name: Name, bits = 64): bigint | undefined {
     const text = this.value(name);
     if (text === undefined) return undefined;
@@ -112,7 +112,7 @@ export function parseToolArguments<Name extends string>(
     const [, dashes, name = '', attached] = /^(--?)([^=]+)(?:=([\s\S]*))?$/.exec(args[at]!) ?? [];
     if (dashes === undefined) continue;
     const option = known.get(name);
-    // A word after a single dash can also be a series of one-letter options, which these tools don't have.
+    // Name only the first letter after a single dash, because Kafka's parser would read the word as a series of one-letter options.
     if (option === undefined) throw new UsageError(`${dashes === '-' ? name[0] : name} is not a recognized option`);
     const given = getOrInsert(values, name, () => []);
     sequence.push(name);

@@ -1,9 +1,7 @@
-/**
- * The port for time and timers. Pure cores receive the time as an argument (`nowMs`); hosts use a `Clock`, which the simulator can replace.
- */
+/** The interface for time and timers. Pure state machines receive the time as an argument (`nowMs`); code with I/O uses a `Clock`, which the simulator can replace. */
 import { realTimers } from './real-timers.ts';
 
-/** `cancel` is idempotent. */
+/** A pending timer. Calling `cancel` more than once is harmless. */
 export interface Timer {
   cancel(): void;
 }

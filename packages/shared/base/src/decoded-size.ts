@@ -1,8 +1,7 @@
 /**
- * Bounds what a schema adds to a value while it is decoded.
+ * Limits the memory that a value may take while it is decoded with a schema.
  *
- * The author of a record often chooses its schema too. One byte can then stand for thousands of fields, or for a name of
- * any length. Decoders report each such part before they create it. They are synchronous, so one budget serves them all.
+ * The author of a record often chooses its schema too. One byte can then stand for thousands of fields, or for a name of any length. Decoders charge each such part to a budget before they create it. They are synchronous, so one global budget serves them all.
  */
 import { CorruptDataError } from './errors.ts';
 
@@ -15,7 +14,7 @@ const FIELD_SIZE = 8;
 const MAX_JSON_VALUES = 2_000_000;
 const [QUOTE, COMMA, OPEN_ARRAY, BACKSLASH, OPEN_OBJECT] = [0x22, 0x2c, 0x5b, 0x5c, 0x7b];
 
-/** Undefined while nothing is decoded. */
+/** The remaining budget, or undefined while no value is being decoded. */
 let leftBytes: number | undefined;
 
 /** Calls `decode` with a budget for a value of `encodedSize` bytes. A call within another one shares its budget. */
@@ -36,11 +35,11 @@ export function addDecodedSize(bytes: number): void {
   if (leftBytes < 0) throw new CorruptDataError('The value would be far larger when decoded than its bytes allow');
 }
 
-/** Reports the items of a list, each of which may have a single byte. It throws as `addDecodedSize` does. */
+/** Charges the items of a list to the budget, because each may take only one encoded byte. It throws as `addDecodedSize` does. */
 export const addDecodedItems = (count: number): void => addDecodedSize(count * FIELD_SIZE);
 
 /**
- * Returns a JSON text that is safe to parse. A small compressed batch can hold a text with a hundred million empty arrays.
+ * Returns the JSON string if it is safe to parse. A small compressed batch can hold JSON with a hundred million empty arrays.
  *
  * @throws CorruptDataError if it has more than two million values.
  */
@@ -53,13 +52,13 @@ export function boundedJson(text: string): string {
     if (code === QUOTE) isInString = !isInString;
     else if (isInString) at += code === BACKSLASH ? 1 : 0;
     else if (code === COMMA) values++;
-    // The first value of an array or object follows no comma. In ASCII, a closing bracket is its opening one plus 2.
+    // Also count the first value of a non-empty array or object, which no comma precedes. In ASCII, a closing bracket is its opening one plus 2.
     else if ((code === OPEN_ARRAY || code === OPEN_OBJECT) && text.charCodeAt(at + 1) !== code + 2) values++;
     if (values > MAX_JSON_VALUES) throw new CorruptDataError(`The JSON has more than ${MAX_JSON_VALUES} values`);
   }
   return text;
 }
 
-/** Returns the size to report for an object with these fields, in bytes. Names count, because JSON repeats them. */
+/** Returns the size in bytes to charge for an object with these fields. Field names count, because JSON repeats them in each object. */
 export const decodedSizeOf = (fields: readonly { readonly name: string }[]): number =>
   fields.reduce((sum, { name }) => sum + FIELD_SIZE + name.length, OBJECT_SIZE);

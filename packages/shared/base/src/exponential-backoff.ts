@@ -6,7 +6,7 @@
 import type { Random } from './random.ts';
 
 export interface BackoffSettings {
-  /** 0 for no delays at all. */
+  /** The first delay, or 0 for no delays at all. */
   readonly initialMs: number;
   readonly maxMs: number;
 }

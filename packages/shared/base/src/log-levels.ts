@@ -17,10 +17,10 @@ export type LoggerLevel = (typeof LOGGER_LEVELS)[number];
 /** The logger whose level applies to all loggers without their own. */
 export const ROOT_LOGGER = 'root';
 
-/** It starts with a level of its own, as in Kafka's distribution, so that `kafka=DEBUG` does not log every request. */
+/** The request logger starts with a level of its own, as in Kafka's distribution, so that `kafka=DEBUG` does not log every request. */
 const REQUEST_LOGGER = 'kafka.request.logger';
 
-/** Kafka's logger for the subject of a logger here. */
+/** For each of Skarab's loggers, the name of the corresponding Kafka logger. */
 const KAFKA_LOGGERS: Readonly<Record<string, string>> = {
   authorizer: 'kafka.authorizer.logger',
   cluster: 'state.change.logger',

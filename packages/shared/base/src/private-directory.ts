@@ -1,8 +1,7 @@
 /**
  * Keeps code and state away from the other users of a machine.
  *
- * In a shared directory such as /tmp, any user can take a predictable name first, with a directory that he can change
- * or with a symbolic link. Windows gives each user a temporary directory of his own, so nothing is checked there.
+ * In a shared directory such as /tmp, any user can take a predictable name first, with a directory that they can change or with a symbolic link. Windows gives each user a private temporary directory, so nothing is checked there.
  */
 import { lstatSync, mkdirSync, readlinkSync, type Stats } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -41,10 +40,9 @@ export function privateDirectory(name: string, { holdsCode = false } = {}): stri
 }
 
 /**
- * Checks a path that a setting names, such as `/tmp/kafka-logs`, with every symbolic link on its way. With `claim`, the
- * path is a directory, and a part of it that is missing in a shared directory is created for this user alone.
+ * Checks who owns a configured path, such as `/tmp/kafka-logs`, following every symbolic link in it. With `claim`, the path is a directory, and a component that is missing in a shared directory is created for this user alone.
  *
- * @throws StateError if a part of the path is in a shared directory and belongs to another user.
+ * @throws StateError if a component of the path is in a shared directory and belongs to another user.
  */
 export function checkOwnership(path: string, { claim = false } = {}): void {
   const uid = process.geteuid?.();
@@ -61,7 +59,7 @@ export function checkOwnership(path: string, { claim = false } = {}): void {
     const stats = statOf(entry);
     if (stats === undefined) return;
 
-    // Only root can mount a volume, whoever owns its files.
+    // A mount point is trusted whoever owns it, because only root can mount a volume.
     if (isExposed && stats.uid !== uid && stats.uid !== 0 && stats.dev === parent.dev)
       throw new StateError(
         `${entry} belongs to another user (ID ${stats.uid}), and any user can create files in ${directory}. ` +
@@ -76,7 +74,7 @@ export function checkOwnership(path: string, { claim = false } = {}): void {
   }
 }
 
-/** Whoever uses a path that is missing or unreadable reports that, with more context. */
+/** Returns undefined for a missing or unreadable path. The code that uses the path reports that error, with more context. */
 function statOf(path: string): Stats | undefined {
   try {
     return lstatSync(path, { throwIfNoEntry: false });

@@ -1,7 +1,7 @@
 /**
- * The port for randomness, so that runs can be repeated with the same seed.
+ * The interface for randomness, so that runs can be repeated with the same seed.
  *
- * Pure cores receive a `Random`; only composition roots use the system's.
+ * Pure state machines receive a `Random`; only the code that wires up a process uses the system's.
  */
 
 /** Returns `length` random bytes. */

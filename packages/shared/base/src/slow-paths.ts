@@ -1,4 +1,4 @@
-/** Code that lacks its fast path reports that here, because it has no logger. The program logs each report once. */
+/** Collects reports that a fast path is unavailable, from code that has no logger. The program logs each report once. */
 import type { Logger } from './logger.ts';
 
 interface SlowPath {

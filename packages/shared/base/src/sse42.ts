@@ -1,15 +1,15 @@
 /** Detects x64 processors without SSE 4.2, such as QEMU's default model. Native code that needs it would end the process with SIGILL. */
 import { Buffer } from 'node:buffer';
 
-/** Missing with `--jitless`. */
+/** WebAssembly is undefined if Node runs with `--jitless`. */
 declare const WebAssembly: { validate(bytes: Uint8Array): boolean } | undefined;
 
 /** A module with the single type `(func (result v128))`, which V8 refuses on a processor without vector instructions. */
 const VECTOR_MODULE = '0061736d010000000105016000017b';
-/** Covers the first processor of /proc/cpuinfo. The whole file is slow to read on a large machine. */
+/** How much of /proc/cpuinfo is read, which covers the first CPU. The whole file is slow to read on a large machine. */
 const CPU_INFO_BYTES = 4096;
 
-/** Only Linux lists the instructions. Elsewhere this misses processors that have the earlier vector instructions, such as the Core 2. */
+/** Only Linux lists a CPU's instruction sets. On other platforms, this misses CPUs that have older vector instructions but no SSE 4.2, such as the Core 2. */
 export function lacksSse42(): boolean {
   if (process.arch !== 'x64') return false;
   if (typeof WebAssembly !== 'undefined' && !WebAssembly.validate(Buffer.from(VECTOR_MODULE, 'hex'))) return true;

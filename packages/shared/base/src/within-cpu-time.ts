@@ -5,7 +5,7 @@
  */
 import type { Context, Script } from 'node:vm';
 
-/** Even on an idle machine, a computation does not get all of the time before its timeout. */
+/** The share of the wall-clock timeout that counts as having had the CPU. Even on an idle machine, a computation does not get all of it. */
 const MIN_CPU_SHARE = 0.8;
 
 /** Created on first use, because few processes need their memory. */

@@ -5,7 +5,7 @@ import { checkHost, publicLookup } from './public-addresses.ts';
 
 /** Certificates and keys in PEM, as `tls.createSecureContext` takes them. */
 export interface TlsFiles {
-  /** The authorities to trust. Default: those that Node trusts. */
+  /** The CA certificates to trust. Default: those that Node trusts. */
   readonly ca?: string | Buffer | string[] | undefined;
   /** The certificate chain of this client. */
   readonly cert?: string | Buffer | undefined;
@@ -15,7 +15,7 @@ export interface TlsFiles {
   readonly passphrase?: string | undefined;
   /** A prepared context to use instead of the fields above. */
   readonly secureContext?: SecureContext | undefined;
-  /** Replaces the check that the certificate has the name of the server. Its issuer is still checked. */
+  /** Replaces the host name verification. The certificate chain is still verified. */
   readonly checkServerIdentity?: (() => undefined) | undefined;
   /** Set this to false to accept any server certificate. */
   readonly rejectUnauthorized?: boolean | undefined;

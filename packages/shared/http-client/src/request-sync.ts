@@ -3,13 +3,13 @@ import { exchange, type RequestLimits } from './exchange.ts';
 
 interface SyncRequest extends RequestLimits {
   readonly headers: Readonly<Record<string, string>>;
-  /** The authorities to trust, in PEM. Default: those that Node trusts. */
+  /** The CA certificates to trust, in PEM. Default: those that Node trusts. */
   readonly ca?: string | undefined;
 }
 
 type Outcome = { readonly status: number; readonly text: string } | { readonly code: string; readonly message: string };
 
-/** A thread from source text needs no file, so it also works in the bundles of libraries. */
+/** The thread's source code. Starting from a string needs no file, so it also works in bundled libraries. */
 const SCRIPT = `
   const { args, port, done } = process.getBuiltinModule('node:worker_threads').workerData;
   Promise.resolve()
@@ -33,7 +33,7 @@ export function requestSync(url: URL, request: SyncRequest): { readonly status: 
   const workerData = { args: [url.href, { headers, ca, agent: false }, '', limits], port: port2, done };
   const options = { eval: true, workerData, transferList: [port2], env: {}, execArgv: [] };
   const thread = new Worker(`const exchange = ${exchange};${SCRIPT}`, options);
-  // A thread that fails notifies nobody, and the second deadline reports it.
+  // Ignore the thread's errors. If it fails, the wait below times out and reports that.
   thread.on('error', () => {}).unref();
   const timeoutMs = limits.timeoutMs + 10_000;
   Atomics.wait(done, 0, 0, timeoutMs);

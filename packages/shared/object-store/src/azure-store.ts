@@ -1,4 +1,4 @@
-/** An object store in a container of Azure Blob Storage. This is a separate entry point, because it loads the SDK of Azure. */
+/** An object store in an Azure Blob Storage container. This is a separate entry point, because it loads the Azure SDK. */
 import { Buffer } from 'node:buffer';
 import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -54,7 +54,7 @@ export class AzureStore implements ObjectStore {
   readonly #container: ContainerClient;
   readonly #requests: Requests;
 
-  /** Does not connect yet. Errors: `ObjectStoreError` if the connection string or the endpoint is malformed. */
+  /** Creates the client without connecting. Errors: `ObjectStoreError` if the connection string or the endpoint is malformed. */
   static async open(options: AzureStoreOptions): Promise<AzureStore> {
     const {
       connectionString,
@@ -68,7 +68,7 @@ export class AzureStore implements ObjectStore {
       try {
         return new AzureStore(service().getContainerClient(options.container), options);
       } catch {
-        // The message of the SDK may quote a secret.
+        // Do not pass on the SDK's message, which may quote a secret.
         throw new ObjectStoreError('REFUSED', 'The connection string or the endpoint of Azure is malformed');
       }
     };
@@ -152,7 +152,7 @@ export class AzureStore implements ObjectStore {
       blob.getBlockList('uncommitted', { abortSignal }),
     );
     if (!blocks?.uncommittedBlocks?.length) return;
-    // Only a commit discards the blocks of a blob that does not exist yet.
+    // Azure discards the uncommitted blocks of a new blob only on a commit, so commit an empty blob and delete that.
     await this.#requests.send(what, signal, (abortSignal) => blob.commitBlockList([], { abortSignal }));
     await remove();
   }
@@ -173,7 +173,7 @@ export class AzureStore implements ObjectStore {
     } while (continuationToken !== '');
   }
 
-  /** The SDK shares its connections in the process, and idle ones do not keep it alive. */
+  /** There is nothing to close: the SDK shares its connections across the process, and idle ones do not keep it alive. */
   close(): void {}
 
   #blob(key: string): BlockBlobClient {

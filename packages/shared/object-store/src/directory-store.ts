@@ -17,7 +17,7 @@ import { SLICE_BYTES } from './parts.ts';
 import { type Failure, type RequestOptions, Requests } from './requests.ts';
 
 export interface DirectoryStoreOptions extends RequestOptions {
-  /** It must exist. The store never creates it, because a missing directory may be a volume that is not mounted. */
+  /** The store's directory, which must exist. The store never creates it, because a missing directory may be a volume that is not mounted. */
   readonly root: string;
 }
 
@@ -25,23 +25,20 @@ export interface DirectoryStoreOptions extends RequestOptions {
 const UPLOADS = '.uploads';
 /** The deletion of another key removes directories that are empty, so a step that needs one may have to be retried. */
 const MAX_ATTEMPTS = 10;
-/** Syncing as the file grows keeps each sync short, also for the logs that share the disk. */
+/** An upload is synced each time it has grown by this much. That keeps each sync short, also for the logs that share the disk. */
 const SYNC_BYTES = 16 << 20;
-/**
- * The threads of Node's pool that all stores of this process may take. The logs need the others, also while a network file system hangs. The work
- * in a slot makes one system call at a time, and keeps the slot beyond its deadline, because a system call cannot be aborted.
- */
+/** Limits how many threads of Node's pool all directory stores together may use. The logs need the others, even while a network file system hangs. The work in a slot makes one system call at a time, and keeps the slot beyond its deadline, because a system call cannot be aborted. */
 const threads = new ConcurrencyLimit(2);
 
 export class DirectoryStore implements ObjectStore {
   readonly #root: string;
   readonly #requests: Requests;
-  /** Makes the comparison of versions and the rename one step, within this process. */
+  /** A lock that makes the version check and the rename atomic within this process. */
   readonly #replacing = new ConcurrencyLimit(1);
 
   constructor(options: DirectoryStoreOptions) {
     this.#root = resolve(options.root);
-    // A file system has retried already, and a call that has missed its deadline still occupies a thread.
+    // Do not retry: the file system has retried already, and a call that has missed its deadline still occupies a thread.
     this.#requests = new Requests(`the directory ${this.#root}`, failureOf, { ...options, maxAttempts: 1 });
   }
 
@@ -154,7 +151,7 @@ export class DirectoryStore implements ObjectStore {
       await step(() => file.sync(), unsynced);
       const info = infoOf(await step(() => file.stat({ bigint: true })));
       await step(() => this.#inDirectory(dirname(path), () => this.#publish(upload, path, replaces)));
-      // Another upload may have created a parent, and not have synced it yet.
+      // Sync every directory up to the root, because another upload may have created one of them without syncing it yet.
       for (let child = path; child !== this.#root; child = dirname(child))
         await step(() => syncDirectory(dirname(child)));
       return info;
@@ -165,7 +162,7 @@ export class DirectoryStore implements ObjectStore {
     }
   }
 
-  /** Goes on after its deadline, because the file must be closed even if it opens late. */
+  /** Closes and removes the temporary file of an upload. The work continues after its deadline, because the file must be closed even if it opens late. */
   async #cleanUp(key: string, upload: string, opening: Promise<FileHandle>): Promise<void> {
     const cleanUp = async (): Promise<void> => {
       const file = await opening;
@@ -209,7 +206,7 @@ export class DirectoryStore implements ObjectStore {
     }
   }
 
-  /** Tells a missing object from a missing root. */
+  /** Runs a request for an object, and distinguishes a missing object from a missing root directory. */
   #find<Result>(
     what: string,
     signal: AbortSignal,
@@ -241,7 +238,7 @@ export class DirectoryStore implements ObjectStore {
     return join(this.#root, key);
   }
 
-  /** Returns how the paths of all uploads of a key begin. */
+  /** Returns the common path prefix of all uploads of a key. */
   #uploadPathOf(key: string): string {
     return join(this.#root, UPLOADS, `${crypto().hash('sha256', Buffer.from(key))}-`);
   }

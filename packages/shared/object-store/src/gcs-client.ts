@@ -18,23 +18,23 @@ export interface GcsClientOptions {
   readonly endpoint?: string | undefined;
   /** The content of a file with credentials, or JSON with only an `access_token`. */
   readonly credentialsJson?: string | undefined;
-  /** A file with such content. It is read again every ten seconds. */
+  /** The path of a credentials file, which is read again every ten seconds. */
   readonly credentialsPath?: string | undefined;
-  /** With false and no other credentials, requests are anonymous. Default: true. */
+  /** Whether to use Application Default Credentials. If this is false and there are no other credentials, requests are anonymous. Default: true. */
   readonly usesDefaultCredentials?: boolean | undefined;
 }
 
 export interface GcsRequest {
   readonly signal: AbortSignal;
   readonly headers?: Readonly<Record<string, string>>;
-  /** A status above 299 that is no error. */
+  /** An HTTP status above 299 that counts as success for this request. */
   readonly accepts?: number;
 }
 
 export interface GcsResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | undefined>>;
-  /** The caller must consume it. */
+  /** The response body, which the caller must consume. */
   readonly data: Readable;
 }
 
@@ -45,10 +45,10 @@ type Authorization = () => Promise<Record<string, string>>;
 
 const SCOPE = 'https://www.googleapis.com/auth/devstorage.read_write';
 const RELOAD_MS = 10_000;
-/** Requests share the request for a token, so it needs a deadline of its own. */
+/** The timeout for fetching an access token. Several requests share that fetch, so it needs a deadline of its own. */
 const TOKEN_TIMEOUT_MS = 30_000;
 
-/** An error whose meaning is known. */
+/** An error that has already been classified, so that `failureOf` need not interpret it. */
 class GcsError extends Error {
   readonly failure: Failure;
 
@@ -62,12 +62,12 @@ export const failureOf = (error: Error): Failure => (error instanceof GcsError ?
 
 const refused = (reason: string): GcsError => new GcsError({ code: 'REFUSED', reason });
 
-/** The SDK gets a stream, because it would throw an uncaught error if a request with a buffer were aborted before it is sent. */
+/** Wraps a body in a stream. With a buffer, the SDK would throw an uncaught error if the request were aborted before it is sent. */
 export const bodyOf = (parts: readonly Uint8Array[]): Readable => Readable.from(parts);
 
 export class GcsClient {
   readonly objects = storage('v1').objects;
-  /** For the URL of a resumable upload, which is its own authorization. The SDK has no methods for it, so this is its plain transport. */
+  /** The SDK's plain HTTP transport, for the session URLs of resumable uploads. The SDK has no methods for these, and they need no further authorization. */
   readonly sessions = new auth.OAuth2().transporter;
   readonly #options: GcsClientOptions;
   readonly #endpoint: string;
@@ -80,11 +80,11 @@ export class GcsClient {
     this.#agent = newAgent(new URL(this.#endpoint).protocol);
   }
 
-  /** Errors: `failureOf` explains them. */
+  /** Sends one request. Pass its errors to `failureOf`, which classifies them. */
   async send({ signal, headers, accepts }: GcsRequest, call: GcsCall): Promise<GcsResponse> {
     const response = await call({
       rootUrl: this.#endpoint,
-      // The SDK could add the token, but then a status of the server for tokens would look like one of the bucket.
+      // Add the token here. If the SDK did it, an error status from the token endpoint would look like one from the bucket.
       headers: { ...(await this.#authorization()), ...headers },
       agent: this.#agent,
       signal,
@@ -135,7 +135,7 @@ function authorizationOf(json: string | undefined): Authorization {
       const { message, status, config } = error as Error & { status?: number; config?: object };
       if (message.startsWith('Could not load the default credentials'))
         throw refused('no credentials were found; set GOOGLE_APPLICATION_CREDENTIALS, or use a workload identity');
-      // Only the error of a request has its `config`.
+      // Without a status, only a failed HTTP request is transient. Such an error has a `config` field.
       const isTransient = status === undefined ? config !== undefined : status >= 500 || status === 429;
       throw isTransient
         ? error
@@ -146,7 +146,7 @@ function authorizationOf(json: string | undefined): Authorization {
   };
 }
 
-/** The error of `JSON.parse` would quote a secret. */
+/** Parses a JSON object without exposing the error of `JSON.parse`, which would quote a secret. */
 function objectIn(json: string): Record<string, unknown> | undefined {
   try {
     const value: unknown = JSON.parse(json);

@@ -44,7 +44,7 @@ export class GcsStore implements ObjectStore {
   readonly #client: GcsClient;
   readonly #requests: Requests;
 
-  /** Does not connect yet. */
+  /** Creates the client without connecting. */
   constructor(options: GcsStoreOptions) {
     this.#options = options;
     this.#client = new GcsClient(options);
@@ -153,7 +153,7 @@ export class GcsStore implements ObjectStore {
     return this.#inBucket(url);
   }
 
-  /** The last part has the MD5 of the whole object. */
+  /** Sends one part of a resumable upload. The last part carries the MD5 of the whole object. */
   async #sendPart(
     url: string,
     position: number,
@@ -201,7 +201,7 @@ export class GcsStore implements ObjectStore {
     return response;
   }
 
-  /** For a request that names no existing object, only the bucket can be missing. */
+  /** Throws if the result is missing. For a request that needs no existing object, that can only mean that the bucket is missing. */
   #inBucket<Result>(result: Result | undefined): Result {
     if (result !== undefined) return result;
     throw new ObjectStoreError(

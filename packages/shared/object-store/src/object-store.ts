@@ -1,11 +1,11 @@
-/** The port for stores that keep immutable objects by key, such as S3. */
+/** The interface of stores that keep immutable objects by key, such as S3. */
 import { KafkaError } from '@skarab/base';
 
 /** What a store knows about an object. */
 export interface ObjectInfo {
   /** The size in bytes. */
   readonly size: number;
-  /** An opaque text that changes when the content does, such as S3's ETag. */
+  /** An opaque string that changes when the content does, such as S3's ETag. */
   readonly version: string;
 }
 
@@ -62,7 +62,7 @@ export interface ObjectStore {
 /**
  * - `UNAVAILABLE`: the store cannot be reached, is overloaded or has not responded in time. Only this is retriable.
  * - `CONFLICT`: the key does not have the version that the put may replace.
- * - `REFUSED`: the credentials, the rights, the bucket or the region are wrong.
+ * - `REFUSED`: the credentials, the permissions, the bucket or the region are wrong.
  */
 export type ObjectStoreErrorCode = 'UNAVAILABLE' | 'CONFLICT' | 'REFUSED';
 

@@ -1,14 +1,14 @@
-/** The parts in which the stores of clouds take a large object. */
+/** Splits a large object into the parts of a multipart upload. */
 import { Buffer } from 'node:buffer';
 import type { Hash } from 'node:crypto';
 import { type Clock, crypto, nextTurn } from '@skarab/base';
 
 export const SLICE_BYTES = 1 << 18;
-/** Each upload hashes or sends this much in a turn. That takes a tenth of a millisecond, by which it delays the requests of clients. */
+/** Each upload hashes or sends this many bytes per turn of the event loop, which delays client requests by about 0.1 ms. */
 const TURN_BYTES = 1 << 16;
 
 interface Part {
-  /** Valid until the next part is requested. */
+  /** The part's bytes, which are valid until the next part is requested. */
   readonly bytes: Buffer;
   readonly isLast: boolean;
 }

@@ -17,7 +17,7 @@ export async function receiveRange(
     else receive(piece);
     freeMemory(piece);
   });
-  // An error may follow the end of the wait.
+  // The stream may still emit an error after `finished` has settled.
   body.on('error', () => {});
   try {
     await finished(body, { signal, writable: false });

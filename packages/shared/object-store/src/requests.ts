@@ -12,18 +12,18 @@ export interface RequestOptions {
 
 interface Reason {
   readonly code: ObjectStoreErrorCode;
-  /** The end of the sentence "Cannot read X in the bucket Y: …". */
+  /** The explanation that completes the message "Cannot read X in the bucket Y: …". */
   readonly reason: string;
 }
 
-/** What an error of a provider means. `missing` is about the key, never about the bucket. */
+/** The classification of a provider's error. `missing` means that the key is missing, never the bucket. */
 export type Failure = Reason | 'missing';
 
 type Request<Result> = (signal: AbortSignal) => Promise<Result>;
 
 const SLOWEST_BYTES_PER_MS = 100;
 const BACKOFF = new ExponentialBackoff({ initialMs: 100, maxMs: 1000 }, systemRandom);
-/** No attempt begins after this multiple of its deadline. */
+/** Limits the total time of retries: no attempt begins after this multiple of the request timeout. */
 const MAX_DEADLINES = 2;
 
 export class Requests {
@@ -88,7 +88,7 @@ export class Requests {
         return await attempt(limitMs);
       } catch (error) {
         const { code, retriable } = error as ObjectStoreError;
-        // The conflict may be with the earlier attempt, if only its response was lost.
+        // After a failed attempt, the conflict may be with that attempt's own write, whose response was lost. So report the earlier error.
         if (code === 'CONFLICT') throw previous ?? error;
         if (!retriable || signal.aborted || failures + 1 >= maxAttempts || clock.monotonicMs() >= endMs) throw error;
         previous = error;
@@ -97,7 +97,7 @@ export class Requests {
     }
   }
 
-  /** Ends at the deadline even if the request ignores its signal. */
+  /** Runs one attempt, which ends at the deadline even if the request ignores its signal. */
   async #attempt<Result>(
     what: string,
     signal: AbortSignal,

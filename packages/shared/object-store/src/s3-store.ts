@@ -1,4 +1,4 @@
-/** An object store in a bucket of S3, or of a server with its protocol. This is a separate entry point, because it loads the SDK of AWS. */
+/** An object store in an S3 bucket, or on an S3-compatible server. This is a separate entry point, because it loads the AWS SDK. */
 import { Buffer } from 'node:buffer';
 import { Readable } from 'node:stream';
 import {
@@ -27,7 +27,7 @@ export interface S3Credentials {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
   readonly sessionToken?: string;
-  /** When the store asks for new credentials. It does so five minutes earlier. */
+  /** When the credentials expire. The store asks for new ones five minutes earlier. */
   readonly expiration?: Date;
 }
 
@@ -39,11 +39,11 @@ export interface S3StoreOptions extends RequestOptions {
   readonly endpoint?: string | undefined;
   /** Whether URLs name the bucket in their path instead of their host name. */
   readonly usesPathStyle?: boolean | undefined;
-  /** Default: true. */
+  /** Whether the server's TLS certificate is verified. Default: true. */
   readonly verifiesCertificate?: boolean | undefined;
   /** Default: the SDK finds them in the environment, a profile, a web identity, the container or the instance. */
   readonly credentials?: S3Credentials | (() => Promise<S3Credentials>) | undefined;
-  /** What every new object gets. */
+  /** The ACL, encryption, tags and storage class of every new object. */
   readonly objects?: Pick<
     PutObjectCommandInput,
     'ACL' | 'ServerSideEncryption' | 'SSEKMSKeyId' | 'Tagging' | 'StorageClass'
@@ -83,7 +83,7 @@ export class S3Store implements ObjectStore {
   readonly #requests: Requests;
   #hasWarned = false;
 
-  /** Does not connect yet. */
+  /** Creates the client without connecting. */
   constructor(options: S3StoreOptions) {
     const { endpoint, credentials, usesPathStyle = false, region, verifiesCertificate = true } = options;
     this.#options = options;
@@ -92,9 +92,9 @@ export class S3Store implements ObjectStore {
       region: region ?? process.env['AWS_REGION'] ?? 'us-east-1',
       followRegionRedirects: true,
       forcePathStyle: usesPathStyle,
-      // The SDK cannot repeat a stream, so `Requests` retries.
+      // The SDK cannot resend a stream, so `Requests` does the retries instead.
       maxAttempts: 1,
-      // Not every server takes the SDK's newer checksums. All of them check the MD5 that `put` sends.
+      // Not every server accepts the SDK's newer checksums. All of them check the MD5 that `put` sends.
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',
       // Waiting for "100 Continue" would cost each part a round trip.
@@ -185,7 +185,7 @@ export class S3Store implements ObjectStore {
 
   async delete(key: string, signal: AbortSignal): Promise<void> {
     const address = { Bucket: this.#options.bucket, Key: key };
-    // The uploads go first, so that none of them can be completed after the deletion.
+    // Abort unfinished uploads first, so that none of them can be completed after the deletion.
     for (const UploadId of await this.#uploadsOf(key, signal))
       await this.#requests.find(`abort an upload of ${key}`, signal, (abortSignal) =>
         this.#client.send(new AbortMultipartUploadCommand({ ...address, UploadId }), { abortSignal }),
@@ -216,7 +216,7 @@ export class S3Store implements ObjectStore {
     this.#client.destroy();
   }
 
-  /** Returns the IDs of unfinished uploads. A missing right to list them must not stop retention, so it only causes a warning. */
+  /** Returns the IDs of unfinished uploads. A missing permission to list them must not stop retention, so it only causes a warning. */
   #uploadsOf(key: string, signal: AbortSignal): Promise<string[]> {
     const { bucket, logger } = this.#options;
     const command = new ListMultipartUploadsCommand({ Bucket: bucket, Prefix: key });

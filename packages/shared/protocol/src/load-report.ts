@@ -6,7 +6,7 @@
  */
 import type { TaggedField } from './wire/values.ts';
 
-/** Far above the tags that Kafka assigns, which count from 0 in each structure. */
+/** The tag of the load report. It is far above the tags that Kafka assigns, which count from 0 in each structure. */
 const TAG = 0x534b;
 
 export const LOAD_REQUEST: TaggedField[] = [{ tag: TAG, data: new Uint8Array(0) }];

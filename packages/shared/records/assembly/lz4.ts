@@ -17,7 +17,7 @@ import {
 
 const MIN_MATCH: usize = 4;
 const EXTENDED: usize = 15;
-/** More than a sequence without extended lengths reads or writes, with what its copies take beyond their ends. */
+/** The space that the fast loop needs at both ends: more than a sequence without extended lengths reads or writes, including the overshoot of its copies. */
 const SHORT_SEQUENCE_ROOM: usize = 48;
 
 /** Decodes the block `[from, end)` to `[first, limit)`. Returns the size of the output, or a fault. */

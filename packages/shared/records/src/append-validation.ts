@@ -55,7 +55,7 @@ export interface ValidatedBatch {
   readonly baseOffset: number;
   readonly lastOffset: number;
   readonly recordCount: number;
-  /** -1 if no record has a timestamp. */
+  /** The largest record timestamp, or -1 if no record has one. */
   readonly maxTimestamp: number;
   /** The offset for the time index: the last offset of the batch, as in Kafka; -1 if no record has a timestamp. */
   readonly offsetOfMaxTimestamp: number;

@@ -20,11 +20,11 @@ export interface BatchOptions {
   readonly partitionLeaderEpoch?: number;
   readonly compression?: CompressionType;
   readonly compressionLevel?: number | undefined;
-  /** Set for a batch with LogAppendTime. */
+  /** The append time, which makes this a LogAppendTime batch. */
   readonly logAppendTimeMs?: number;
   /** The maximum timestamp, for a batch from which compaction removed all records. */
   readonly maxTimestamp?: number;
-  /** Set for a batch that has been compacted. */
+  /** The delete horizon of a batch that has been compacted. */
   readonly deleteHorizonMs?: number;
   readonly producerId?: number;
   readonly producerEpoch?: number;
@@ -37,7 +37,7 @@ export interface BatchOptions {
 export type ProducerState = Pick<BatchOptions, 'producerId' | 'producerEpoch' | 'baseSequence' | 'isTransactional'>;
 
 const INITIAL_CAPACITY = 1024;
-/** The most bytes by which `writeRecord` moves text after it has written its size. */
+/** Extra space beyond a record's exact size. `writeRecord` needs it, because it writes strings before their sizes and then moves them into place. */
 const WRITE_MARGIN = 16;
 
 /** Replaces the producer state of a finished batch, before it is sent again under other sequence numbers. */
@@ -66,7 +66,7 @@ export class BatchBuilder {
   private nextOffset: number;
   private baseTimestamp: number | null;
   private maxRecordTimestamp: number = layout.NO_TIMESTAMP;
-  /** `recordBytes` as the codec of the batch has compressed them; undefined if `build` is to do that. */
+  /** The compressed form of `recordBytes`, if it was computed in advance. If this is undefined, `build` compresses the records. */
   compressed: Uint8Array | undefined;
 
   /** `memory` is the initial capacity, or a buffer to use until it is too small. */
@@ -104,11 +104,11 @@ export class BatchBuilder {
   /** Appends a record. Its offset, if given, must be greater than the previous one. */
   append(record: TextRecord): void {
     const offset = record.offset ?? this.nextOffset;
-    // Not `assert`, whose message would be built for every record.
+    // This is not an `assert`, because its message would be built for every record.
     if (offset < this.nextOffset)
       throw new AssertionError(`offset ${offset} is out of order after ${this.nextOffset - 1}`);
     this.baseTimestamp ??= record.timestamp;
-    // Near the end of the buffer, the exact size saves growing it.
+    // Near the end of the buffer, compute the record's exact size, which may avoid growing the buffer.
     if (this.buffer.length - this.position < maxRecordSize(record)) this.reserve(this.sizeOf(record) + WRITE_MARGIN);
     const timestampDelta = record.timestamp - this.baseTimestamp;
     this.position = writeRecord(this.buffer, this.position, record, offset - this.baseOffset, timestampDelta);

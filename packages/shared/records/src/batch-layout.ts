@@ -42,7 +42,7 @@ export const TRANSACTIONAL_FLAG = 0x10;
 export const CONTROL_FLAG = 0x20;
 export const DELETE_HORIZON_FLAG = 0x40;
 
-/** Also the base timestamp of a batch without records. */
+/** Kafka's value for a missing timestamp. It is also the base timestamp of a batch without records. */
 export const NO_TIMESTAMP = -1;
 export const NO_PRODUCER_ID = -1;
 export const NO_PRODUCER_EPOCH = -1;

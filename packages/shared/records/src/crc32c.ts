@@ -1,8 +1,7 @@
 /**
  * CRC-32C (Castagnoli), the checksum of record batches.
  *
- * Large inputs use the processor's CRC instruction through `@node-rs/crc32`. Small inputs, for which a native call would take longer than the
- * computation, and platforms without the native binary use lookup tables.
+ * Large inputs use the CPU's CRC instruction through `@node-rs/crc32`. Small inputs, for which a native call would take longer than the computation, and platforms without the native binary use lookup tables.
  * Source: RFC 3720 appendix B.4; org.apache.kafka.common.utils.Crc32C.
  */
 import { createRequire } from 'node:module';

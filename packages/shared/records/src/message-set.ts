@@ -20,7 +20,7 @@ export interface LegacyMessage {
   readonly magic: 0 | 1;
   readonly crc: number;
   readonly offset: number;
-  /** -1 in v0. */
+  /** The timestamp, or -1 in format v0. */
   readonly timestamp: number;
   readonly timestampType: layout.TimestampType;
   readonly key: Uint8Array | null;

@@ -46,7 +46,7 @@ export class RecordBatch {
     return this.lastOffset + 1;
   }
 
-  /** Including the header. */
+  /** The size of the batch, including its header. */
   get sizeInBytes(): number {
     return layout.LOG_OVERHEAD + readInt32(this.bytes, this.position + layout.LENGTH);
   }
@@ -185,7 +185,7 @@ export class RecordBatch {
     this.setBaseOffset(offset - this.lastOffsetDelta);
   }
 
-  /** The CRC does not cover this field. */
+  /** Changes the leader epoch. The CRC does not cover this field. */
   setPartitionLeaderEpoch(epoch: number): void {
     writeInt32(this.bytes, this.position + layout.PARTITION_LEADER_EPOCH, epoch);
   }

@@ -44,7 +44,7 @@ export function isTimestampInRange(timestamp: number, rules: RecordRules): boole
   return difference <= rules.timestampBeforeMaxMs && -difference <= rules.timestampAfterMaxMs;
 }
 
-/** Checks the records of one batch, which may be pushed in pieces of any size. Errors: as `RecordOutlineDecoder`. */
+/** Checks the records of one batch, which may be pushed in pieces of any size. Errors: the same as for `RecordOutlineDecoder`. */
 export class RecordCheck {
   readonly #rules: RecordRules;
   readonly #baseOffset: number;
@@ -114,7 +114,7 @@ export class RecordCheck {
   }
 }
 
-/** Checks records that are available as a whole. Errors: as `RecordCheck`. */
+/** Checks records that are available as a whole. Errors: the same as for `RecordCheck`. */
 export function checkRecords(batch: RecordBatch, bytes: Uint8Array, rules: RecordRules): RecordFindings {
   const check = new RecordCheck(batch, rules);
   check.push(bytes);

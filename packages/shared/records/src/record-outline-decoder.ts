@@ -14,10 +14,10 @@ export interface RecordOutline {
   index: number;
   offset: number;
   timestamp: number;
-  /** -1 for null. */
+  /** The size of the key, or -1 for a null key. */
   keySize: number;
   valueSize: number;
-  /** -1 for null. */
+  /** The size of the value, or -1 for a null value. */
 }
 
 const MAX_INT_SHIFT = 28;

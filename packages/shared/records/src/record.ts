@@ -94,7 +94,7 @@ function maxSizeOf(value: FieldValue): number {
   return typeof value === 'string' ? 3 * value.length : value.length;
 }
 
-/** Returns the space that `writeRecord` may need. The exact size would take a pass over all strings. */
+/** Returns the space that `writeRecord` may need. Computing the exact size would require reading all strings. */
 export function maxRecordSize({ key, value, headers = noHeaders }: TextRecord): number {
   let size = MAX_NUMBERS + maxSizeOf(key) + maxSizeOf(value);
   for (const header of headers) size += MAX_HEADER_NUMBERS + maxSizeOf(header.key) + maxSizeOf(header.value);
@@ -111,7 +111,7 @@ function writeNullable(target: Buffer, position: number, value: FieldValue): num
   return start + length;
 }
 
-/** Writes the text first and its size afterwards, which saves a pass over the text. */
+/** Writes a string first and its size afterwards, which avoids measuring the string in advance. */
 function writeText(target: Buffer, position: number, text: string): number {
   const start = position + sizeOfVarint(text.length);
   return writeSizeBefore(target, position, start, start + target.write(text, start));
@@ -135,7 +135,7 @@ export function writeRecord(
   timestampDelta: number,
 ): number {
   const { key, value, headers = noHeaders } = record;
-  // Almost always the right number of bytes for the size of the record.
+  // Guess how many bytes the length prefix takes. The guess is almost always right, so the record need not be moved.
   const start = position + sizeOfVarint((key?.length ?? 0) + (value?.length ?? 0) + 8);
   let at = start;
   target[at++] = 0;

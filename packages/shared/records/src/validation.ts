@@ -1,8 +1,7 @@
 /**
  * The types of validation results: the origin of an append, error codes and messages.
  *
- * Failures are returned as values, with the protocol's error codes and Kafka's messages. The codes are repeated here, because this package cannot
- * import the protocol package, which is on the same floor.
+ * Failures are returned as values, with the protocol's error codes and Kafka's messages. The codes are repeated here, because this package cannot import the protocol package, which is in the same layer.
  * Source: org.apache.kafka.storage.internals.log.LogValidator, RecordValidationException, AppendOrigin.
  */
 
@@ -29,7 +28,7 @@ export interface ValidationFailure {
   readonly ok: false;
   readonly error: ValidationErrorCode;
   readonly message: string;
-  /** Empty unless individual records are invalid. Responses contain `message` only if it is not empty. */
+  /** The errors of individual records. A Produce response includes `message` only if this list is not empty. */
   readonly recordErrors: readonly RecordError[];
 }
 

@@ -1,6 +1,4 @@
-/**
- * Paths as the storage port takes them: plain strings with `/`.
- */
+/** Helpers for the paths that `Storage` takes: plain strings with `/`. */
 
 /** Returns the last part of a path. */
 export function baseName(path: string): string {

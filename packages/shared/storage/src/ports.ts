@@ -1,8 +1,7 @@
 /**
- * The storage port: the operations on directories and files that logs, snapshots and state stores need.
+ * The storage interface: the operations on directories and files that logs, snapshots and state stores need.
  *
- * Writes to and reads from the page cache are synchronous, because they cost less than a trip through the thread pool. Only calls that may wait
- * for the device (`sync…`, `readAsync`, `writeAsync`) return a promise. Paths are plain strings with `/`.
+ * Writes to and reads from the page cache are synchronous, because they cost less than a trip through the thread pool. Only calls that may wait for the device (`sync…`, `readAsync`, `writeAsync`) return a promise. Paths are plain strings with `/`.
  * Every failure is a `StorageError` with the platform's errno; a missing file is ENOENT. All implementations pass `storageContract`.
  */
 import type { FileRegion } from '@skarab/base';

@@ -11,7 +11,7 @@ export type Attributes = Readonly<Record<string, string | number | undefined>>;
 
 export interface MetricPoint {
   readonly name: string;
-  /** Counters only grow. */
+  /** The kind of metric. A counter only grows. */
   readonly type: 'counter' | 'gauge';
   readonly value: number;
   readonly attributes: Attributes;

@@ -7,7 +7,7 @@ import { Summary } from './summary.ts';
 export const PROMETHEUS_CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
 const MAX_LINES = 500;
-/** A few lines can take long if they summarize thousands of partitions. */
+/** The time limit for one piece. Even a few lines can take long if they summarize thousands of partitions. */
 const MAX_MS = 2;
 /** The quantiles of Kafka's histograms, with the labels that the JMX exporter gives them. */
 const QUANTILE_LABELS = ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999'];

@@ -5,12 +5,12 @@
  * moves only when the quantiles are read, at most once a minute. It therefore contains at least the last minute, and everything since the last read.
  */
 const BUCKETS_PER_OCTAVE = 4;
-/** The largest value is 2³² thousandths, more than 49 days in milliseconds. */
+/** The buckets cover values up to 2³² thousandths of the unit, which for milliseconds is more than an hour. */
 const BUCKETS = 32 * BUCKETS_PER_OCTAVE;
 const RESOLUTION = 1000;
 const WINDOW_MS = 60_000;
 
-/** The observations of a window, which begins with these totals. */
+/** The observations in one time window, as the difference from the totals at its start. */
 class Window {
   readonly counts = new Uint32Array(BUCKETS);
   readonly sumBefore: number;

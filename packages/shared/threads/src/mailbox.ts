@@ -9,9 +9,9 @@ import type { MessagePort, Transferable, Worker } from 'node:worker_threads';
 import { copyBytes, systemClock } from '@skarab/base';
 import { SharedRing } from './core/shared-ring.ts';
 
-/** So many bytes are sent without waiting for the end of the turn, so that both threads work at the same time. */
+/** Once this many bytes are pending, they are sent without waiting for the end of the turn, so that both threads work at the same time. */
 const EAGER_BYTES = 256 * 1024;
-/** The longest time that a message of `postLater` waits for company. */
+/** The longest time that a `postLater` message waits to be batched with another one. */
 const LATER_MS = 5;
 /** With SKARAB_OVERWRITE_RELEASED=1, which this repository's tests set, released memory is overwritten with this byte. */
 const OVERWRITTEN = 0xdd;
@@ -69,7 +69,7 @@ export class Mailbox<Sent> {
     });
   }
 
-  /** Sends a message at once, and moves `part` of it, such as a socket, to the other thread. If that fails, Node silently drops the message, so it travels alone. */
+  /** Sends a message at once, and transfers `part` of it, such as a socket, to the other thread. It is sent alone, because Node silently drops the whole message if the transfer fails. */
   move(message: Sent, part: Transferable): void {
     this.flush();
     this.#port.postMessage([[message]], [part]);

@@ -17,7 +17,7 @@ export interface ThreadLoad {
   readonly busySeconds: number;
 }
 
-/** Node's module loader gives only the text of these errors, without their code. */
+/** Matches "out of file descriptors" errors by their message, because Node's module loader omits their code. */
 const NO_DESCRIPTORS = /\bE[MN]FILE\b|too many open files|file table overflow/;
 
 interface ThreadOptions<Received> {
@@ -47,7 +47,7 @@ export class Thread<Sent, Received> implements ThreadLoad {
       try {
         onMessage(message, bytes);
       } catch (error) {
-        // The messages that arrived with this one belong to other clients.
+        // Throw later, so that the other messages of this batch, which belong to other clients, are still handled.
         throwLater(error);
       }
     });

@@ -8,7 +8,7 @@ import { zshCompletion } from '../completion/zsh.ts';
 
 const SHELLS = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion } as const;
 
-/** `loadCommands` resolves with those to complete. */
+/** `loadCommands` resolves with the commands that the script completes. */
 export function completionCommand(loadCommands: () => Promise<readonly Command[]>): Command {
   return {
     name: 'skarab completion',

@@ -80,7 +80,7 @@ export function containerCommand(
         logger.warn({}, `without KAFKA_LOG_DIRS, the records are in ${config.logDirs}, and not in ${IMAGE_VOLUME}`);
       if (values.prepare !== undefined) writeFileSync(values.prepare, formatProperties(properties), { mode: 0o600 });
       const clusterId = env['CLUSTER_ID'] || IMAGE_CLUSTER_ID;
-      // The scripts of the image set the default, so it does not show what the user wants.
+      // The image's scripts set the default cluster ID, so that ID does not count as the user's choice.
       checkVolume(config, clusterId === IMAGE_CLUSTER_ID ? undefined : clusterId);
       const format = formatArguments(values, config);
       if (format !== undefined)
@@ -91,9 +91,9 @@ export function containerCommand(
   };
 }
 
-/** The file, then the environment, then `--set`; the defaults apply only if neither file nor environment set anything. Errors: StateError. */
+/** Merges the properties of the file, the environment and `--set`, with later ones winning. The defaults apply only if neither file nor environment set anything. Errors: StateError. */
 function containerProperties(values: OptionValues<typeof options>, env: Environment): Map<string, string> {
-  // With the defaults, this node would found a cluster of its own, and serve clients that are meant for another.
+  // A file that the user has named must exist. With the defaults, this node would form a cluster of its own, and serve clients that are meant for another.
   const isOptional = values.config === options.config.default || values.prepare !== undefined;
   if (!isOptional && !existsSync(values.config))
     throw new StateError(`the configuration ${values.config} does not exist`);
@@ -113,7 +113,7 @@ function missingRoles(names: readonly string[]): string {
   return `Missing required configuration "process.roles": ${advice}`;
 }
 
-/** Returns undefined if there is nothing to format. Errors: StateError. */
+/** Returns the arguments for formatting the log directories, or undefined if there is nothing to format. Errors: StateError. */
 function formatArguments(
   values: OptionValues<typeof options>,
   config: BrokerConfig,
@@ -130,7 +130,7 @@ function formatArguments(
   return { ...release, standalone: false, noInitialControllers: joins, ...(!joins && { initialControllers }) };
 }
 
-/** Several controllers without a list of voters would each found a quorum of their own. Errors: StateError. */
+/** Rejects several controllers without a list of voters, because each would bootstrap a quorum of its own. Errors: StateError. */
 function checkQuorum(config: BrokerConfig): void {
   const isFounder = config.processRoles.has('controller') && config.quorumVoters.size === 0;
   if (isFounder && (config.get('controller.quorum.bootstrap.servers') ?? []).length > 1)

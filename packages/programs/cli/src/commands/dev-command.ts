@@ -145,7 +145,7 @@ async function readSeeds(paths: readonly string[]): Promise<SeedMessage[]> {
   return files.flat();
 }
 
-/** Kafka's intervals would let a newcomer wait for minutes to see the first segment leave the disk. */
+/** Returns the settings for tiered storage in a local directory. The intervals are short, because with Kafka's defaults the first segment would take minutes to be offloaded. */
 function tieringOf(directory: string | undefined): string[] {
   if (directory === undefined) return [];
   checkOwnership(directory, { claim: true });
@@ -165,7 +165,7 @@ function nodeValues(values: Values, temporary: string | undefined, hasCommand: b
     ...values,
     'log-dir': temporary ?? values['log-dir'] ?? './skarab-data',
     'listen-addr': values['listen-addr'] ?? (hasCommand ? '127.0.0.1:0' : undefined),
-    // No client needs this port, so a fixed one would only be another that may be in use.
+    // Use any free port by default. No client needs this one, and a fixed port might be in use.
     'controller-listener': values['controller-listener'] ?? '127.0.0.1:0',
     set,
   };

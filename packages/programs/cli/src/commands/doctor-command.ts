@@ -66,7 +66,7 @@ export const doctorCommand: Command = {
 };
 
 async function* examineCluster(text: string, file: string | undefined, timeoutMs: number): AsyncGenerator<Finding> {
-  // The other commands start faster without these.
+  // Import these on demand, so that the other commands start faster.
   const { clientSecurity } = await import('@skarab/connections/client-security');
   const { readClientProperties } = await import('@skarab/command-line/client-properties');
   const { parseBootstrapServers } = await import('@skarab/kafka-tools/admin-client');

@@ -2,7 +2,7 @@
 import type { Documented } from '@skarab/command-line';
 
 export interface CompletedOption {
-  /** Without dashes. */
+  /** The option's name without dashes. */
   readonly name: string;
   readonly short?: string;
   readonly help: string;

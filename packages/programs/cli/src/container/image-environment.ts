@@ -60,7 +60,7 @@ function propertyName(variable: string): string {
   return dotted.replaceAll('...', '-').replaceAll('..', '_');
 }
 
-/** Unless `KAFKA_LISTENERS` is set, a broker listens on the ports that it advertises. An empty list of a controller counts as not set. */
+/** Unless `KAFKA_LISTENERS` is set, a broker listens on the ports that it advertises. On a controller, an empty list counts as not set. */
 function withListeners(env: Environment): Environment {
   const advertised = env['KAFKA_ADVERTISED_LISTENERS'] ?? '';
   if (env['KAFKA_PROCESS_ROLES'] === 'controller') {
@@ -71,7 +71,7 @@ function withListeners(env: Environment): Environment {
   return { ...env, KAFKA_LISTENERS: advertised.replace(/:\/\/[^:]*:/g, '://0.0.0.0:') };
 }
 
-/** The files apply if the node advertises a TLS listener; otherwise their variables are ignored. */
+/** Adds the settings from the secret files if the node advertises a TLS listener. Otherwise their variables are ignored. */
 function withSecrets(env: Environment, { directory, read }: Secrets): Environment {
   const result: Record<string, string | undefined> = { ...env };
   const usesTls = env['KAFKA_ADVERTISED_LISTENERS']?.includes('SSL://') === true;

@@ -28,11 +28,11 @@ export function runCommand({ command, env, endRequested, ...addresses }: ChildCo
       KAFKA_BROKERS: bootstrapServers,
       ...Object.fromEntries(services.map(({ definition, service }) => [definition.urlVariable, service.url])),
     },
-    // On Windows, npm and npx are scripts.
+    // On Windows, npm and npx are scripts, which need a shell.
     shell: process.platform === 'win32',
   });
   void endRequested.then((signal) => {
-    // A terminal sends SIGINT to the command as well.
+    // Do not forward SIGINT on a terminal, which sends it to the command as well.
     if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal as NodeJS.Signals);
   });
   const kill = (): void => void child.kill('SIGKILL');

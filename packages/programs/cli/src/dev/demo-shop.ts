@@ -1,4 +1,4 @@
-/** The small shop of `skarab dev --demo`. It uses the published libraries, as any application would. One of its groups lags, and it has dead letters. */
+/** The sample shop of `skarab dev --demo`. It uses the published libraries, as any application would. One of its consumer groups lags, and it has a DLQ. */
 import { type Logger, sleep, systemClock } from '@skarab/base';
 import { json, Kafka, type Producer, text } from '@skarab/client';
 import { avro, SchemaRegistry } from '@skarab/serde';
@@ -16,9 +16,9 @@ const PRICES = Object.entries({ tea: 450, coffee: 790, mug: 1200, kettle: 3900, 
 const NAMES = ['Ada', 'Bao', 'Chidi', 'Dara', 'Emil', 'Farah', 'Goran', 'Hana'];
 const CITIES = ['Lisbon', 'Hanoi', 'Lagos', 'Oslo', 'Quito'];
 const CUSTOMER_FIELDS = ['name', 'email', 'city'].map((name) => ({ name, type: 'string' }));
-/** The orders of this time are there at the start, so that one group is behind at once. */
+/** The demo starts with this much order history, so that one consumer group lags from the start. */
 const PAST_MS = 600_000;
-/** The shop may run for days. */
+/** Limit the size of the topics, because the demo may run for days. */
 const CONFIGS = { 'retention.bytes': 20_000_000, 'segment.bytes': 10_000_000 };
 
 const orders = topic('orders', { key: text, value: json<Order>() });
@@ -85,7 +85,7 @@ async function sumRevenue(kafka: Kafka, signal: AbortSignal): Promise<void> {
     .groupByKey({ key: text, value: long })
     .reduce((sum, cents) => sum + cents, { name: 'sums' })
     .to(revenue);
-  // A user may produce a record that is no order.
+  // A user may produce a record that is not a valid order.
   const options = {
     applicationId: 'revenue',
     engine: 'memory',

@@ -1,7 +1,7 @@
 /**
- * The nodes that `skarab dev` runs on this machine, so that a second start can name the first.
+ * Registers the nodes that `skarab dev` runs on this machine, so that a conflicting second start can name the first.
  *
- * Each has a file in a private directory of its user while its process runs.
+ * While its process runs, each node has a file in a private directory of its user.
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -15,7 +15,7 @@ export interface DevNode {
 
 const FILE = /^(\d+)\.json$/;
 
-/** The files only improve an error message, so a node also runs without them. */
+/** Returns the directory with one file per running node, or undefined if it is unusable. The files only improve an error message, so a node also runs without them. */
 function directoryOfNodes(): string | undefined {
   try {
     return privateDirectory('skarab-dev');

@@ -1,4 +1,4 @@
-/** Holds the port of a service that is loaded only when somebody connects, and passes the connections on to it. */
+/** Listens on the port of a service that is started only when the first client connects, and proxies the connections to it. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { type Logger, listenError } from '@skarab/base';
@@ -7,7 +7,7 @@ import type { Service } from '@skarab/service';
 const HOST = '127.0.0.1';
 const MAX_CONNECTIONS = 256;
 
-/** `start` must choose another port of the same host. Errors: TransportError LISTEN. */
+/** `start` must run the service on another port of the same host. Errors: TransportError LISTEN. */
 export async function listenForVisitors(
   port: number,
   start: () => Promise<Service>,

@@ -5,7 +5,7 @@ import { type SeedMessage, seedError } from './seed-file.ts';
 
 export interface InitialTopic {
   readonly name: string;
-  /** -1: the default of the broker. */
+  /** The number of partitions, or -1 for the broker's default. */
   readonly partitions: number;
 }
 

@@ -5,7 +5,7 @@ import { type NewMessage, toNewMessage, toRecord } from '@skarab/testing/new-mes
 export interface SeedMessage {
   readonly topic: string;
   readonly message: NewMessage;
-  /** `FILE:LINE`, for errors. */
+  /** The message's location as `FILE:LINE`, for errors. */
   readonly place: string;
 }
 

@@ -22,7 +22,7 @@ export function checkCertificate({ host, port }: Address, tls: ClientTls, timeou
       port,
       secureContext: tls.context,
       rejectUnauthorized: false,
-      // Checked below; otherwise a wrong name counts as a lack of trust.
+      // The host name is checked separately below. Otherwise a wrong name would be reported as an untrusted certificate.
       checkServerIdentity: () => undefined,
       timeout: timeoutMs,
       ...(isIP(host) === 0 && { servername: host }),

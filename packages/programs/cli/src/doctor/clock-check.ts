@@ -1,7 +1,4 @@
-/**
- * Compares the clock of this machine with that of the active controller, which is the only one that Kafka's protocol tells without writing a record:
- * DescribeQuorum responses have the time at which the leader of the quorum created them.
- */
+/** Compares this machine's clock with the active controller's. That is the only clock that Kafka's protocol reveals without writing a record: a DescribeQuorum response has the time at which the quorum leader created it. */
 import { systemClock } from '@skarab/base';
 import type { ClientConnection } from '@skarab/connections';
 import {

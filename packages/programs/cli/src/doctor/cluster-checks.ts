@@ -37,7 +37,7 @@ export async function checkCluster(
   return [cluster, ...addresses, clock, ...topicFindings(metadata), ...(await checkConfigs(connection, metadata))];
 }
 
-/** Clients use the bootstrap server only once, and then the advertised addresses. */
+/** Checks that the advertised addresses are reachable, because clients use the bootstrap server only to learn them. */
 async function checkAdvertised(
   { nodeId, host, port }: MetadataResponse['brokers'][number],
   bootstrap: Address,
@@ -138,7 +138,7 @@ const RISKS: readonly Risk[] = [
 
 async function checkConfigs(connection: ClientConnection, { brokers }: MetadataResponse): Promise<Finding[]> {
   if (brokers.length === 0) return [];
-  // A broker describes only itself, and a connection does not show which one it leads to.
+  // Ask about all brokers: a broker describes only itself, and we do not know which one this connection leads to.
   const resources = brokers.map(({ nodeId }) => ({
     resourceType: BROKER_RESOURCE,
     resourceName: String(nodeId),

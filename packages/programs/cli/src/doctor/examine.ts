@@ -40,7 +40,7 @@ export async function* examine(address: Address, client: ClientSecurity, timeout
     yield* await checkCluster(connection, address, timeoutMs);
   } catch (error) {
     if (!(error instanceof TransportError)) throw error;
-    // A listener with SASL responds to one request for its versions, and closes the connection at the next request.
+    // A SASL listener answers one ApiVersions request, and closes the connection at the next unauthenticated request.
     if (!isServed && client.sasl === undefined) yield missingLogin(client, error.message);
     else yield failed('Cluster', error.message, 'The log of the broker may tell why it has stopped responding.');
   } finally {

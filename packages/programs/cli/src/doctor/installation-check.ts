@@ -1,4 +1,4 @@
-/** Which fast paths this program has on this machine. */
+/** Checks which fast paths are available on this machine. */
 import { once } from 'node:events';
 import { getCompileCacheDir } from 'node:module';
 import { isSea } from 'node:sea';

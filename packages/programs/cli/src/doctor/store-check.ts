@@ -1,4 +1,4 @@
-/** The store of tiered storage, as a node with these properties would use it. */
+/** Checks the object store of tiered storage, as a node with these properties would use it. */
 import { ConfigError, foregroundClock, KafkaError, silentLogger, systemRandom } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';
 import { MemoryStorage } from '@skarab/storage';

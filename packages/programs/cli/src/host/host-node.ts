@@ -1,4 +1,4 @@
-/** The process of one node of a host. It gets everything from its launcher, and does not outlive it. */
+/** The process of one of the nodes that `--nodes N` runs on a host. It gets its configuration from the launcher process, and exits when the launcher does. */
 import { loadLibc, systemClock } from '@skarab/base';
 import type { Program } from '@skarab/command-line';
 import { BrokerConfig } from '@skarab/config';
@@ -29,7 +29,7 @@ export const hostNode: Program = async ({ stdout, stderr, endRequested, onHangup
     else reload();
   });
   onHangup(() => reload());
-  // The launcher chooses the order in which the nodes stop.
+  // Forward the signal to the launcher, which chooses the order in which the nodes stop.
   void endRequested.then((signal) => send({ kind: 'signal', signal }));
 
   const { properties, formatFor, observability, clientMetricsUrl, watchdogMs, ...logging } = await start.promise;
@@ -59,7 +59,7 @@ export const hostNode: Program = async ({ stdout, stderr, endRequested, onHangup
   });
 };
 
-/** A clean shutdown would keep the ports and directories from the next launcher. Linux also ends a node whose event loop is blocked. */
+/** Kills this node at once when the launcher exits. A clean shutdown would keep the ports and directories from the next launcher. On Linux, this works even if the event loop is blocked. */
 function dieWithLauncher(): void {
   process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'));
   loadLibc<{ prctl(option: number, signal: bigint): number }>({

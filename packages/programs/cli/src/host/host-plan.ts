@@ -1,7 +1,7 @@
 /**
  * Derives the nodes of a host from one configuration. Pure.
  *
- * The first node keeps its ID, roles, ports and directories, so that a host can grow without moving anything. The further nodes are brokers.
+ * The first node keeps its ID, roles, ports and directories, so that nodes can be added without moving anything. The additional nodes are brokers.
  */
 import { join } from 'node:path';
 import { ConfigError, NODES_ON_HOST_VARIABLE, StateError } from '@skarab/base';
@@ -11,7 +11,7 @@ import type { Address, HostShape } from '../commands/node-options.ts';
 
 export interface Host extends HostShape {
   readonly config: BrokerConfig;
-  /** The rack, unless the configuration has one. */
+  /** The host's name, which becomes `broker.rack` unless the configuration sets that. */
   readonly name: string;
   /** Where the first node serves its metrics. */
   readonly observability?: Address | undefined;
@@ -24,7 +24,7 @@ export interface PlannedNode {
 
 type Properties = Map<string, string>;
 
-/** Amounts of memory, cache and threads. If they are configured, they count for the whole host. */
+/** The settings for amounts of memory, cache and threads. A configured value is for the whole host, and is divided among its nodes. */
 const BUDGETS = [
   'queued.max.request.bytes',
   'log.cleaner.dedupe.buffer.size',
@@ -33,7 +33,7 @@ const BUDGETS = [
   'num.network.threads',
   'num.io.threads',
 ];
-/** The same for tiered storage, after the prefix of its settings. */
+/** The tiered storage settings that are divided in the same way, without their prefix. */
 const STORE_BUDGETS = [
   'fetch.chunk.cache.size',
   'fetch.chunk.cache.memory.size',
@@ -102,7 +102,7 @@ function update(properties: Properties, name: string, change: (text: string) => 
   if (text !== undefined) properties.set(name, change(text.trim()));
 }
 
-/** Leaves what is no amount, such as -1 for "no limit". */
+/** Divides an amount among the nodes. Other values, such as -1 for "no limit", stay unchanged. */
 const divided = (text: string, nodes: number): string =>
   Number(text) > 0 ? String(Math.max(1, Math.floor(Math.min(Number(text), Number.MAX_SAFE_INTEGER) / nodes))) : text;
 
@@ -130,7 +130,7 @@ function moveListeners(properties: Properties, config: BrokerConfig, shifted: (p
   }
 }
 
-/** They are inside those of the first node, because a log directory is often the root of a disk or a volume. */
+/** Puts an additional node's log directories inside those of the first node, because a log directory is often the root of a disk or a volume. */
 function moveDirectories(properties: Properties, config: BrokerConfig, id: number): void {
   const inside = (directory: string): string => join(directory, FURTHER_NODES_DIRECTORY, String(id));
   properties.delete('log.dir');

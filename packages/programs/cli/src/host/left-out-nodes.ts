@@ -1,13 +1,13 @@
-/** Finds the further nodes that have run on this host, but are not among those that start now. */
+/** Finds additional nodes that have run on this host before, but are not among those that start now. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Logger, StateError } from '@skarab/base';
 import { type BrokerConfig, FURTHER_NODES_DIRECTORY, NODE_ID_STEP } from '@skarab/config';
 
-/** Without the metadata log, and without the directories of deleted and stray partitions. */
+/** Matches partition directories, except for the metadata log and for deleted and stray partitions. */
 const PARTITION = /^(?!__cluster_metadata-).+-\d+(\.\w+-future)?$/;
 
-/** A failed disk must not stop the host: its nodes take it offline. */
+/** Lists a directory, and ignores errors. A failed disk must not stop the host, because its nodes take that disk offline. */
 function namesIn(directory: string): string[] {
   try {
     return readdirSync(directory);
@@ -16,7 +16,7 @@ function namesIn(directory: string): string[] {
   }
 }
 
-/** Warns of such a node if it is empty. Errors: StateError if it has partitions, which the cluster would silently lack. */
+/** Warns about a node that is left out if it has no partitions. Errors: StateError if it has partitions, which the cluster would silently lack. */
 export function checkLeftOutNodes(first: BrokerConfig, nodes: number, logger: Logger): void {
   const found = [...new Set([first.metadataLogDir, ...first.logDirs])].flatMap((directory) => {
     const parent = join(directory, FURTHER_NODES_DIRECTORY);

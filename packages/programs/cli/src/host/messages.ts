@@ -1,13 +1,13 @@
-/** What the launcher and a node send each other. The configuration has secrets, so it is neither in an argument nor in a file. */
+/** The IPC messages between the launcher and a node. The configuration is sent this way because it has secrets, which must not be in an argument or a file. */
 import type { LoggerLevel } from '@skarab/base';
 import type { Address } from '../commands/node-options.ts';
 
-/** The command of a node's process. It is not for people, and so not in the help. */
+/** The internal command that starts a node's process. It is not listed in the help. */
 export const HOST_NODE_COMMAND = 'host-node';
 
 export interface NodeSetup {
   readonly properties: readonly [string, string][];
-  /** Set for a node whose directories are to be formatted. */
+  /** The cluster ID for which the node's directories are to be formatted, or undefined to leave them alone. */
   readonly formatFor: string | undefined;
   readonly observability: Address | undefined;
   readonly clientMetricsUrl: string | undefined;
@@ -25,5 +25,5 @@ export type ToNode =
   | { readonly kind: 'reload' };
 
 export type FromNode =
-  /** What a plain node would send to systemd. */
+  /** A notification that a standalone node would send to systemd. */
   { readonly kind: 'notification'; readonly text: string } | { readonly kind: 'signal'; readonly signal: string };

@@ -1,8 +1,7 @@
 /**
  * The processes of a host's nodes, which start and stop together and are one service to systemd.
  *
- * Nodes with data start at once, so that they recover side by side. New ones start after the first: they take its cluster ID, and a start that
- * fails there leaves neither directories nor registrations behind. The voter stops last, because a controlled shutdown needs the quorum.
+ * Nodes with data start at once, so that they recover in parallel. New nodes wait for the first node: they take its cluster ID, and if it fails to start, they leave neither directories nor registrations behind. The quorum voter stops last, because a controlled shutdown needs the quorum.
  */
 import type { Clock, Logger, Timer } from '@skarab/base';
 import type { SendNotification } from '../systemd/notification-socket.ts';
@@ -12,12 +11,12 @@ import type { NodeProcess } from './node-process.ts';
 export interface Member {
   readonly id: number;
   readonly isVoter: boolean;
-  /** Whether it waits for the first node. */
+  /** Whether the node is new, and so starts only after the first node. */
   readonly isNew: boolean;
   start(onMessage: (message: FromNode) => void): NodeProcess;
 }
 
-/** After a failure, the host must come back even if another node hangs. */
+/** After a node has failed, the others are killed if they do not stop within this time, so that the host can be restarted. */
 const KILL_AFTER_MS = 30_000;
 
 export class NodeGroup {
@@ -66,7 +65,7 @@ export class NodeGroup {
       if (message.kind === 'signal') this.stop(message.signal);
       else if (message.text.startsWith('READY=1')) this.#onReady(member);
       else if (message.text === 'WATCHDOG=1') this.#onAlive(member);
-      // The status of a node that starts or stops is that of the host, and so is its need for more time.
+      // Pass on the status and the timeout extensions of a starting or stopping node as those of the whole service.
       else this.#notify(message.text);
     });
     this.#running.set(member, node);

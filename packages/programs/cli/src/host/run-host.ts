@@ -1,4 +1,4 @@
-/** The launcher: runs the nodes of a host as child processes. It loads nothing of the server. */
+/** The launcher, which runs the nodes of a host as child processes. It loads none of the server's code. */
 import { hostname } from 'node:os';
 import { StateError, systemClock } from '@skarab/base';
 import type { ProgramContext } from '@skarab/command-line';
@@ -27,7 +27,7 @@ export function runHost(
   const service = serviceChannel(env);
   const memberOf = ({ config, observability }: PlannedNode, index: number): Member => {
     const isNew = index > 0 && !isFormatted(config);
-    // The directory of the first node shows that a disk is mounted, and that the operator has given it to the host.
+    // Format only if the first node's directories are formatted, which shows that the disks are mounted and meant for this host.
     const mayFormat = (): boolean => hasUnformattedDirectory(config) && !hasUnformattedDirectory(first);
     const setup = (): NodeSetup => ({
       properties: [...config.originals],
@@ -55,7 +55,7 @@ export function runHost(
   return group.run();
 }
 
-/** A node of another cluster would wait for its controller in vain. Errors: StateError. */
+/** Rejects a node that is formatted for another cluster, because it would wait for its controller forever. Errors: StateError. */
 function checkOneCluster(first: BrokerConfig, nodes: readonly PlannedNode[]): void {
   const wanted = formattedClusterId(first);
   for (const { config } of nodes) {

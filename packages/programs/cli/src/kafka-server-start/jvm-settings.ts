@@ -20,7 +20,7 @@ const ADVICE: Readonly<Record<string, string>> = {
 const EFFECTIVE =
   /^-D(?:java\.security\.(?:auth\.login\.config|krb5\.(?:conf|realm|kdc))|org\.apache\.kafka\.(?:sasl\.oauthbearer\.allowed\.(?:urls|files)|automatic\.config\.providers))$/;
 
-/** For the others, by the beginning of their names. */
+/** Advice for the options that have no effect, by the beginning of their names. */
 const OPTION_ADVICE: readonly (readonly [RegExp, string])[] = [
   [/^-javaagent/, 'agents cannot be loaded; instead of the JMX exporter, set SKARAB_METRICS_ADDR=HOST:PORT'],
   [/^-Dcom\.sun\.management\.|^-Djava\.rmi\./, jmx],
@@ -38,7 +38,7 @@ export function jvmSettings(env: Environment): string[] {
   return [...variables, ...ignoredOptions(env['KAFKA_OPTS'] ?? '')];
 }
 
-/** The lines have no values, which may be secret. */
+/** Returns a warning for each ignored JVM option, without its value, which may be secret. */
 function ignoredOptions(options: string): string[] {
   const names = new Set(options.match(/(?<!\S)-(?:XX:)?[^\s=:]+/g));
   return [...names]

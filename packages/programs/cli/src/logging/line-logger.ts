@@ -1,6 +1,4 @@
-/**
- * Implements the Logger port with lines of text: a format turns each event into a line, and `write` outputs it.
- */
+/** Implements `Logger` with lines of text: a format turns each event into a line, and `write` outputs it. */
 import type { LogFields, Logger } from '@skarab/base';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';

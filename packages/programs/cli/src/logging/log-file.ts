@@ -48,18 +48,18 @@ export class LogFile implements Output {
       this.#descriptor = fresh;
       this.#size = fstatSync(fresh).size;
     } catch {
-      // For example, the directory is no longer writable.
+      // Keep the old file. For example, the directory may no longer be writable.
     }
   }
 
   #rotate(): void {
-    // If the new file cannot be opened, the next attempt comes only after as many bytes again. Otherwise each line would delete an old file.
+    // Reset the size even if the new file cannot be opened. Otherwise each further line would rotate again, and delete an old file.
     this.#size = 0;
     for (let age = KEPT_FILES; age > 0; age--) {
       try {
         renameSync(age === 1 ? this.#path : `${this.#path}.${age - 1}`, `${this.#path}.${age}`);
       } catch {
-        // There are fewer files yet.
+        // This rotated file does not exist yet.
       }
     }
     this.reopen();

@@ -1,5 +1,5 @@
 /**
- * Implements the Logger port with pino: each event is a JSON object on one line, with time, level, message and the fields.
+ * Implements `Logger` with pino: each event is a JSON object on one line, with time, level, message and the fields.
  *
  * Loaded only for the JSON format. An Error in the field `error` keeps its name, message and stack.
  */
@@ -22,7 +22,7 @@ export function pinoLogger(level: LogLevel, write: (line: string) => void, nowMs
   return adapt(root);
 }
 
-/** A child is made from the root, because pino would repeat a field that its parent also has. */
+/** Adapts a pino logger. Each child is created from the root, because pino would repeat a field that its parent also has. */
 function adapt(root: Pino, bound?: LogFields): Logger {
   const inner = bound === undefined ? root : root.child(bound);
   return {

@@ -22,7 +22,7 @@ export interface RunNodeOptions extends Omit<StartNodeOptions, 'signal'> {
   readonly endRequested: Promise<string>;
   /** Registers a listener for SIGHUP, on which the node reads its certificates again. Default: none. */
   readonly onHangup?: (listener: () => void) => void;
-  /** Learns when the node serves and when it stops. Default: none. */
+  /** The service manager (systemd) to notify when the node is ready and when it stops. Default: none. */
   readonly service?: ServiceManager | undefined;
   /** Reports a failed start. Default: an error in the log. */
   readonly onStartFailed?: (error: unknown) => void;
@@ -74,7 +74,7 @@ export async function runNode(options: RunNodeOptions): Promise<number> {
   let code: number;
   try {
     code = await Promise.race([done, node.ended.then(() => 0), failed]);
-    // A failure ends the shutdown too: without its disk, a node could wait for its controller in vain.
+    // A failure also ends the wait for the shutdown: without its disk, a node could wait for its controller forever.
     await Promise.race([node.stop(), node.ended, failed]);
   } catch (error) {
     // Acknowledged records survive, as after kill -9. A clean shutdown of a failed node would take long and might fail as well.

@@ -1,7 +1,4 @@
-/**
- * The port through which this package starts nodes. The implementation loads the server's packages on demand, so that `--help` and the tools
- * start fast.
- */
+/** The interface through which this package starts nodes. The implementation loads the server's packages on demand, so that `--help` and the tools start fast. */
 import type { Logger } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';
 import type { NewMessage } from '@skarab/testing/new-message';
@@ -15,7 +12,7 @@ export interface RunningNode {
   createTopic(name: string, partitions: number, configs: Readonly<Record<string, string>>): Promise<void>;
   /** Appends a message to a topic. Errors: `ApiError`, RangeError for an unknown partition. */
   produce(topic: string, message: NewMessage): Promise<void>;
-  /** Controlled shutdown. */
+  /** Performs a controlled shutdown. */
   stop(): Promise<void>;
   /** Reads the certificates of all listeners again. */
   reloadCertificates(): void;

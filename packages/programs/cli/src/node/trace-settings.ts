@@ -1,5 +1,5 @@
 /**
- * Where this process sends its part of clients' traces, from the environment variables that all programs with OpenTelemetry have in common.
+ * Reads the trace exporter's settings from the standard OpenTelemetry environment variables.
  *
  * Source: https://opentelemetry.io/docs/specs/otel/configuration/sdk-environment-variables/ and …/protocol/exporter/
  */
@@ -32,7 +32,7 @@ export function traceSettings(env: Environment, logger: Logger, service = 'kafka
   const headers = pairsIn(forTraces(env, 'HEADERS'));
   const invalid = Object.entries(headers).find((header) => !isValid(header));
   if (invalid !== undefined) {
-    // The value may be a secret.
+    // Name only the header, because its value may be a secret.
     const reason = `the HTTP header ${JSON.stringify(invalid[0])} has an invalid name or value`;
     logger.warn({ reason }, `not exporting traces: set ${PREFIX}_HEADERS to NAME=VALUE,NAME=VALUE`);
     return undefined;
@@ -46,7 +46,7 @@ export function traceSettings(env: Environment, logger: Logger, service = 'kafka
   return { url, headers, resource };
 }
 
-/** An endpoint for traces is used as it is; the common one is a base. */
+/** Returns the collector's URL. The trace-specific endpoint is used as it is, whereas the general endpoint is a base URL. */
 function endpointOf(env: Environment): string | undefined {
   const [own, common] = [env[`${PREFIX}_TRACES_ENDPOINT`], env[`${PREFIX}_ENDPOINT`]];
   return own || (common ? `${common.replace(/\/$/, '')}/v1/traces` : undefined);

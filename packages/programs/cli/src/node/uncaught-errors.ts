@@ -7,7 +7,7 @@
  */
 import { AssertionError, type Logger, stackOf } from '@skarab/base';
 
-/** Watches until it is disposed of. */
+/** Handles uncaught errors until it is disposed of. */
 export interface UncaughtErrorHandler extends Disposable {
   /** Resolves with the first fatal error. */
   readonly fatal: Promise<unknown>;

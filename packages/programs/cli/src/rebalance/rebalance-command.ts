@@ -1,4 +1,4 @@
-/** `skarab rebalance`: shows what is uneven in a cluster and what it would move, and moves it after a yes. */
+/** `skarab rebalance`: shows the imbalance of a cluster and a proposal to fix it, and executes the proposal after confirmation. */
 import { type Command, parseWithOperands } from '@skarab/command-line';
 import { buildRequest, options } from './rebalance-options.ts';
 

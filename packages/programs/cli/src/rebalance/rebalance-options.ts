@@ -33,11 +33,11 @@ export const options = {
 
 export type Values = OptionValues<typeof options>;
 
-/** The words that are about an execution and not about a new request. */
+/** The subcommands that act on an existing execution instead of requesting a new proposal. */
 const CONTROLS = ['status', 'stop', 'resume', 'undo'] as const;
 export type Control = (typeof CONTROLS)[number];
 
-/** An execution keeps the goals and the throttle that it has started with. */
+/** The options that shape a proposal. An existing execution ignores them, because it keeps the goals and the throttle that it started with. */
 const OF_PROPOSAL = ['goals', 'exclude-topics', 'exclude-brokers'];
 const UNUSED: Readonly<Record<Control, readonly string[]>> = {
   status: [...OF_PROPOSAL, 'throttle'],
@@ -46,7 +46,7 @@ const UNUSED: Readonly<Record<Control, readonly string[]>> = {
   undo: OF_PROPOSAL,
 };
 
-/** The operands of each operation, and how they make it. */
+/** For each operation, the placeholders of its operands, and a function that builds the operation from them. */
 const OPERATIONS: Readonly<Record<string, readonly [string[], (...operands: string[]) => Operation]>> = {
   add: [['ID,…'], (ids) => ({ kind: 'add-brokers', brokers: brokerIds(ids) })],
   remove: [['ID,…'], (ids) => ({ kind: 'remove-brokers', brokers: brokerIds(ids) })],
@@ -60,7 +60,7 @@ const OPERATIONS: Readonly<Record<string, readonly [string[], (...operands: stri
   ],
 };
 
-/** `args` tell the options that were given from those that variables set. Errors: UsageError. */
+/** `args` are needed to distinguish options on the command line from those that environment variables set. Errors: UsageError. */
 export function buildRequest(
   [word, ...operands]: readonly string[],
   values: Values,

@@ -1,4 +1,4 @@
-/** The dialogue of `skarab rebalance`. */
+/** The interactive flow of `skarab rebalance`. */
 import { userInfo } from 'node:os';
 import { nearest, sleep, systemClock } from '@skarab/base';
 import { Kafka } from '@skarab/client';
@@ -71,9 +71,9 @@ function openRebalancer(values: Values, { stderr }: ProgramContext): Rebalancer 
   return new Rebalancer({ kafka: Kafka.fromProperties(client), settings });
 }
 
-/** Nobody should be asked for a yes that cannot be followed. Errors: RebalanceError BUSY. */
+/** Fails if another execution is unfinished, so that the user is not asked to confirm a proposal that cannot run. Errors: RebalanceError BUSY. */
 async function refuseIfOpen({ executions }: Rebalancer): Promise<void> {
-  // The execution explains any error in the state topic.
+  // Ignore errors in reading the state topic here. Starting the execution reports them.
   const status = (await executions.latest().catch(() => undefined))?.status;
   if (status === undefined || hasEnded(status)) return;
   const advice = 'Another execution has not ended. Wait for its end, resume it, or stop it.';
@@ -95,7 +95,7 @@ async function control(
   const { executions } = rebalancer;
   const wasOpen = word === 'stop' && (await executions.stop());
   if (word !== 'status') {
-    // A stop needs a rebalancer that takes the moves back. If the one that has started them is dead, this one does it.
+    // Stopping needs a running rebalancer that cancels the moves. If the one that started them is dead, this process takes over.
     const running = await executions.resume().catch((error: unknown) => {
       if (word === 'stop' && error instanceof RebalanceError && error.code === 'BUSY') return undefined;
       throw error;

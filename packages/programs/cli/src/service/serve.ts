@@ -23,7 +23,7 @@ export async function serve(
   let service: Running | undefined;
   onHangup(() => service?.reloadCertificates?.());
   service = await Promise.race([start(), endRequested.then(() => undefined)]);
-  // The process ends, and with it the start.
+  // A signal arrived during startup. Exiting the process also abandons the startup.
   if (service === undefined) return 0;
   const { url } = service;
   logger.info(url === undefined ? {} : { url }, `${title[0]!.toUpperCase()}${title.slice(1)} started`);

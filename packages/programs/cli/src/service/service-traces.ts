@@ -8,9 +8,9 @@ import { SpanQueue, Tracer } from '@skarab/telemetry/export';
 import { traceSettings } from '../node/trace-settings.ts';
 
 export interface ServiceTraces {
-  /** For the HTTP server. */
+  /** Traces the requests of the HTTP server. */
   readonly requests: RequestTracing;
-  /** For Kafka clients. */
+  /** Traces the records of the Kafka clients. */
   readonly records: Tracing;
 }
 

@@ -14,7 +14,7 @@ const SOCK_DGRAM = 2;
 const SOCK_CLOEXEC = 0x80000;
 const MSG_DONTWAIT = 0x40;
 const MSG_NOSIGNAL = 0x4000;
-/** `struct sockaddr_un`. */
+/** The size of `struct sockaddr_un`. */
 const ADDRESS_BYTES = 110;
 const MAX_MESSAGE_BYTES = 1024;
 

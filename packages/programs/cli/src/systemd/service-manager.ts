@@ -1,8 +1,7 @@
 /**
- * Reports the state of a node to systemd, for services with `Type=notify`: when it serves, when it stops, and that its event loop runs.
+ * Reports a node's state to systemd, for services with `Type=notify`: when it is ready, when it stops, and that its event loop is alive.
  *
- * The recovery of large logs can take longer than a service may need to start, and a controlled shutdown longer than it may need to stop. While the
- * event loop runs, the node extends these limits.
+ * The recovery of large logs can exceed systemd's start timeout, and a controlled shutdown can exceed its stop timeout. The node extends these timeouts as long as its event loop runs.
  */
 
 import { type Clock, systemClock } from '@skarab/base';
@@ -12,7 +11,7 @@ import { notificationSocket, type SendNotification } from './notification-socket
 const EXTENSION_INTERVAL_MS = 10_000;
 const EXTENSION_MS = 30_000;
 
-/** Returns the way to the service manager that started this process, and the time limit of its watchdog; undefined if there is none. */
+/** Returns the function that notifies the service manager of this process, and its watchdog timeout. Returns undefined if there is no service manager. */
 export function serviceChannel(
   env: Environment,
 ): { send: SendNotification; watchdogMs: number | undefined } | undefined {

@@ -25,7 +25,7 @@ export interface Inspection {
 }
 
 const ENABLE = 'remote.storage.enable';
-/** A leader that waits for its history responds with retriable errors for as long as it is asked. */
+/** A short timeout, because a leader that is still waiting for its remote log metadata keeps responding with retriable errors. */
 const OFFSETS_TIMEOUT_MS = 3000;
 
 export async function withInspection<Result>(
@@ -37,7 +37,7 @@ export async function withInspection<Result>(
   const settings = parseStoreSettings(broker, broker.get('remote.log.storage.manager.impl.prefix') ?? 'rsm.config.');
   const client = readClientProperties(request.commandConfig).set('bootstrap.servers', request.bootstrapServers);
   const [kafka, progress] = [Kafka.fromProperties(client), new Progress(stderr)];
-  // The cache on disk belongs to the broker, which may be running.
+  // Use a cache in memory, because the cache on disk belongs to the broker, which may be running.
   const context = { clock: foregroundClock, random: systemRandom, logger: silentLogger, storage: new MemoryStorage() };
   const store = await openSegmentStore(settings, context);
 

@@ -12,7 +12,7 @@ export class MetadataReader {
   readonly #progress: Progress;
   /** By partition: the offset of the next record to read. */
   readonly #positions = new Map<number, number>();
-  /** True if a record has been deleted unread. */
+  /** True if retention has deleted a record before it was read. */
   isShortened = false;
 
   constructor(kafka: Kafka, progress: Progress) {
@@ -56,7 +56,7 @@ export class MetadataReader {
   }
 }
 
-/** The client's own advice is to create the topic, which only brokers may do. */
+/** Replaces the error for a missing topic. The client would advise creating the topic, which only brokers may do. */
 function explainAbsence(error: ClientError): never {
   if (error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
   throw new StateError(

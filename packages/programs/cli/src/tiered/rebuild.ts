@@ -1,7 +1,7 @@
 /**
  * Runs `skarab rebuild-tiered`: creates the topics, writes the metadata of their segments, and waits for the brokers.
  *
- * The leaders of created topics take no record until the metadata has every segment, so an interrupted run does no harm.
+ * The leaders of the created topics accept no records until the metadata has every segment, so an interrupted run does no harm.
  */
 import { foregroundClock, StateError, sleep } from '@skarab/base';
 import type { ProgramContext } from '@skarab/command-line';
@@ -21,7 +21,7 @@ import type { InspectionRequest } from './inspection-options.ts';
 import { reportOf, textOf } from './rebuild-report.ts';
 
 interface RebuildRequest extends InspectionRequest {
-  /** Names or IDs; empty for all. */
+  /** The names or IDs of the topics to rebuild. An empty list selects all. */
   readonly topics: readonly string[];
   readonly createsTopics: boolean;
   readonly partitionCount: number | undefined;
@@ -31,7 +31,7 @@ interface RebuildRequest extends InspectionRequest {
   readonly isJson: boolean;
 }
 
-/** The former retention is unknown, and the cluster's default would delete old records at once. */
+/** Rebuilt topics get unlimited retention. Their former retention is unknown, and the cluster's default would delete old records at once. */
 const NEW_CONFIGS = {
   'remote.storage.enable': 'true',
   'cleanup.policy': 'delete',
@@ -56,7 +56,7 @@ export function rebuild(request: RebuildRequest, context: ProgramContext): Promi
         `The store has no segment${absent ? ` of the topic ${absent}` : ''}. Check its bucket and prefix`,
       );
 
-    // The controller checks all topics before the first one is created.
+    // Have the controller validate all topics before the first one is created.
     const created = plans.filter(({ action }) => action === 'create');
     for (const validateOnly of request.isDryRun ? [true] : [true, false])
       for (const plan of created) await create(plan, request, inspection, validateOnly);
@@ -102,7 +102,7 @@ async function writeMetadata(
   if (segments.length === 0) return;
   const topic = REMOTE_LOG_METADATA_TOPIC;
   const partitionCount = (await admin.describeTopics(topic)).partitions.length;
-  // Repeated records do no harm, but the two of a segment must keep their order.
+  // Duplicate records do no harm, but the two records of a segment must keep their order.
   const producer = kafka.producer({ acks: 'all', idempotence: true });
   const send = (segment: RemoteSegment): Promise<unknown>[] =>
     [SegmentState.COPY_STARTED, SegmentState.COPY_FINISHED].map((state) => {

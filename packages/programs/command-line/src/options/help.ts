@@ -10,7 +10,7 @@ export interface Documented {
   readonly summary: string;
   /** The arguments in the usage line, after the command's name. */
   readonly usage: string;
-  /** Paragraphs. */
+  /** The paragraphs of the description. */
   readonly description: readonly string[];
   readonly options: Options;
   /** The subcommands, if any. */

@@ -93,7 +93,7 @@ function parse(options: Options, args: readonly string[]): { values: Record<stri
   }
 }
 
-/** `parseArgs` would keep the `=` of `-c=FILE` in the value. */
+/** Rewrites a short option in its long form, because `parseArgs` would keep the `=` of `-c=FILE` in the value. */
 function inLongForm(options: Options, word: string): string {
   const [, letter, value] = /^-(\w)=(.*)$/s.exec(word) ?? [];
   const name = Object.keys(options).find((one) => letter !== undefined && options[one]!.short === letter);

@@ -7,7 +7,7 @@ import type { AclsContext } from './acls-options.ts';
 
 type Arguments = AclsContext['args'];
 
-/** A pattern of resources, in the words of `aclNames`. */
+/** A resource pattern, with the type names of `aclNames`. */
 export interface AclResource {
   readonly resourceType: string;
   readonly name: string;

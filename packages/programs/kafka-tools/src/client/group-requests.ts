@@ -1,4 +1,4 @@
-/** The groups of consumers, and their offsets by partition. */
+/** Requests for consumer groups and their committed offsets. */
 import type { CommittedOffset, GroupListing, GroupType } from '@skarab/client';
 import { listGroupOffsets, listGroups, type Outcomes, onlyResult } from '@skarab/client/admin';
 import { ApiError, ErrorCode } from '@skarab/protocol';

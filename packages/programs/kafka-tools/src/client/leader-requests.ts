@@ -4,7 +4,7 @@ import { allResults, describeTopics } from '@skarab/client/admin';
 import type { AdminClient } from './admin-client.ts';
 
 export interface PartitionWithLeader extends TopicPartition {
-  /** Null without a leader. */
+  /** The leader's broker ID, or null if the partition has none. */
   readonly leader: number | null;
 }
 

@@ -23,7 +23,7 @@ const DYNAMIC_SOURCES: Readonly<Record<string, ConfigSource>> = {
   groups: 'DYNAMIC_GROUP_CONFIG',
 };
 
-/** For people, and in JSON. */
+/** The names of the quota entity types in text output. `QUOTA_KEYS` has those in JSON output. */
 const QUOTA_NAMES = { user: 'user-principal', clientId: 'client-id', ip: 'ip' } as const;
 const QUOTA_KEYS = { user: 'user', clientId: 'client-id', ip: 'ip' } as const;
 

@@ -7,7 +7,7 @@ export type ConfigsArguments = ToolArguments<ConfigsOption>;
 
 export interface SelectedEntities {
   readonly types: readonly string[];
-  /** '' stands for the defaults of a type. */
+  /** The entity names. '' stands for the default entity of a type. */
   readonly names: readonly string[];
 }
 
@@ -56,7 +56,7 @@ export function selectedEntities(args: ConfigsArguments): SelectedEntities {
     throw new UsageError('--entity-{type,name,default} should not be used in conjunction with specific entity flags');
   const given = args.values('entity-name').values();
   const names = [
-    // A type has its name or --entity-default in the same place.
+    // The nth --entity-type is paired with the nth --entity-name or --entity-default.
     ...args.sequence.flatMap((option) =>
       option === 'entity-name' ? [given.next().value!] : option === 'entity-default' ? [''] : [],
     ),

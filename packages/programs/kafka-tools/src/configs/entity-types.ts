@@ -1,7 +1,7 @@
 /** The entities of `skarab configs` in the terms of the protocol. */
 import type { ConfigType, QuotaEntity } from '@skarab/client';
 
-/** Resource types of entities whose configurations are resources. */
+/** The DescribeConfigs resource type of each entity type that has one. */
 export const RESOURCE_TYPES: Readonly<Record<string, ConfigType>> = {
   topics: 'TOPIC',
   brokers: 'BROKER',

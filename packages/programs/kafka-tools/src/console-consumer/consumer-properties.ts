@@ -32,7 +32,7 @@ function offsetReset(args: ConsoleConsumerContext['args'], given: string | undef
     throw new UsageError(
       `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${given}', please remove one option`,
     );
-  // A partition without a group starts where this setting says.
+  // With --partition and no numeric --offset, `auto.offset.reset` decides where the consumer starts.
   const offset = args.value('offset')?.toLowerCase();
   if (args.has('partition') && !/^\+?\d/.test(offset ?? '')) return isFromBeginning ? 'earliest' : (offset ?? 'latest');
   return given ?? (isFromBeginning ? 'earliest' : 'latest');

@@ -43,5 +43,5 @@ export const PRODUCER_CONFIG: RenamedOption<Name> = ['producer.config', 'command
 export const PRODUCER_PROPERTY: RenamedOption<Name> = ['producer-property', 'command-property'];
 export const READER_PROPERTY: RenamedOption<Name> = ['property', 'reader-property'];
 
-/** The code of the error after records were lost although the tool has read all lines. */
+/** The error code for a run that has read all lines, but has failed to deliver some records. */
 export const RECORDS_LOST = 'RECORDS_LOST';

@@ -61,7 +61,7 @@ function jsonParser(): LineParser {
   return (line) => {
     lineNumber++;
     try {
-      // `skarab consume --json` and `share-consume --json` also print these.
+      // Ignore the extra fields that `skarab consume --json` and `share-consume --json` print, so that their output can be piped in.
       const { topic: _topic, offset: _offset, deliveryCount: _deliveryCount, ...fields } = JSON.parse(line);
       const message = toNewMessage(fields);
       const { key, value, headers, timestamp } = toRecord(message, Date.now());

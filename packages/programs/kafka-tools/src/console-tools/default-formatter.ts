@@ -23,7 +23,7 @@ export function defaultFormatter(properties: ReadonlyMap<string, string>): Messa
   if (prints('offset')) fields.push(({ offset }, output) => output.write(`Offset:${offset}`));
   if (prints('delivery'))
     fields.push(({ deliveryCount }, output) => output.write(`Delivery:${deliveryCount ?? 'NOT_PRESENT'}`));
-  // Kafka's console consumers don't pass it to their formatters.
+  // Kafka's console consumers don't pass the leader epoch to their formatters, so it is never present.
   if (prints('epoch')) fields.push((_, output) => output.write('Epoch:NOT_PRESENT'));
   if (prints('headers'))
     fields.push(({ headers }, output) => {

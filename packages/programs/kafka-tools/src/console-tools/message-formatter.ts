@@ -6,7 +6,7 @@ export interface RecordSink {
 }
 
 export type PrintedRecord = ConsumerRecord & {
-  /** Undefined outside of share groups. */
+  /** The delivery count in a share group, or undefined for other consumers. */
   readonly deliveryCount?: number;
 };
 

@@ -11,7 +11,7 @@ import { renamedValues } from './renamed-options.ts';
 const PACKAGE = 'org.apache.kafka.tools.consumer.';
 type CreateFormatter = (properties: ReadonlyMap<string, string>) => MessageFormatter | Promise<MessageFormatter>;
 
-/** The formats of coordinators' records are only loaded on demand, because that takes a quarter of the start. */
+/** Loads the formatter for a coordinator's records on demand, because that takes a quarter of the startup time. */
 const ofCoordinator =
   (selection: CoordinatorRecords): CreateFormatter =>
   async () =>
@@ -19,7 +19,7 @@ const ofCoordinator =
 
 const FORMATTERS: Readonly<Record<string, CreateFormatter>> = {
   DefaultMessageFormatter: defaultFormatter,
-  // It also logs the records, at a level that Kafka's tools don't print.
+  // Kafka's LoggingMessageFormatter also logs the records, but at a level that its tools don't print.
   LoggingMessageFormatter: defaultFormatter,
   NoOpMessageFormatter: () => () => {},
   OffsetsMessageFormatter: ofCoordinator('offsets'),

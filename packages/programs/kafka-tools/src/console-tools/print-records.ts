@@ -36,7 +36,7 @@ export async function printRecords<Received extends PrintedRecord>(
         timer?.refresh();
         count++;
         format(record, output);
-        // Unlike `break`, this marks the record as done.
+        // Stop instead of using `break`, so that this record counts as processed.
         if (count === limit) stop.now();
       }
   } finally {

@@ -20,7 +20,7 @@ export function checkRenamed<Name extends string>(
   prefix: 'Option' | 'Warning:',
 ): void {
   for (const [old, current] of renamed) {
-    // Each of Kafka's tools has its own order.
+    // Kafka's tools differ in the order in which their message names the two options.
     const [first, second] = prefix === 'Option' ? [old, current] : [current, old];
     if (args.has(old) && args.has(current))
       throw new UsageError(`Options --${first} and --${second} cannot be specified together.`);

@@ -12,7 +12,7 @@ import type { KafkaTool } from '../kafka-tool.ts';
 import { type ConsumerGroupsContext, type OptionName, options } from './consumer-groups-options.ts';
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets', 'validate-regex'] as const;
-/** In the order of Kafka's messages. */
+/** The two options in the order in which Kafka's error messages list them. */
 const GROUP_CHOICES = '[group], [all-groups]';
 
 export const consumerGroupsTool: KafkaTool<OptionName> = {
@@ -67,7 +67,7 @@ export const consumerGroupsTool: KafkaTool<OptionName> = {
       : { stdout: `\nError: Executing consumer group command failed due to ${apiException(error)}\n`, code: 0 },
 };
 
-/** Brokers match subscriptions with RE2. */
+/** Validates a subscription pattern as RE2, which is the syntax that brokers use. */
 async function validateRegex({ args, stdout }: ConsumerGroupsContext): Promise<void> {
   const regex = args.value('validate-regex')!;
   const compiled = (await import('@skarab/coordinator/topic-regex')).compileTopicRegex(regex);

@@ -44,13 +44,13 @@ interface PartitionRow extends TopicPartition {
   readonly currentOffset: number | null;
   readonly logEndOffset: number | null;
   readonly lag: number | null;
-  /** Null without a member. */
+  /** The member that the partition is assigned to, or null if there is none. */
   readonly consumerId: string | null;
   readonly host: string | null;
   readonly clientId: string | null;
 }
 
-/** Returns the partitions of each member, the one with the most first, followed by those without a member. */
+/** Returns the partitions of each member, starting with the member that has the most, and then the unassigned partitions. */
 async function partitionRows(
   client: AdminClient,
   { groupId, members }: ConsumerGroupDescription,

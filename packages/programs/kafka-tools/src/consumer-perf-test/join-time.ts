@@ -1,6 +1,5 @@
 /** How long a group member was without partitions. Pure. */
 export class JoinTime {
-  /** Milliseconds. */
   totalMs = 0;
   #partitions = 0;
   #sinceMs: number;

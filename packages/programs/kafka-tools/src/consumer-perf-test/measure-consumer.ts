@@ -51,7 +51,7 @@ export async function measureConsumer(context: ConsumerPerfTestContext): Promise
         if (isDetailed) text.write(`${timeText(now.timeMs)}, 0, ${rates(last, now)}\n`);
         last = now;
       }
-      // Unlike `break`, this marks the batch as done, so that it is committed.
+      // Stop instead of using `break`, so that this batch counts as processed and is committed.
       if (now.records >= limit) stop.now();
     }
   } finally {

@@ -87,7 +87,7 @@ function batchFields(batch: RecordBatch, position: number): Record<string, unkno
   };
 }
 
-/** Returns the fields that only batches have. */
+/** Returns the fields that only v2 batches have, unlike old messages. */
 function ownFields(batch: RecordBatch): Record<string, unknown> {
   return {
     baseOffset: batch.baseOffset,
@@ -163,7 +163,7 @@ function controlText(record: Pick<DecodedRecord, 'key' | 'value'>): string {
   const type = parseControlRecordType(record.key);
   if (!(type in KRAFT_RECORDS)) return `controlType: UNKNOWN(${new Reader(record.key!, 2).int16()})`;
   const [title, name, decode] = KRAFT_RECORDS[type as keyof typeof KRAFT_RECORDS];
-  // All versions begin with the version itself, which is also a field.
+  // Every version of these records begins with its version number, which is also its first field.
   const version = new Reader(record.value!).int16();
   return `${title} ${recordJson(name, decode(new Reader(record.value!), version), version)}`;
 }

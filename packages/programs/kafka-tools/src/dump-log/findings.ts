@@ -1,4 +1,4 @@
-/** What the dumps of all kinds of files share: their findings, and the texts of their entries. */
+/** What the dumps of all file types share: the collected problems, and the formatting of entries. */
 
 import { resolve } from 'node:path';
 import { getOrInsert } from '@skarab/base';

@@ -18,7 +18,7 @@ import type { DumpLogContext } from './dump-log-options.ts';
 
 type RecordContent = Pick<DecodedRecord, 'offset' | 'key' | 'value'>;
 
-/** Returns the texts of a record's key and value, if it has them. */
+/** Formats a record's key and value, if it has them. */
 export type RecordText = (record: RecordContent) => {
   readonly key?: string;
   readonly value?: string;
@@ -96,7 +96,7 @@ const CONSUMER_PROTOCOL = {
   assignment: ['ConsumerProtocolAssignment', decodeConsumerProtocolAssignment],
 } as const;
 
-/** Replaces what the members of a classic group have encoded themselves. */
+/** Replaces the Base64 subscriptions and assignments of classic group members with their decoded JSON. */
 function withConsumerProtocol(json: string): string {
   return json.replace(
     /"(subscription|assignment)":"([^"]+)"/g,

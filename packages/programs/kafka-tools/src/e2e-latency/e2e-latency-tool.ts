@@ -4,7 +4,7 @@ import type { KafkaTool } from '../kafka-tool.ts';
 import { TerseFailure } from '../terse-failure.ts';
 import { type Name, options } from './e2e-latency-options.ts';
 
-/** The options that former versions of the script took without names, in this order. */
+/** The options that older versions of the script took as positional arguments, in this order. */
 const POSITIONS: readonly Name[] = [
   ...(['bootstrap-server', 'topic', 'num-records', 'producer-acks', 'record-size'] as const),
   'command-config',

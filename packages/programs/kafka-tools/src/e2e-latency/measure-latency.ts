@@ -96,7 +96,7 @@ function randomRecord(args: E2eLatencyContext['args']): SentRecord {
   };
 }
 
-/** Repeats a random letter. */
+/** Returns `size` copies of one random letter. */
 const randomText = (size: number): Buffer => Buffer.alloc(size, FIRST_LETTER + Math.floor(Math.random() * LETTERS));
 
 /** Errors: `StateError` if another record was received. */

@@ -8,7 +8,7 @@ import { topicPattern } from '../topic-pattern.ts';
 import { allTopics } from '../topics/find-topics.ts';
 import type { GetOffsetsContext } from './get-offsets-options.ts';
 
-/** By their timestamps, from -1 on. */
+/** The named values of `--time`. They stand for the timestamps -1, -2 and so on, in this order. */
 const NAMED_TIMES = [
   ...(['latest', 'earliest', 'max-timestamp', 'earliest-local', 'latest-tiered', 'earliest-pending-upload'] as const),
 ];

@@ -9,7 +9,7 @@ import type { AdminClient } from '../client/admin-client.ts';
 import { apiException } from '../client/api-exception.ts';
 
 export interface GroupKind {
-  /** `Consumer`, `Share` or `Streams`. */
+  /** The group type in messages: `Consumer`, `Share` or `Streams`. */
   readonly name: string;
   /** Kafka's text for a group that is missing or of another type. */
   readonly missing: (groupId: string) => string;

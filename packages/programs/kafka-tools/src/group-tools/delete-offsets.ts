@@ -10,7 +10,7 @@ import { leadersOf, partitionName } from '../client/leader-requests.ts';
 import { tableText } from '../columns.ts';
 import { parseTopicPartitions } from './topic-partitions.ts';
 
-/** Errors that concern the whole group; their texts are Kafka's default ones. */
+/** Errors that concern the whole group. They are printed with Kafka's default messages. */
 export const GROUP_ERRORS: readonly ErrorCode[] = [
   ErrorCode.INVALID_GROUP_ID,
   ErrorCode.GROUP_ID_NOT_FOUND,
@@ -23,7 +23,7 @@ const PARTITION_ERRORS: readonly ErrorCode[] = [
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
 ];
 
-/** By `partitionName`, or by topic if it does not exist. */
+/** The results by `partitionName`, or by topic name for a topic that does not exist. */
 type Results = Map<string, { readonly partition: TopicPartition; readonly error: ApiError | undefined }>;
 
 /** Deletes the offsets of topics such as `orders` and `orders:0,1`, and prints the outcome. Errors: `UsageError`, `TransportError`. */
@@ -62,7 +62,7 @@ export async function deleteGroupOffsets(
 
 const sortKey = ({ topic, partition }: TopicPartition): string => `${topic}${partition}`;
 
-/** Returns the partitions of `orders` or `orders:0,1`. A topic that does not exist becomes a result. */
+/** Returns the partitions of `orders` or `orders:0,1`. For a topic that does not exist, it adds an error to the results. */
 async function partitionsOfTopic(client: AdminClient, text: string, results: Results): Promise<TopicPartition[]> {
   if (text.includes(':')) return parseTopicPartitions(text);
   try {
@@ -74,7 +74,7 @@ async function partitionsOfTopic(client: AdminClient, text: string, results: Res
   }
 }
 
-/** Returns the error of the group; those of its partitions become results. */
+/** Deletes the offsets, and returns the group-level error. The errors of partitions are added to the results. */
 async function deleteCommittedOffsets(
   client: AdminClient,
   groupId: string,

@@ -21,7 +21,7 @@ export const GROUP_OPTIONS = {
   json: { help: 'With --list and --describe: print one JSON object per line.' },
 } as const;
 
-/** Further positions, for groups that commit offsets. */
+/** Further options of --reset-offsets, for group types that commit offsets. */
 export const OFFSET_OPTIONS = {
   'to-current': { help: 'With --reset-offsets: to the committed offset, or after the last record without one.' },
   'to-offset': { value: 'OFFSET', help: 'With --reset-offsets: to this offset.' },
@@ -55,7 +55,7 @@ export function checkExecution(args: Names, isOptional = false): void {
     throw new UsageError('Option [reset-offsets] takes the option: [execute] or [dry-run]');
 }
 
-/** Errors: `UsageError` for more than one new position. */
+/** Errors: `UsageError` if more than one option says where to reset the offsets to. */
 export function checkScenarios<Name extends string>(
   args: ToolArguments<Name>,
   scenarios: readonly Name[] = RESET_SCENARIOS as readonly string[] as readonly Name[],

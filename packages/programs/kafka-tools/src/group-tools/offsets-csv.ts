@@ -8,7 +8,7 @@ import type { TopicPartition } from '@skarab/client';
 
 export type NewOffset = TopicPartition & { readonly offset: number };
 
-/** Longer values are always quoted, as in Kafka's files. */
+/** Values longer than this are always quoted, as in Kafka's files. */
 const MAX_UNQUOTED = 24;
 
 export function formatOffsets(offsets: readonly (NewOffset & { group: string })[], hasGroups: boolean): string {
@@ -20,7 +20,7 @@ export function formatOffsets(offsets: readonly (NewOffset & { group: string })[
     .join('');
 }
 
-/** Quotes text with characters up to the comma, among them spaces and quotes. */
+/** Quotes a value if it is long, or has an ASCII character up to the comma, such as a space or a quote. */
 function quoted(text: string): string {
   return text.length > MAX_UNQUOTED || /[\0-,]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

@@ -1,4 +1,4 @@
-/** The groups that the options of the tools for groups select. */
+/** Selects the groups that --group and --all-groups name. */
 
 import type { GroupListing } from '@skarab/client';
 import { UsageError } from '@skarab/command-line';

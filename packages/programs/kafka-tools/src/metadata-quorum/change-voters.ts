@@ -44,7 +44,7 @@ export async function removeController({ args, stdout, connect }: ToolContext): 
   }
   if (!args.has('dry-run'))
     await removeVoter(await connect(), { nodeId: voterId, directoryId: voterDirectoryId as Uuid });
-  // The second space is Kafka's.
+  // The double space is also in Kafka's output.
   const action = args.has('dry-run') ? 'DRY RUN of removing ' : 'Removed ';
   stdout.write(`${action} KRaft controller ${voterId} with directory id ${voterDirectoryId}\n`);
 }
@@ -90,7 +90,7 @@ function controllerListeners(properties: Properties): VoterEndpoint[] {
   if (names === undefined) throw new StateError(`controller.listener.names was not found. ${HINT}`);
   return names.split(',').map((text) => {
     const name = text.trim().toUpperCase();
-    // An advertised address follows, and replaces, the one that the node binds.
+    // Take the last match: an advertised address comes after, and overrides, the address that the node binds.
     const endpoint = endpoints.findLast((candidate) => candidate.name === name);
     if (endpoint !== undefined) return endpoint;
     throw new StateError(`Cannot find information about controller listener name: ${name}`);

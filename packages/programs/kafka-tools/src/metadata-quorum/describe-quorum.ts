@@ -81,7 +81,7 @@ function statusText(status: ReturnType<typeof statusOf>): string {
     .join('');
 }
 
-/** Returns JSON with a space after each colon and comma, and texts without quotes unless they are in an object or array. */
+/** Returns JSON with a space after each colon and comma. A string has no quotes unless it is in an object or array. */
 function spacedJson(value: unknown, isNested = false): string {
   if (Array.isArray(value)) return `[${value.map((item) => spacedJson(item, true)).join(', ')}]`;
   if (typeof value !== 'object' || value === null) return isNested ? JSON.stringify(value) : String(value);

@@ -4,7 +4,7 @@
 import type { MetadataNode } from './metadata-tree.ts';
 
 export interface FoundNode {
-  /** Absolute. */
+  /** The absolute path. */
   readonly path: string;
   readonly name: string;
   readonly node: MetadataNode;

@@ -125,7 +125,7 @@ export class MetadataShell {
     }
   }
 
-  /** Prints `complaint` if there are no such nodes. */
+  /** Returns the nodes that match a path, and prints `complaint` if there are none. */
   #find(complaint: string, path: string): FoundNode[] {
     const found = findNodes(this.#root, this.#directory, path);
     if (found.length === 0) this.#print(complaint);

@@ -11,7 +11,7 @@ import {
 } from '@skarab/metadata';
 import { aclText, brokerText, controllerText, partitionText, scramText, tokenText } from './node-texts.ts';
 
-/** The text of a file, or the nodes in a directory, which are made when someone looks. */
+/** The content of a file, or a function that lazily returns the nodes in a directory. */
 export type MetadataNode = string | (() => ReadonlyMap<string, MetadataNode>);
 
 export function metadataTree(image: MetadataImage, version: string): MetadataNode {

@@ -1,4 +1,4 @@
-/** Texts of registrations and credentials, equal to those of Kafka's classes. Pure. */
+/** Formats registrations and credentials exactly as `toString` of Kafka's classes does. Pure. */
 import type {
   BrokerRegistration,
   ControllerRegistration,

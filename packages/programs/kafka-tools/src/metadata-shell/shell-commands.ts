@@ -21,7 +21,7 @@ const COMMANDS = {
   tree: command('Print directories with the contents of their files.', { name: 'targets', least: 1 }),
 };
 
-/** For `skarab metadata-shell … COMMAND`. */
+/** The commands that can be given on the command line, as in `skarab metadata-shell … COMMAND`. */
 export const SINGLE_COMMANDS = commandLine(COMMANDS);
 
 export const SHELL_COMMANDS = commandLine({

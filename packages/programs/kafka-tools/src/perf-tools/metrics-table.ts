@@ -12,7 +12,7 @@ const GROUPS = [
   'consumer',
 ];
 
-/** Starts with an empty line. Returns an empty text if there are no metrics. */
+/** Formats the table, starting with an empty line. Returns '' if there are no metrics. */
 export function metricsTable(metrics: readonly ClientMetric[], clientId: string): string {
   const rows = metrics
     .map(({ name, value, attributes }) => [`${javaName(name)}:${tags(clientId, attributes)}`, value] as const)

@@ -1,6 +1,6 @@
 /** Rates and latencies of written records. Pure. Source: org.apache.kafka.tools.ProducerPerformance.Stats. */
 const BYTES_PER_MB = 1024 * 1024;
-/** Percentiles are those of a sample of this size. */
+/** Percentiles are computed from a sample of at most this many latencies. */
 const MAX_SAMPLES = 500_000;
 
 interface Sum {
@@ -45,7 +45,7 @@ export class LatencyReport {
     return `${count} records sent, ${ratesOf(window, nowMs, 1)}, ${average} ms avg latency, ${maxLatencyMs.toFixed(1)} ms max latency.\n`;
   }
 
-  /** `kind` follows the number of records. */
+  /** Returns the summary line. `kind` is inserted after the number of records. */
   summary(kind: string, nowMs: number): string {
     const { records, averageMs, maxMs, p50Ms, p95Ms, p99Ms, p999Ms } = this.figures(nowMs);
     return `${records}${kind} records sent, ${ratesOf(this.#total, nowMs, 6)}, ${averageMs.toFixed(2)} ms avg latency, ${maxMs.toFixed(2)} ms max latency, ${p50Ms} ms 50th, ${p95Ms} ms 95th, ${p99Ms} ms 99th, ${p999Ms} ms 99.9th.\n`;

@@ -13,7 +13,7 @@ export const producerPerfTestTool: KafkaTool<keyof typeof options> = {
   ],
   intro: 'This tool is used to verify the producer performance.',
   options,
-  // The options for properties take several words, of which the parser leaves all but the first one.
+  // A property option takes several `KEY=VALUE` arguments. The parser returns all but the first as positional arguments.
   words: { name: 'property' },
   check(args, { stdout }) {
     const rate = args.value('throughput')!;

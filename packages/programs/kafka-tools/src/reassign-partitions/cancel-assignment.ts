@@ -35,9 +35,9 @@ export async function cancelAssignment({ args, stdout, connect }: ReassignContex
   }
   const places = await placesOf(client, directories);
   const moving = directories.filter((move) => isMoving(places.get(replicaName(move))));
-  // A move back to the present directory cancels the copy.
+  // Moving a replica back to its current directory cancels the copy.
   const back = moving.map((move) => ({ ...move, logDir: places.get(replicaName(move))!.logDir! }));
-  // Kafka's tool does not end this line.
+  // Kafka's tool prints no newline after this message.
   if (back.length === 0) stdout.write('None of the specified partition moves are active.');
   else await startMoves(client, back, timeoutMs, stdout);
   if (!args.has('preserve-throttles')) await clearThrottles(client, partitions, stdout);

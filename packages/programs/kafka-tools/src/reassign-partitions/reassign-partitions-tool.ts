@@ -72,7 +72,7 @@ export const reassignPartitionsTool: KafkaTool<OptionName> = {
   failure: (error) => (error instanceof UsageError ? undefined : { stdout: `${failureText(error)}\n`, code: 1 }),
 };
 
-/** Kafka marks failures that it does not expect. */
+/** Formats a failure as Kafka's tool does, which marks the errors that it does not expect. */
 function failureText(error: unknown): string {
   return error instanceof Error && error.name === 'TerseFailure' ? error.message : `Error: ${apiException(error)}`;
 }

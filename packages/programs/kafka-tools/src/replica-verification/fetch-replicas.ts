@@ -16,9 +16,9 @@ import { iterateBatches } from '@skarab/records';
 import { partitionName } from '../client/leader-requests.ts';
 import type { FetchedReplica } from './compare-replicas.ts';
 
-/** Every replica responds to this one, not only the leader. Source: org.apache.kafka.common.requests.FetchRequest. */
+/** With this replica ID, followers also respond to a fetch, not only the leader. Source: org.apache.kafka.common.requests.FetchRequest. */
 const DEBUGGING_REPLICA_ID = -2;
-/** Later versions identify the replica in another field. */
+/** Limit the version, because later versions of Fetch identify the replica in another field. */
 const replicaFetchApi = withVersions(fetchApi, { max: 14 });
 const MAX_BYTES = 0x7fffffff;
 
@@ -32,7 +32,7 @@ export interface VerifiedPartition extends TopicPartition {
 
 export interface FetchLimits {
   readonly maxWaitMs: number;
-  /** Bytes of each partition. */
+  /** The maximum bytes to fetch from each partition. */
   readonly partitionMaxBytes: number;
 }
 

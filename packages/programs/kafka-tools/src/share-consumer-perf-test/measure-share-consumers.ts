@@ -63,7 +63,7 @@ export async function measureShareConsumers(context: ShareConsumerPerfTestContex
           text.write(`${rates(member.reported, member.progress)} for share consumer ${index + 1}\n`);
         member.reported = member.progress;
       }
-      // Unlike `break`, this accepts the record.
+      // Stop instead of using `break`, so that this record is acknowledged.
       if (++total >= limit) stop.now();
     }
   };

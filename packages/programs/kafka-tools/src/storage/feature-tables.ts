@@ -36,7 +36,7 @@ export function printFeatureDependencies(wanted: readonly string[], { text, prin
 interface FeatureDependencies {
   readonly feature: string;
   readonly level: number;
-  /** The lowest levels of other features. */
+  /** The minimum levels of other features that this level requires. */
   readonly requires: Readonly<Record<string, number>>;
 }
 
@@ -90,7 +90,7 @@ function terse<T>(action: () => T): T {
   }
 }
 
-/** Errors: `Failure`, which differs between the tools. */
+/** Parses `feature=level`. Errors: an instance of `Failure`, a class that differs between the tools. */
 export function parseFeatureLevel(text: string, Failure: new (message: string) => Error): [string, number] {
   const equals = text.indexOf('=');
   if (equals < 0) throw new Failure(`Can't parse feature=level string ${text}: equals sign not found.`);

@@ -9,9 +9,9 @@ import { parseProperties } from '@skarab/config';
 import { decodeMetaProperties, META_PROPERTIES } from '@skarab/log';
 
 interface StorageInfo {
-  /** Those that exist. */
+  /** The log directories that exist. */
   readonly directories: readonly string[];
-  /** From the first one that is formatted. */
+  /** The metadata of the first formatted directory. */
   readonly metadata: Readonly<Record<string, string>> | null;
   readonly problems: readonly string[];
 }

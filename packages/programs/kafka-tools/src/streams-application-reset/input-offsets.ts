@@ -13,7 +13,7 @@ import type { StreamsApplicationResetContext } from './streams-application-reset
 
 type OffsetOf = (partition: TopicPartition) => number;
 
-/** `committed` has the present offsets by `partitionName`. Errors: `StateError`, `ApiError`. */
+/** `committed` has the current offsets by `partitionName`. Errors: `StateError`, `ApiError`. */
 export async function inputOffsets(
   client: AdminClient,
   partitions: readonly TopicPartition[],

@@ -145,7 +145,7 @@ async function deleteInternalTopics(
   topics: readonly string[],
   { args, stdout, stderr }: StreamsApplicationResetContext,
 ): Promise<string[]> {
-  // Topics of the user may happen to have such names.
+  // The user's own topics may happen to be named like internal topics, and must not be deleted.
   const given = [...topicsIn(args, 'input-topics'), ...topicsIn(args, 'intermediate-topics')];
   const inferred = topics.filter((topic) => !given.includes(topic) && isInternalTopic(applicationId, topic));
   const specified = topicsIn(args, 'internal-topics');

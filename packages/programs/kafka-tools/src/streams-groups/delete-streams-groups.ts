@@ -23,7 +23,7 @@ export async function deleteStreamsGroups(context: StreamsGroupsContext): Promis
   const internalTopics = new Map<string, string[]>();
   if (args.has('delete-all-internal-topics')) {
     const empty = present.filter(({ groupId, state }) => groupIds.includes(groupId) && state === 'Empty');
-    // Their names are only known while the group exists.
+    // Look up the internal topics first, because their names are known only while the group exists.
     for (const { groupId } of empty) internalTopics.set(groupId, await internalTopicsOf(client, groupId, stdout));
   }
   const deleted = await deletePresentGroups(client, groupIds, present, KIND, stdout);

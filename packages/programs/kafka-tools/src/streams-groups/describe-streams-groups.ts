@@ -64,7 +64,7 @@ async function groupJson(
 interface PartitionOffsets extends TopicPartition {
   /** Undefined if the group has not committed an offset. */
   readonly current: number | undefined;
-  /** -1 if unknown. */
+  /** The leader epoch of the committed offset, or -1 if unknown. */
   readonly leaderEpoch: number;
   readonly end: number;
   readonly lag: number;

@@ -14,7 +14,7 @@ import { findTopics } from './find-topics.ts';
 import type { TopicsContext } from './topics-options.ts';
 
 const MAX_REPLICATION_FACTOR = 32_767;
-/** As Kafka's tool. */
+/** Like Kafka's tool, do not retry when the controller mutation quota is exceeded. */
 const OPTIONS = { retryOnQuotaViolation: false };
 
 export async function createTopic({ args, stdout, connect }: TopicsContext): Promise<void> {

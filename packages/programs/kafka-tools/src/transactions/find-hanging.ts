@@ -101,7 +101,7 @@ async function hangingAmong(client: AdminClient, candidates: readonly Candidate[
     `Failed to list transactions for ${producerIds.length} producers`,
     listTransactions(client, { producerIds }),
   );
-  /** Partitions by producer to which the coordinator will still write the end of the transaction. */
+  /** For each producer, the partitions to which its coordinator will still write a transaction marker. */
   const pending = new Map<number, Set<string>>();
   const ids = known.map(({ transactionalId }) => transactionalId);
   const outcomes = await explained(

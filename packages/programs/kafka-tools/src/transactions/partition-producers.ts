@@ -56,7 +56,7 @@ function openTransaction(
     ...partition,
     producerId: Number(producerId),
     producerEpoch: args.integer('producer-epoch')!,
-    // -1 means that the transaction is the first one of its producer.
+    // A coordinator epoch of -1 means that this is the producer's first transaction. Send 0 instead.
     coordinatorEpoch: Math.max(0, args.integer('coordinator-epoch')!),
   });
 }

@@ -5,7 +5,7 @@ export interface RawJson {
   readonly rawJSON: string;
 }
 
-/** These are not in TypeScript's library yet. */
+/** TypeScript's standard library does not declare these functions yet. */
 export const { rawJSON, isRawJSON } = JSON as unknown as {
   readonly rawJSON: (text: string) => RawJson;
   readonly isRawJSON: (value: unknown) => value is RawJson;

@@ -1,2 +1,2 @@
-/** Test implementations of the ports in this package. */
+/** Test implementations of this package's interfaces. */
 export { ManualClock } from './manual-clock.ts';

@@ -157,7 +157,7 @@ export class ClusterClient {
 
   /**
    * Sends a request to any broker that accepts connections. Successive calls use different brokers until the metadata changes, because a broker that
-   * is cut off from the cluster may return outdated responses. Errors: as of `NodeChannel.send`.
+   * is cut off from the cluster may return outdated responses. Errors: the same as for `NodeChannel.send`.
    */
   async sendToAny<Request, Response>(
     api: Api<Request, Response>,
@@ -196,7 +196,7 @@ export class ClusterClient {
   }
 
   /**
-   * Sends a request to a broker or bootstrap server that is connected already. Resolves with undefined if there is none. Errors: as of
+   * Sends a request to a broker or bootstrap server that is connected already. Resolves with undefined if there is none. Errors: the same as for
    * `NodeChannel.send`.
    */
   async sendToConnected<Request, Response>(
@@ -209,7 +209,7 @@ export class ClusterClient {
     return (this.#urgent.connected() ?? this.#brokers.connected() ?? bootstrap)?.send(api, request, timeoutMs);
   }
 
-  /** Sends a request that has no response: Produce with acks=0. Resolves once the bytes have left this process. Errors: as of `NodeChannel.send`. */
+  /** Sends a request that has no response: Produce with acks=0. Resolves once the bytes have left this process. Errors: the same as for `NodeChannel.send`. */
   async post<Request>(nodeId: number, api: Api<Request, unknown>, request: Request): Promise<void> {
     try {
       await this.#brokers.to(nodeId).post(api, request);

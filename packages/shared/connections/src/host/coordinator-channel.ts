@@ -36,7 +36,7 @@ export class CoordinatorChannel {
 
   /**
    * Sends a request to the coordinator, and looks for it first if it is unknown. Call `forget` when the response says that the broker does not
-   * coordinate. `isPatient`: see `ClusterClient.sendPatient`. Errors: as of `NodeChannel.send`; ApiError when no coordinator is found within
+   * coordinate. `isPatient`: see `ClusterClient.sendPatient`. Errors: the same as for `NodeChannel.send`; ApiError when no coordinator is found within
    * `request.timeout.ms`.
    */
   async send<Request, Response>(

@@ -53,7 +53,7 @@ export class NodeChannels {
     return undefined;
   }
 
-  /** Sends a request to a node. Errors: as of `NodeChannel.send`. */
+  /** Sends a request to a node. Errors: the same as for `NodeChannel.send`. */
   async send<Request, Response>(
     nodeId: number,
     api: Api<Request, Response>,

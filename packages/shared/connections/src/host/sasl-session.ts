@@ -50,7 +50,7 @@ export class SaslSession {
 
   /**
    * After an error, the connection must be closed, because this authentication may still be running.
-   * Errors: TransportError AUTHENTICATION if the server rejects the credentials, TIMEOUT, or as of `send`.
+   * Errors: TransportError AUTHENTICATION if the server rejects the credentials, TIMEOUT, or those of `send`.
    */
   authenticate(): Promise<void> {
     const timedOut = (): never => {
@@ -87,7 +87,7 @@ export class SaslSession {
     this.#renewAtMs = lifetimeMs > 0 ? startMs + lifetimeMs * RENEWAL_FRACTION : Number.POSITIVE_INFINITY;
   }
 
-  /** Errors: ApiError if the server rejects the token, or as of `send`. */
+  /** Errors: ApiError if the server rejects the token, or those of `send`. */
   async #exchange(authBytes: Uint8Array): Promise<SaslAuthenticateResponse> {
     const response = await this.#send(saslAuthenticateApi, newSaslAuthenticateRequest({ authBytes }));
     if (response.errorCode !== ErrorCode.NONE) throw new ApiError(response.errorCode, response.errorMessage);

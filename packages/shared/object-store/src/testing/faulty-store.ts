@@ -59,7 +59,7 @@ export class FaultyObjectStore implements ObjectStore {
     this.#clock = options.clock;
     this.#random = options.random;
     this.memory = options.memory ?? new MemoryObjectStore(options.clock);
-    // Its faults are those that remain after the retries of a real store.
+    // Do not retry: the injected faults stand for those that remain after the retries of a real store.
     this.#requests = new Requests('the faulty store', unreachable, { ...options, maxAttempts: 1 });
   }
 

@@ -15,7 +15,7 @@ export class MemoryObjectStore implements ObjectStore {
   readonly objects = new Map<string, StoredObject & { readonly modifiedMs?: number }>();
   /** The keys of the uploads that have begun, and have been neither finished nor deleted. */
   readonly unfinishedUploads = new Set<string>();
-  /** Decides the fate of each put. It may call `apply` at any time or never, and may throw before or after that. */
+  /** Decides the outcome of each put. It may call `apply` at any time or never, and may throw before or after that. */
   onPut: (key: string, apply: () => ObjectInfo) => ObjectInfo | Promise<ObjectInfo> = (_, apply) => apply();
   #putCount = 0;
   readonly #clock: Pick<Clock, 'nowMs'> | undefined;

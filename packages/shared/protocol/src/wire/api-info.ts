@@ -13,7 +13,7 @@ export type ApiListener = 'broker' | 'controller';
 
 export interface ApiInfo {
   readonly key: number;
-  /** As in the names of its messages, for example 'ListOffsets'. */
+  /** The API's name as it appears in its message names, for example 'ListOffsets'. */
   readonly name: string;
   readonly validVersions: VersionRange;
   /** The versions with compact lengths and tagged fields; null if there are none. */
@@ -21,7 +21,7 @@ export interface ApiInfo {
   /** Whether the highest version is not final. It is hidden unless unstable versions are enabled. */
   readonly latestVersionUnstable: boolean;
   readonly listeners: readonly ApiListener[];
-  /** Only for requests between brokers and controllers. Requires ClusterAction on the cluster. */
+  /** Whether the API is only for requests between brokers and controllers, which require ClusterAction on the cluster. */
   readonly clusterAction: boolean;
   /** Whether brokers forward the request to the active controller. */
   readonly forwardable: boolean;

@@ -14,22 +14,22 @@ export class ProtocolError extends CorruptDataError {
   }
 }
 
-/** For a version that the message does not have. */
+/** Creates the error for a version that the message does not have. */
 export function unsupportedVersion(message: string, version: number): ApiError {
   return new ApiError(ErrorCode.UNSUPPORTED_VERSION, `${message} has no version ${version}`);
 }
 
-/** For a field that is set, but does not exist in the version and must not be dropped. */
+/** Creates the error for a field that is set, but does not exist in the version and must not be dropped. */
 export function unwritableField(field: string, version: number): ApiError {
   return new ApiError(ErrorCode.UNSUPPORTED_VERSION, `${field} is set but cannot be written at version ${version}`);
 }
 
-/** For unknown tagged fields in a version without tagged fields. */
+/** Creates the error for unknown tagged fields in a version without tagged fields. */
 export function taggedFieldsUnsupported(struct: string, version: number): ApiError {
   return new ApiError(ErrorCode.UNSUPPORTED_VERSION, `${struct} has no tagged fields at version ${version}`);
 }
 
-/** For a tag that belongs to a field of other versions. */
+/** Creates the error for a tag that belongs to a field of other versions. */
 export function unknownTag(struct: string, tag: number, version: number, position: number): ProtocolError {
   return new ProtocolError(`${struct} has no tag ${tag} at version ${version}`, position);
 }

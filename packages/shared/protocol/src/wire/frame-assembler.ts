@@ -23,9 +23,9 @@ export interface FrameMemory {
   release(frame: Buffer): void;
 }
 
-/** A producer's `max.request.size` of 1 MiB, and room for the rest of its request. */
+/** The most that is allocated for a frame before its bytes arrive: a producer's default `max.request.size` of 1 MiB, plus room for the rest of the request. */
 const FIRST_ALLOCATION_BYTES = (1 << 20) + (1 << 16);
-/** A shorter rest goes through the shared buffer, which may receive the next frame with the same read. */
+/** If less than this remains of a frame, it is read through the shared buffer, so that the same read can also receive the next frame. */
 const MIN_SPACE_BYTES = 64 * 1024;
 
 export class FrameAssembler {

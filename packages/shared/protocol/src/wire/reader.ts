@@ -14,16 +14,16 @@ import { EMPTY_BYTES, type TaggedField } from './values.ts';
 const MAX_STRING_SIZE = 0x7fff;
 /** The default maximum number of elements in all arrays together. (Kafka 4.4 has this limit per array.) */
 const MAX_ELEMENTS = 1_000_000;
-/** Names are shorter than this many bytes; see `limitLongStrings`. */
+/** A string of this many bytes counts as long, because valid names are shorter. See `limitLongStrings`. */
 const LONG_STRING = 512;
-/** The maximum number of elements beside a long string, unless a request needs more. */
+/** The default limit on array elements in a request that contains a long string. */
 const MAX_ELEMENTS_WITH_LONG_STRING = 5000;
 /**
  * From this length on, V8 hashes a string by its length alone. A map with thousands of such keys takes seconds to fill, since each is compared with
  * all others.
  */
 const UNHASHED_STRING = 0x4000;
-/** How many elements an unhashed string counts for. */
+/** How much a string of at least `UNHASHED_STRING` bytes is charged against the element limit. */
 const UNHASHED_STRING_COST = 100;
 /** The maximum number of tagged fields in a struct. Source: Kafka 4.4. */
 const MAX_TAGGED_FIELDS = 10_000;
@@ -37,7 +37,7 @@ export class Reader {
   #position: number;
   /** How many more elements all further arrays may have. */
   #elementsLeft: number;
-  /** How many elements the first long string counts for. */
+  /** How much the first long string is charged against the element limit. */
   #longStringCost = 0;
   #unhashedStringCost = 0;
 
@@ -51,10 +51,7 @@ export class Reader {
     this.#elementsLeft = maxElements;
   }
 
-  /**
-   * Allows fewer elements beside a long string. Call it for bytes of a client: code that handles a request copies and compares names for each element,
-   * which is cheap for valid names, but would block the event loop for seconds with long ones.
-   */
+  /** Lowers the element limit for a request that contains a long string. Call it for a client's bytes: request handlers copy and compare names for each element, which is cheap for valid names, but would block the event loop for seconds with long ones. */
   limitLongStrings(maxElements = MAX_ELEMENTS_WITH_LONG_STRING): void {
     this.#longStringCost = Math.max(0, this.#elementsLeft - maxElements);
     this.#unhashedStringCost = UNHASHED_STRING_COST;

@@ -4,7 +4,7 @@
 import { Buffer } from 'node:buffer';
 import type { TaggedField } from './values.ts';
 
-/** For values of at most 32 bits. */
+/** Returns the size of an unsigned varint of at most 32 bits. */
 export function unsignedVarintSize(value: number): number {
   if (value < 0x80) return 1;
   if (value < 0x4000) return 2;
@@ -12,26 +12,26 @@ export function unsignedVarintSize(value: number): number {
   return value < 0x10000000 ? 4 : 5;
 }
 
-/** Includes the length; null has only a length. */
+/** Returns the size of a string including its length prefix. Null has only the prefix. */
 export function stringSize(value: string | null, flexible: boolean): number {
   if (value === null) return flexible ? 1 : 2;
   const size = Buffer.byteLength(value);
   return flexible ? unsignedVarintSize(size + 1) + size : 2 + size;
 }
 
-/** For a bytes or records field, including its length. */
+/** Returns the size of a bytes or records field, including its length prefix. */
 export function bytesSize(value: { readonly byteLength: number } | null, flexible: boolean): number {
   if (value === null) return flexible ? 1 : 4;
   const size = value.byteLength;
   return flexible ? unsignedVarintSize(size + 1) + size : 4 + size;
 }
 
-/** For the length of an array, without its elements. */
+/** Returns the size of an array's length prefix, without its elements. */
 export function arrayLengthSize(items: readonly unknown[] | null, flexible: boolean): number {
   return flexible && items !== null ? unsignedVarintSize(items.length + 1) : flexible ? 1 : 4;
 }
 
-/** For an array whose elements have a fixed size. */
+/** Returns the size of an array whose elements have a fixed size. */
 export function fixedArraySize(items: readonly unknown[] | null, elementSize: number, flexible: boolean): number {
   return arrayLengthSize(items, flexible) + (items === null ? 0 : items.length * elementSize);
 }
@@ -42,12 +42,12 @@ export function stringArraySize(items: readonly string[] | null, flexible: boole
   return size;
 }
 
-/** For one tagged field, including its tag and size. */
+/** Returns the size of one tagged field, including its tag and length. */
 export function taggedFieldSize(tag: number, size: number): number {
   return unsignedVarintSize(tag) + unsignedVarintSize(size) + size;
 }
 
-/** For the number of tagged fields and the unknown ones. */
+/** Returns the size of the tagged field count and of the unknown tagged fields. */
 export function taggedSectionSize(knownCount: number, unknown: readonly TaggedField[] | undefined): number {
   if (unknown === undefined) return unsignedVarintSize(knownCount);
   let size = unsignedVarintSize(knownCount + unknown.length);

@@ -9,7 +9,7 @@ import { AssertionError, type Uuid, ZERO_UUID } from '@skarab/base';
 import type { Memory } from './memory.ts';
 
 const SLOTS = 1024;
-/** Decoding longer strings is cheaper than comparing them. */
+/** Only strings up to this length are cached. Decoding a longer string is cheaper than comparing it. */
 const MAX_CACHED_LENGTH = 32;
 
 const texts: string[] = new Array<string>(SLOTS).fill('');

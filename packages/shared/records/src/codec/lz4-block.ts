@@ -9,7 +9,7 @@ import { type MatchPlan, MIN_MATCH, type Viewed } from './match-plan.ts';
 
 /** The maximum number of output bytes per compressed byte. */
 export const LZ4_MAX_EXPANSION = 255;
-/** Up to this length, a loop is faster than a call. */
+/** Up to this length, copying in a loop is faster than a call. */
 const SMALL_BYTEWISE = 24;
 
 /** Returns the maximum encoded size of `size` bytes. */

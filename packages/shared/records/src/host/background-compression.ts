@@ -10,7 +10,7 @@ import { zstdCompressOptions } from '../codec/zstd.ts';
 import type { CompressionType } from '../compression-type.ts';
 import { compressPieces } from './codec-pieces.ts';
 
-/** Compressing this much takes up to two milliseconds. A thread is not worth its cost for less. */
+/** Compressing this much takes up to two milliseconds. For less, handing the work to a thread costs more than it saves. */
 const PIECE_BYTES = 64 * 1024;
 
 /** Compresses the records of a batch, so that `build` need not do it. No record may be appended afterwards. `pause` yields to the event loop. */
@@ -29,7 +29,7 @@ async function compressed(
     await pause();
     return compress(type, bytes, level);
   }
-  // Most output then fits into one chunk.
+  // With this chunk size, most compressed output fits into one chunk.
   const chunkSize = bytes.length / 2;
   if (type === 'gzip') return promisify(zlib().gzip)(bytes, { level: checkedLevel(type, level), chunkSize });
   if (type === 'zstd')

@@ -67,7 +67,7 @@ async function inspect(
   const { errors, errorCount, maxTimestamp, isContiguous } = check.finish();
   if (errorCount > 0) return recordFailure(errors, errorCount);
   if (!isContiguous || (isRebuilt && batch.timestampType !== 'CreateTime')) {
-    // Clients do not number records like this, and renumbering so many would need all of them in memory.
+    // No real client sends non-consecutive offset deltas, and renumbering so many records would need all of them in memory.
     const message = `Offsets of a large record batch in the append to ${options.topicPartition} are not consecutive`;
     return batchFailure(ValidationErrorCode.INVALID_RECORD, message);
   }

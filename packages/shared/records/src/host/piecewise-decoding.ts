@@ -10,7 +10,7 @@ export type Pause = () => Promise<void> | undefined;
 
 const SLICE_BYTES = 32 * 1024;
 
-/** Yields each piece after `walk` has processed it. Errors: `CorruptDataError`, and those thrown by `walk`. */
+/** Yields each piece after `decoder` has processed it. Errors: `CorruptDataError`, and those thrown by `decoder`. */
 export async function* decodeInPieces(
   batch: RecordBatch,
   walk: { push(bytes: Uint8Array): void },

@@ -1,6 +1,4 @@
-/**
- * What the logical type of an Avro type says about its raw values. Source: "Logical Types" in the Avro specification 1.12.
- */
+/** Interprets the logical types of Avro. Source: "Logical Types" in the Avro specification 1.12. */
 import { type JsonNode, JsonNumber } from '../json/json-text.ts';
 import type { AvroType } from './avro-type.ts';
 

@@ -165,7 +165,7 @@ export class JsonCompatibility {
     const excluded = isJsonObject(schema) ? valuesOf(schema) : undefined;
     if (values !== undefined && excluded !== undefined)
       return new Set(values.map(keyOfValue)).isDisjointFrom(new Set(excluded.map(keyOfValue)));
-    // What the writer excludes must include what the reader excludes.
+    // The reader's `not` is safe if the writer has a `not` that excludes at least as much.
     return parts.some((part) => part.has('not') && this.#compare(part.get('not')!, [schema], '').length === 0);
   }
 

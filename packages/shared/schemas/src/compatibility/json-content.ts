@@ -36,7 +36,7 @@ export function ruleOfElement(schema: JsonObject, index: number): ContentRule | 
   if (declared !== undefined) return { schema: declared, path: `${keyword}/${index}`, isDeclared: true };
   const keywordOfRest = schema.has(restKeyword) ? restKeyword : 'unevaluatedItems';
   const rest = schema.get(keywordOfRest);
-  // `items` alone declares all elements.
+  // Without a tuple, `items` counts as declaring all elements.
   return rest === undefined ? undefined : { schema: rest, path: keywordOfRest, isDeclared: elements.length === 0 };
 }
 

@@ -8,7 +8,7 @@ import { keyOfValue } from './json-values.ts';
 
 /** A schema that is nested deeper than this gets a unique, uncertain ID. */
 const MAX_DEPTH = 100;
-/** The most steps that all walks through recursive schemas may take together. After that, only schemas with the same ID count as equal. */
+/** The most steps that all traversals of recursive schemas may take together. After that, only schemas with the same ID count as equal. */
 const MAX_STEPS = 200_000;
 
 type Pair = readonly [JsonNode | undefined, JsonNode | undefined];
@@ -48,7 +48,7 @@ export class JsonIdentity {
     return [...new Map(list.map((schema) => [this.#idOf(schema), schema])).values()];
   }
 
-  /** Walks through both schemas side by side. They are equal if no pair of parts differs. */
+  /** Traverses both schemas side by side. They are equal if no pair of parts differs. */
   #walk(one: JsonNode, other: JsonNode): boolean {
     const seen = new Set<string>();
     const pairs: Pair[] = [[one, other]];

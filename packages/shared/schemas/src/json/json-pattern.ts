@@ -11,7 +11,7 @@ export interface JsonPattern {
   toString(): string;
 }
 
-/** These are valid in both dialects, but only Java's meaning makes sense: an intersection, or a name for ASCII letters. */
+/** Matches constructs that are valid in both dialects, but were certainly meant as in Java: class intersections and POSIX class names. */
 const JAVA_MEANING = /&&|\\[pP]\{(?:Alpha|Lower|Upper)\}/;
 /** Without the flag `u`, JavaScript accepts `\-`, `[\w-.]` and a lone `{`. But it also misreads Java's escapes and nested classes. */
 const MISREAD = /\\[^dDwWsSbBnrtf\W_]|\[(?:\\.|[^\]\\])*\[/;
@@ -22,7 +22,7 @@ const MISREAD = /\\[^dDwWsSbBnrtf\W_]|\[(?:\\.|[^\]\\])*\[/;
  * @throws SchemaError if the pattern is invalid in both.
  */
 export function compilePattern(given: string): JsonPattern {
-  // Karapace has Python's named groups.
+  // Convert Python's named groups, which schemas from Karapace may contain.
   const pattern = given.replace(/\\.|\(\?P</gs, (found) => (found.startsWith('(') ? '(?<' : found));
   const java = (): JsonPattern => {
     const compiled = new JavaPattern(pattern);

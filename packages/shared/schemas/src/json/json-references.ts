@@ -9,7 +9,7 @@ const DRAFTS_WITH_SIBLINGS = /\/draft\/(?:2019-09|2020-12)\//;
 
 const REFERRING = ['$ref', '$dynamicRef', '$recursiveRef'] as const;
 
-/** Longer IDs are ignored: each URI within their schema would repeat them. */
+/** An `$id` longer than this is ignored, because each URI within its schema would repeat it. */
 const MAX_ID_LENGTH = 2000;
 
 /** The parts of a `JsonSchema`. */

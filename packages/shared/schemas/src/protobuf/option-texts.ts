@@ -1,4 +1,4 @@
-/** Formats the options of a descriptor as texts such as `(acme.label).text = "x"`, whether or not the linker has interpreted them. */
+/** Formats the options of a descriptor as strings such as `(acme.label).text = "x"`, whether or not the linker has interpreted them. */
 import type { Message, Registry } from '@bufbuild/protobuf';
 import type { UninterpretedOption } from '@bufbuild/protobuf/wkt';
 import { SchemaError } from '../schema.ts';

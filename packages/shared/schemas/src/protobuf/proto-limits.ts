@@ -2,7 +2,7 @@
 import type { DescriptorProto, FileDescriptorProto } from '@bufbuild/protobuf/wkt';
 import { boundedName, SchemaError } from '../schema.ts';
 
-/** protoc allows 31. */
+/** The maximum nesting depth of messages. protoc allows 31. */
 const MAX_DEPTH = 32;
 const MAX_IMPORTS = 1000;
 

@@ -50,7 +50,7 @@ interface Members {
 /** The exclusive upper limits of field numbers and of enum numbers. */
 const FIELDS_END = 2 ** 29;
 const ENUM_END = 2 ** 31;
-/** Limits the output, because indentation can make a text fifty times as long. */
+/** Limits the output, because indentation can make a schema fifty times as long. */
 const MAX_BLOCK_LENGTH = 5_000_000;
 
 export function formatProto(file: FileDescriptorProto, options: ProtoTextOptions = {}): string {

@@ -37,7 +37,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
   readonly #stalls: WriteStalls;
   #path: string;
   #fd = -1;
-  /** Why the descriptor is read-only, if it is. */
+  /** The error from opening the file for writing, if the descriptor is read-only because of it. */
   #writeRefusal: unknown;
   #retainCount = 0;
   /** True if `close` was called while the file was retained: the last release closes the descriptor. */
@@ -65,7 +65,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
   write(chunks: readonly Uint8Array[], position: number): void {
     const fd = this.#descriptor(true);
     this.#stalls.onWriting(realTimers.monotonicNow());
-    // Read again, because the thread may have lost the processor meanwhile.
+    // Read the clock again, because the thread may have been preempted in the meantime.
     const startMs = realTimers.monotonicNow();
     try {
       if (chunks.length === 1) writeAll(fd, chunks[0]!, position);

@@ -1,8 +1,7 @@
 /**
- * The storage port on the platform's file system.
+ * Implements `Storage` on the platform's file system.
  *
- * A durable replacement writes and syncs a temporary file, renames it over the old one and syncs the directory, so that a crash at any point
- * leaves the old or the new file.
+ * A durable replacement writes and syncs a temporary file, renames it over the old one and syncs the directory, so that a crash at any point leaves the old or the new file.
  */
 
 import {
@@ -140,7 +139,7 @@ export class DiskStorage implements Storage {
       // Windows does not replace open files.
       if (process.platform !== 'win32') replaced = openSync(to, 'r');
     } catch {
-      // It does not exist yet, or its space is freed at once.
+      // The old file does not exist or cannot be opened, so the rename frees its space at once.
     }
     try {
       renameSync(from, to);

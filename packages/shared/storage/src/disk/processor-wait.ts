@@ -1,9 +1,9 @@
-/** How long this thread was ready to run while others had the processors. Source: Documentation/scheduler/sched-stats.rst of Linux. */
+/** Measures how long this thread was runnable but had to wait for a CPU. Source: Documentation/scheduler/sched-stats.rst of Linux. */
 import { Buffer } from 'node:buffer';
 import { openSync, readSync } from 'node:fs';
 
 const line = Buffer.alloc(64);
-/** Stays open, because opening takes several times as long as reading. */
+/** The statistics file stays open, because opening it takes several times as long as reading it. */
 let descriptor: number | undefined;
 let isAvailable = true;
 

@@ -1,27 +1,24 @@
 /**
- * Remembers that a write to the page cache had to wait for the disk. More such writes follow while the disk is busy:
+ * Remembers that a write to the page cache had to wait for the disk. More such stalls follow while the disk is busy:
  *
- * - Linux throttles writers once too much of the page cache has not reached the disk, for up to 200 ms at a time.
+ * - Linux throttles writers once too much of the page cache is dirty, for up to 200 ms at a time.
  * - On ext4, an append waits while the kernel allocates blocks for the earlier appends to that file, for 10 to 70 ms.
  *
  * Both hit the files that grow fast, which are written in large pieces.
  *
- * A write also takes long if its thread loses the processor meanwhile, as the nodes of a busy host often do. That is no stall.
+ * A write also takes long if its thread is preempted, which is common on a busy host. That does not count as a stall.
  */
 
-/** Without a stall, writing a megabyte takes less than 1 ms. */
+/** A synchronous write that takes this long counts as a stall. Without one, writing a megabyte takes less than 1 ms. */
 const STALL_MS = 10;
-/** Includes the time in the thread pool. */
+/** The same threshold for an asynchronous write, whose time includes waiting for the thread pool. */
 const ASYNC_STALL_MS = 25;
-/**
- * A stall is remembered for so many times its length. The next one may block the event loop again, so stalls take less than 1% of its time. Longer would
- * be wasteful: background writes take at least a quarter more processor time.
- */
+/** A stall is remembered for this many times its duration, during which large writes go to the thread pool. The next stall may block the event loop again, but stalls then take less than 1% of its time. Remembering longer would be wasteful, because background writes take at least a quarter more CPU time. */
 const MEMORY_FACTOR = 300;
 const MAX_MEMORY_MS = 30_000;
-/** Half of a producer's default `batch.size`, so that a full batch is large. */
+/** The size from which a write counts as large. It is half of a producer's default `batch.size`, so that a full batch is large. */
 const LARGE_WRITE_BYTES = 8 * 1024;
-/** Writes within this time share one reading of the wait for a processor, so a stall may appear shorter by as much. */
+/** The CPU wait time is read at most once in this interval, so a stall may appear shorter by as much. */
 const READING_INTERVAL_MS = 2;
 
 export class WriteStalls {
@@ -30,7 +27,7 @@ export class WriteStalls {
   #earlierWaitMs = 0;
   #endMs = Number.NEGATIVE_INFINITY;
 
-  /** `cpuWaitMs` returns how long this thread has waited for a processor in total. */
+  /** `cpuWaitMs` returns how long this thread has waited for a CPU in total. */
   constructor(cpuWaitMs: () => number) {
     this.#cpuWaitMs = cpuWaitMs;
   }

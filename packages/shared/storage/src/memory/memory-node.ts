@@ -39,7 +39,7 @@ export class MemoryNode {
   /** Returns a node with the same content. The bytes are shared until one of the nodes changes them. */
   copy(): MemoryNode {
     const copy = new MemoryNode(this.modifiedMs);
-    // Without spare capacity, so that an append to the copy moves its content first.
+    // The copy gets no spare capacity, so that an append to it reallocates instead of writing into the shared buffer.
     copy.#buffer = this.#buffer.subarray(0, this.size);
     copy.size = this.size;
     return copy;

@@ -1,5 +1,5 @@
 /**
- * The storage port in memory, for brokers without a disk and as the base of `FaultyStorage`.
+ * Implements `Storage` in memory, for brokers without a disk and as the base of `FaultyStorage`.
  *
  * Reads return views of the stored bytes without a copy. A `StorageObserver` is called before every change and can make it fail.
  */

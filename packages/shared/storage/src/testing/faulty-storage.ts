@@ -1,9 +1,7 @@
 /**
  * A storage in memory with the faults of real ones: I/O errors on demand, torn writes, a full disk, and power loss.
  *
- * `crash` simulates a power loss. Each file keeps its synced content and a random prefix of the writes since then, the last of them possibly
- * torn. Names keep all changes up to the last directory sync and a random prefix of the later ones, as on journaling file systems.
- * Truncations take part in that order: none survives without the earlier changes of names.
+ * `crash` simulates a power loss. Each file keeps its synced content and a random prefix of the writes since then, the last of them possibly torn. Directories keep all changes (creations, renames and deletions) up to the last directory sync and a random prefix of the later ones, as on journaling file systems. A truncation survives only together with all earlier directory changes.
  */
 import { getOrInsert, type Random } from '@skarab/base';
 import type { MemoryNode } from '../memory/memory-node.ts';
@@ -18,7 +16,7 @@ import type { Storage } from '../ports.ts';
 
 type Change =
   | { readonly bytes: Uint8Array; readonly position: number }
-  /** A truncation, with the number of changes of names before it. */
+  /** A truncation, with the number of directory changes (creations, renames and deletions) that came before it. */
   | { readonly size: number; readonly namesBefore: number };
 
 export interface Fault {
@@ -41,7 +39,7 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
   readonly #random: Random;
   readonly #durable = new Map<MemoryNode, Uint8Array>();
   readonly #changes = new Map<MemoryNode, Change[]>();
-  /** Reverts each change of names that is not durable. */
+  /** One function for each directory change that is not durable yet, which reverts it. */
   readonly #undo: (() => void)[] = [];
   #durableNames = 0;
   #faults: ArmedFault[] = [];
@@ -120,7 +118,7 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
 
   onSync(node: MemoryNode): void {
     for (const change of this.#changes.get(node) ?? []) {
-      // Makes the changes of names before the truncation durable too.
+      // A truncation that survives also makes the earlier directory changes durable.
       if ('size' in change) this.#keepNames(change.namesBefore - this.#durableNames);
     }
     this.#durable.set(node, node.view(0, node.size));
@@ -135,7 +133,7 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
     this.#keepNames(this.#undo.length);
   }
 
-  /** Makes the next `count` changes of names durable. */
+  /** Makes the next `count` directory changes durable. */
   #keepNames(count: number): void {
     if (count <= 0) return;
     this.#undo.splice(0, count);

@@ -1,6 +1,4 @@
-/**
- * The tests that every implementation of the storage port must pass. Call `storageContract` in a test file.
- */
+/** The tests that every implementation of `Storage` must pass. Call `storageContract` in a test file. */
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';

@@ -11,11 +11,11 @@ import { type LookUp, type Numbered, PendingChanges } from './pending-changes.ts
 
 /** How many threads of Node's pool a directory may occupy with syncs, reads and removals. */
 export const POOL_THREADS_PER_DIRECTORY = 4;
-/** What a change counts in addition to its bytes, so that a limit on bytes also limits the number of changes. */
+/** The size that each change is charged in addition to its bytes, so that a limit on bytes also limits the number of changes. */
 const CHANGE_OVERHEAD_BYTES = 1024;
 
 interface Queued extends Numbered {
-  /** Run once this change is applied, and before any later one is. */
+  /** Callbacks that run once this change is applied, and before any later change is. */
   readonly actions: (() => void)[];
 }
 
@@ -65,7 +65,7 @@ export class DirectoryQueue {
     this.#bytes += costOf(change);
     if (this.#queued.push(queued) === 1) {
       this.#busySinceMs = this.#clock.monotonicMs();
-      // The changes of the current caller, such as the writes of all logs, go into one list.
+      // Start in a microtask, so that all changes of the current caller, such as the writes of all logs, go into one list.
       void Promise.resolve().then(() => this.#run());
     }
     return queued;
@@ -77,7 +77,7 @@ export class DirectoryQueue {
     return this.#pending.lookUp(path, this.#startedNumber);
   }
 
-  /** Calls `action` when the disk has exactly the changes up to now. There must be a pending change. */
+  /** Calls `action` when the disk has all changes up to now and no later one. There must be a pending change. */
   atThisPoint(action: () => void): void {
     this.#queued.at(-1)!.actions.push(action);
   }

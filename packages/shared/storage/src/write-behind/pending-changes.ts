@@ -17,9 +17,9 @@ export interface Numbered<C extends Change = Change> {
 
 /** What a path will be once all pending changes are applied. */
 export interface LookUp {
-  /** `onDisk`: whatever is at one of `sources`, which may be nothing. */
+  /** Where the content comes from. `onDisk` means whatever is at one of `sources` on the disk, which may be nothing. */
   readonly origin: 'onDisk' | 'newFile' | 'newDirectory' | 'absent';
-  /** One path, or two in the order in which to try them while the file is being renamed. */
+  /** The file's path on the disk. While it is being renamed, there are two paths, to be tried in order. */
   readonly sources: readonly string[];
   /** The patches of a file, oldest first. */
   readonly patches: Numbered<Patch>[];

@@ -5,7 +5,7 @@ import { POOL_THREADS_PER_DIRECTORY } from './directory-queue.ts';
 import { ThreadWriter } from './thread-writer.ts';
 import { WriteBehindStorage } from './write-behind-storage.ts';
 
-/** The size of Node's thread pool by default. These threads stay free for name resolution, compression and passwords. */
+/** The default size of Node's thread pool. This many threads stay free for DNS lookups, compression and password hashing. */
 const DEFAULT_POOL_THREADS = 4;
 
 /**

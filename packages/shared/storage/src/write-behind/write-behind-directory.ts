@@ -56,7 +56,7 @@ export class WriteBehindDirectory {
 
   makeDirectory(path: string): boolean {
     const status = this.status(path);
-    // The disk also corrects the permissions of a directory that it has already.
+    // Pass an existing directory on to the disk storage, which also corrects its permissions.
     if (path === this.queue.root || (status !== null && this.#isUnchanged(path))) return this.disk.makeDirectory(path);
     if (status?.isDirectory === false) throw new StorageError(path, 'EEXIST', `Cannot create ${path}: it is a file`);
     if (status !== null) return false;
@@ -105,7 +105,7 @@ export class WriteBehindDirectory {
     return origin === 'onDisk' && sources[0] === path;
   }
 
-  /** A change that is bound to fail is refused here, because its failure in the writer would end the whole queue. */
+  /** Rejects a change that is bound to fail, because its failure in the writer thread would stop the whole queue. */
   #mustExist(action: string, path: string): void {
     if (this.status(path) === null) throw missing(action, path);
   }

@@ -70,7 +70,7 @@ export class WriteBehindFile implements StorageFile {
   async readAsync(target: Uint8Array, position: number): Promise<number> {
     const retention = this.#retain();
     try {
-      // These may be applied during the read, or after it.
+      // Take the pending patches before the read, because the writer may apply them during the read or after it.
       const patches = this.#pendingPatches(retention);
       const read = (): Promise<number> => this.#onDisk.readAsync(target, position);
       const count = retention.hasDescriptor ? await this.#directory.queue.pool.run(read) : 0;

@@ -73,7 +73,7 @@ export class WriteBehindStorage implements Storage {
     return this.#of(path).delete(path);
   }
 
-  /** Large files take long to remove, so the writer does not do it. */
+  /** Removes a path in the thread pool instead of the writer thread, because large files take long to remove. */
   remove(path: string): Promise<void> {
     return this.#of(path).afterChanges(() => this.#disk.remove(path));
   }

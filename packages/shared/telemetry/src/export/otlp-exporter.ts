@@ -21,7 +21,7 @@ interface OtlpExporterOptions {
   readonly url: URL;
   /** Additional HTTP headers, such as those for authentication. They must be valid. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** What is sent, for warnings. */
+  /** The kind of data that is sent, for use in warnings. */
   readonly what: string;
   /** Called for each message that is lost. */
   readonly onDropped: () => void;
@@ -98,7 +98,7 @@ export class OtlpExporter {
 
   /** Repeats a request until the collector has accepted or rejected it, or the exporter stops. */
   async #deliver(batch: readonly Uint8Array[]): Promise<Outcome> {
-    // Concatenated messages are one message with the resources of all.
+    // In Protobuf, concatenated messages form one message with the resources of all.
     const body = Buffer.concat(batch);
     for (let failures = 0; ; failures++) {
       const outcome = await this.#post(body);

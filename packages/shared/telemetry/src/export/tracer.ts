@@ -29,7 +29,7 @@ interface TracerOptions {
   readonly random: Random;
 }
 
-/** Immutable values of a call and all that it calls. */
+/** The immutable context values that a call passes on to everything it calls. */
 export class TraceContext {
   readonly #values: ReadonlyMap<symbol, unknown>;
 
@@ -142,7 +142,7 @@ class OpenSpan {
     this.#attributes = { ...this.#attributes, ...attributes };
   }
 
-  /** The status tells the error, too. */
+  /** Does nothing, because the span's status already reports the error. */
   recordException(): void {}
 
   setStatus({ code, message }: { readonly code: number; readonly message?: string }): void {

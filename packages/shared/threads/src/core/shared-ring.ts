@@ -10,7 +10,7 @@
  */
 import { Buffer } from 'node:buffer';
 
-/** The position up to which the receiver has released has a cache line of its own. */
+/** The header holds the position up to which the receiver has released. It fills a cache line of its own. */
 const HEADER_BYTES = 64;
 
 export class SharedRing {
@@ -34,7 +34,7 @@ export class SharedRing {
   allocate(length: number): number | undefined {
     let released = Atomics.load(this.#released, 0);
     if (released === this.#head) {
-      // The receiver has nothing. Starting again at the front keeps a light load in a few pages.
+      // The ring is empty. Restarting at position 0 keeps a light load within a few memory pages.
       released = 0;
       this.#head = 0;
       Atomics.store(this.#released, 0, 0);

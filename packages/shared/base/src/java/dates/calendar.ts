@@ -11,13 +11,13 @@ export const MONTHS = 'January February March April May June July August Septemb
 );
 export const WEEKDAYS = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.split(' ');
 
-/** The year before 1 is 0, and January is 0. */
+/** A date as year, month and day. The year 1 BC is 0, and January is month 0. */
 export type CalendarDate = readonly [year: number, month: number, day: number];
 
 /** The remainder that is never negative. */
 const modulo = (value: number, divisor: number): number => ((value % divisor) + divisor) % divisor;
 
-/** Returns the days since 1970-01-01. A month or a day beyond its range moves the date on. */
+/** Returns the days since 1970-01-01. A month or a day beyond its range rolls over into the next year or month. */
 export function dayOf([year, month, day]: CalendarDate): number {
   const gregorian = new Date(0).setUTCFullYear(year, month, day) / DAY_MS;
   if (!(gregorian < FIRST_GREGORIAN_DAY)) return gregorian;
@@ -40,7 +40,7 @@ export function dateOf(days: number): CalendarDate {
 /** Returns the weekday of a day since 1970-01-01, where Sunday is 0. */
 export const weekdayOf = (days: number): number => modulo(days + 4, 7);
 
-/** Returns a function that gives the zone's distance from UTC at a time, in milliseconds. Errors: `StateError` for an unknown zone. */
+/** Returns a function that gives the zone's UTC offset at a time, in milliseconds. Errors: `StateError` for an unknown zone. */
 export function zoneOffsets(timeZone: string | undefined): (timeMs: number) => number {
   if (timeZone === 'UTC') return () => 0;
   if (timeZone === undefined) return (timeMs) => -new Date(timeMs).getTimezoneOffset() * MINUTE_MS;

@@ -13,7 +13,7 @@ import {
 } from './calendar.ts';
 import { parseDatePattern } from './date-pattern.ts';
 
-/** Where the clock stands that a text shows. */
+/** The time zone in which times are formatted. */
 export interface DateFormatOptions {
   /** `UTC`, or a name such as `Europe/Berlin`. Default: the zone of the machine. */
   readonly timeZone?: string | undefined;
@@ -22,12 +22,12 @@ export interface DateFormatOptions {
 interface LocalTime {
   readonly timeMs: number;
   readonly offsetMs: number;
-  /** Since 1970-01-01. */
+  /** The days since 1970-01-01. */
   readonly days: number;
   readonly year: number;
   readonly month: number;
   readonly day: number;
-  /** Since midnight. */
+  /** The milliseconds since midnight. */
   readonly ms: number;
 }
 

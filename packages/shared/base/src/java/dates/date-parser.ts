@@ -3,9 +3,9 @@ import { DAY_MS, dayOf, HOUR_MS, MINUTE_MS, MONTHS, WEEKDAYS, weekdayOf, zoneOff
 import type { DateFormatOptions } from './date-format.ts';
 import { type DateField, parseDatePattern } from './date-pattern.ts';
 
-/** What a text may leave open. */
+/** The defaults for what a parsed string does not specify. */
 export interface DateParserOptions extends DateFormatOptions {
-  /** The present. A year of two digits is at most 80 years before it, and less than 20 years after it. */
+  /** The current time. A two-digit year is placed at most 80 years before it, and less than 20 years after it. */
   readonly nowMs: number;
 }
 
@@ -79,8 +79,7 @@ function daysOf(fields: ReadonlyMap<string, number>): number {
 }
 
 /**
- * Returns a function that reads a time as milliseconds since 1970, or undefined if the text does not begin as the pattern says. As in Java, the rest of the
- * text is ignored, and a number beyond its range moves the time on. Errors: `StateError` for an invalid pattern or an unknown zone.
+ * Returns a function that parses a time into milliseconds since 1970, or returns undefined if the string does not begin as the pattern says. As in Java, the rest of the string is ignored, and a number beyond its range rolls over. Errors: `StateError` for an invalid pattern or an unknown zone.
  *
  * @example
  * dateParser('yyyy-MM-dd', { timeZone: 'UTC', nowMs: clock.nowMs() })('1970-01-02'); // 86400000
@@ -94,7 +93,7 @@ export function dateParser(
     typeof part === 'object' && wordsOf(part) === undefined;
   const parts = parseDatePattern(pattern).map((part, index, all) => {
     if (typeof part === 'string') return part;
-    // Only its width ends a number that another number follows.
+    // If another number follows directly, as in `yyyyMMdd`, this one has at most as many digits as its pattern has letters.
     const digits = `-?\\d{1,${isNumber(all[index + 1]) ? part.width : 15}}`;
     return { ...part, syntax: new RegExp(`[ \\t]*(${wordsOf(part) ?? digits})`, 'iy') };
   });
@@ -118,7 +117,7 @@ export function dateParser(
     const localMs = daysOf(fields) * DAY_MS + hours * HOUR_MS + at('m') * MINUTE_MS + at('s') * 1000 + at('S');
     if (Number.isNaN(new Date(Math.abs(localMs) + 2 * DAY_MS).getTime())) return undefined;
     if (fields.has('Z')) return localMs - at('Z');
-    // A time that occurs twice has the later offset, and one that is skipped has the earlier offset.
+    // At a daylight saving change, a local time that occurs twice gets the later offset, and one that is skipped gets the earlier offset.
     const later = offsetAt(localMs + DAY_MS);
     return localMs - (offsetAt(localMs - later) === later ? later : offsetAt(localMs - DAY_MS));
   };

@@ -1,6 +1,4 @@
-/**
- * The conditions on a position in Java's patterns. Source: java.util.regex.Pattern.
- */
+/** The anchors of Java's regular expressions, such as `^`, `$` and `\b`. Source: java.util.regex.Pattern. */
 
 export type Anchor = (text: string, position: number) => boolean;
 

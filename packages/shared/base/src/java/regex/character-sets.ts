@@ -23,7 +23,7 @@ const SHORTHANDS: Readonly<Record<string, string>> = {
 const CASED_LETTER = '\\p{Lu}\\p{Ll}\\p{Lt}';
 const CASED = '\\p{Lowercase}\\p{Uppercase}\\p{Lt}';
 
-/** The second entry applies if the case is ignored. */
+/** The named character classes. The second definition of each applies in case-insensitive mode. */
 const PROPERTIES: ReadonlyMap<string, readonly [string, string?]> = new Map([
   ['Lower', ['a-z', 'a-zA-Z']],
   ['Upper', ['A-Z', 'a-zA-Z']],
@@ -89,7 +89,7 @@ export function readClass(reader: PatternReader, folding: CaseFolding): Characte
   for (let isFirst = true; isFirst || !reader.skip(']'); isFirst = false) {
     if (reader.isAtEnd) reader.fail('Unclosed character class');
     if (reader.skip('&&')) {
-      // Java would intersect only a part of the operand in between.
+      // Reject this form, in which Java would intersect only a part of the middle operand.
       if (beginsWithClass && operands.at(-1)!.length > 1) reader.fail('Put brackets around an operand between two &&');
       beginsWithClass = reader.isAt('[');
       operands.push([]);
@@ -100,7 +100,7 @@ export function readClass(reader: PatternReader, folding: CaseFolding): Characte
 }
 
 function readMember(reader: PatternReader, folding: CaseFolding, followsIntersection: boolean): CharacterSet {
-  // Java's versions disagree about these.
+  // Reject these forms, which different Java versions interpret differently.
   if (followsIntersection && reader.isAt('&', '^')) reader.fail('Escape a & or ^ that follows &&');
   if (reader.skip('[')) return readClass(reader, folding);
   const named = reader.isAt('\\v-') ? reader.fail('Write \\x0B for a range from \\v') : readNamedSet(reader, folding);

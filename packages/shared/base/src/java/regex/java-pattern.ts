@@ -15,10 +15,9 @@ interface JavaPatternOptions {
 }
 
 /**
- * A compiled pattern. These constructs are rejected: the flags `x`, `U` and `c`, `\G`, `\X`, `\N`, Unicode blocks, and
- * a lookbehind with a repeated group or without a maximum length.
+ * A compiled pattern. These constructs are rejected: the flags `x`, `U` and `c`, `\G`, `\X`, `\N`, Unicode blocks, and a lookbehind with a repeated group or without a maximum length.
  *
- * Every method that matches throws a `PatternLimitError` if a text needs more than about two million steps.
+ * Every method that matches throws a `PatternLimitError` if an input needs more than about two million steps.
  *
  * @example
  * const pattern = new JavaPattern('(?<name>\\p{Alpha}+)-\\d++');
@@ -129,7 +128,7 @@ export class JavaPattern {
       /\\(.)|\$(\d+)|\$\{(\w*)\}|[\\$]/gs,
       (found, escaped?: string, digits = '', name = '') => {
         if (escaped !== undefined) return escaped;
-        // As many digits count as there are such groups.
+        // Take as many digits as still name an existing group: with two groups, `$12` is group 1 followed by "2".
         let length = 1;
         while (length < digits.length && Number(digits.slice(0, length + 1)) <= groupCount) length++;
         const group = digits === '' ? groupNames.get(name) : Number(digits.slice(0, length));

@@ -16,7 +16,7 @@ export class PatternLimitError extends Error {
 /** Returns whether the rest of the pattern matches from this position on. */
 type Step = (position: number) => boolean;
 
-/** These take some tens of milliseconds. A topic name usually needs a few hundred. */
+/** The step limit, which takes some tens of milliseconds to reach. Matching a topic name usually needs a few hundred steps. */
 const MAX_STEPS = 2_000_000;
 const MORE_STEPS_PER_CHARACTER = 100;
 const UNSET = -1;
@@ -41,7 +41,7 @@ export class Matcher {
     this.#first = this.#translate(parsed.root, accept, !parsed.hasReferences);
   }
 
-  /** Begins with a text. All matches in it share one limit. */
+  /** Starts matching a new input. All matches in it share one step limit. */
   reset(text: string): void {
     this.#text = text;
     this.#stepsLeft = MAX_STEPS + MORE_STEPS_PER_CHARACTER * text.length;
@@ -116,7 +116,7 @@ export class Matcher {
     };
   }
 
-  /** A repetition of one character needs no recursion. */
+  /** Translates the repetition of a single character, which needs no recursion. */
   #run({ min, max, isGreedy }: Repetition, set: (codePoint: number) => boolean, next: Step): Step {
     return (start) => {
       let [position, count] = [start, 0];
@@ -133,7 +133,7 @@ export class Matcher {
     };
   }
 
-  /** Remembers dead ends where it can, as Java does. So `(a+)+b` takes polynomial time instead of exponential time. */
+  /** Translates a general repetition. Like Java, it remembers failed positions where it can, so `(a+)+b` takes polynomial instead of exponential time. */
   #loop({ body: node, min, max, isGreedy }: Repetition, next: Step, isMemoryless: boolean): Step {
     const deadEnds = isMemoryless && !Number.isFinite(max) ? new Set<number>() : undefined;
     if (deadEnds !== undefined) this.#deadEnds.push(deadEnds);

@@ -1,5 +1,5 @@
 /**
- * Parses a pattern in Java's syntax into a tree. Whatever it does not know for certain, it rejects.
+ * Parses a pattern in Java's syntax into a tree. It rejects any construct whose meaning in Java it cannot reproduce with certainty.
  *
  * Source: java.util.regex.Pattern.
  */
@@ -92,7 +92,7 @@ class Parser {
     const reader = this.#reader;
     const [hasUnixLines, isMultiline, isDotAll] = ['d', 'm', 's'].map((flag) => this.#flags.includes(flag));
     if (reader.isAt('*', '+', '?')) reader.fail('Dangling meta character');
-    // Java lets a count repeat nothing.
+    // In Java, a quantifier such as `{2}` with nothing before it repeats the empty string.
     if (reader.isAt('{')) return EMPTY;
     if (reader.skip('(')) return this.#group();
     if (reader.skip('[')) return character(readClass(reader, this.#folding));
@@ -119,7 +119,7 @@ class Parser {
 
     let group = digit === undefined ? this.#groupNames.get(name!) : Number(digit);
     if (group === undefined) reader.fail(`Named capturing group <${name}> does not exist`);
-    // Further digits count as long as there is such a group.
+    // A backreference takes further digits as long as they name an existing group.
     while (digit !== undefined && Number(`${group}${reader.peek(/\d/y)?.[0]}`) <= this.#groupCount)
       group = Number(`${group}${reader.take(/\d/y)![0]}`);
     this.#hasReferences = true;
@@ -213,5 +213,5 @@ class Parser {
 }
 
 const character = (set: CharacterSet): PatternNode => ({ kind: 'character', set });
-/** `re2` means the same in a text without line terminators. */
+/** Creates an anchor node. `re2` is the RE2 equivalent for input without line terminators. */
 const anchor = (test: Anchor, re2: string): PatternNode => ({ kind: 'anchor', anchor: test, re2 });

@@ -23,7 +23,7 @@ export class PatternReader {
     return this.#position >= this.#text.length;
   }
 
-  /** True if the rest begins with one of these texts. */
+  /** True if the rest of the pattern begins with one of these strings. */
   isAt(...texts: readonly string[]): boolean {
     return texts.some((text) => this.#text.startsWith(text, this.#position));
   }
@@ -81,7 +81,7 @@ export class PatternReader {
   }
 }
 
-/** Replaces `\Q…\E` by escapes, before anything else, as Java does. A first digit must not continue an earlier escape. */
+/** Replaces `\Q…\E` by escaped characters before parsing, as Java does. A leading digit is written in hexadecimal, so that it cannot continue an earlier escape. */
 function withoutQuotes(pattern: string): string {
   return pattern.replace(/\\Q(.*?)(?:\\E|$)|\\./gs, (sequence, quoted?: string) =>
     quoted === undefined ? sequence : quoted.replace(/[^a-zA-Z0-9\u0080-\uffff]/g, '\\$&').replace(/^\d/, '\\x3$&'),

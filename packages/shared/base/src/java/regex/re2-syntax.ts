@@ -1,7 +1,7 @@
 /**
- * Translates a pattern for the names of topics into the syntax of RE2, so that brokers can match it (KIP-848).
+ * Translates a topic name pattern into RE2 syntax, so that brokers can match it (KIP-848).
  *
- * Names consist of 65 characters, so each set is written out. The result means the same in JavaScript.
+ * Topic names can contain only 65 different characters, so each character class is written out. The result means the same in JavaScript.
  */
 import type { PatternNode } from './parser.ts';
 import { PatternSyntaxError } from './pattern-reader.ts';
