@@ -43,8 +43,8 @@ export function boundAddress(broker: AnyBroker, listener: keyof typeof LISTENERS
 
 /** Returns the configuration of a broker, and the certificate of the authority that its listener SECURE needs. */
 export function newBrokerConfig(): { config: Record<string, string>; ca: string } {
-  const authority = new CertificateAuthority('test authority');
-  const { cert, key } = authority.issue('broker', ['127.0.0.1']);
+  const ca = new CertificateAuthority('test authority');
+  const { cert, key } = ca.issue('broker', ['127.0.0.1']);
   const scram = 'org.apache.kafka.common.security.scram.ScramLoginModule required;';
   const plain = ['PLAINTEXT', 'CONTROLLER', 'UNREACHABLE', 'NAMED'].map((name) => `${name}:PLAINTEXT`);
   const config = {
@@ -69,5 +69,5 @@ export function newBrokerConfig(): { config: Record<string, string>; ca: string 
     'ssl.keystore.certificate.chain': cert.replaceAll('\n', ' '),
     'ssl.keystore.key': key.replaceAll('\n', ' '),
   };
-  return { config, ca: authority.cert };
+  return { config, ca: ca.cert };
 }

@@ -5,11 +5,11 @@ import type { NodeProcess } from './node-process.ts';
 
 export const THREADS_ENV = { SKARAB_CORES: '8', SKARAB_OVERWRITE_RELEASED: '1' };
 
-export const authority = new CertificateAuthority('authority of the cluster');
+export const ca = new CertificateAuthority('authority of the cluster');
 
 /** Returns the configuration that secures the listener named PLAINTEXT. */
 export function tlsProperties(): Record<string, string> {
-  const { key, cert } = authority.issue('node', ['127.0.0.1']);
+  const { key, cert } = ca.issue('node', ['127.0.0.1']);
   const inline = (pem: string): string => pem.replaceAll('\n', ' ');
   return {
     'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:SSL',
@@ -17,7 +17,7 @@ export function tlsProperties(): Record<string, string> {
     'ssl.keystore.key': inline(key),
     'ssl.keystore.certificate.chain': inline(cert),
     'ssl.truststore.type': 'PEM',
-    'ssl.truststore.certificates': inline(authority.cert),
+    'ssl.truststore.certificates': inline(ca.cert),
   };
 }
 

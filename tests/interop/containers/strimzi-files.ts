@@ -17,14 +17,14 @@ const variable = (text: string): string => `$\{${text}}`;
 
 /** Returns the Secrets by name, as the API server sends them. */
 export function secrets(): Record<string, string> {
-  const authority = new CertificateAuthority('cluster-ca');
+  const ca = new CertificateAuthority('cluster-ca');
   const secret = (data: Record<string, string>): string =>
     JSON.stringify({ data: Object.fromEntries(Object.entries(data).map(([key, text]) => [key, btoa(text)])) });
   const ofPods = [CONTROLLER, BROKER].map((pod) => {
-    const { cert, key } = authority.issue('c-kafka', [hostOf(pod)]);
+    const { cert, key } = ca.issue('c-kafka', [hostOf(pod)]);
     return [pod, secret({ [`${pod}.crt`]: cert, [`${pod}.key`]: key })];
   });
-  return { 'c-trustbundle': secret({ 'cluster-ca.crt': authority.cert }), ...Object.fromEntries(ofPods) };
+  return { 'c-trustbundle': secret({ 'cluster-ca.crt': ca.cert }), ...Object.fromEntries(ofPods) };
 }
 
 function mutualTls(listener: string, pod: string): string {

@@ -32,7 +32,7 @@ test('the operator on Kubernetes', { timeout: 1_700_000 }, async (t) => {
   const { failures, pauseMs } = await cluster.underLoad(async () => {
     await t.test('a new configuration and new keys of both CAs restart no pod, and fail no client', async () => {
       const before = await uids();
-      const authority = await cluster.secret('shop-cluster-ca-cert', 'ca.crt');
+      const oldCaCert = await cluster.secret('shop-cluster-ca-cert', 'ca.crt');
       await cluster.change({ config: { 'log.retention.ms': 86_400_000 } });
       await kubernetes.kubectl(
         'annotate',
@@ -42,7 +42,7 @@ test('the operator on Kubernetes', { timeout: 1_700_000 }, async (t) => {
         'strimzi.io/force-replace=true',
       );
       await cluster.untilReady(
-        async () => !(await cluster.secret('shop-cluster-ca-cert', 'ca.crt')).includes(authority),
+        async () => !(await cluster.secret('shop-cluster-ca-cert', 'ca.crt')).includes(oldCaCert),
       );
       // This client has its old certificate, and only trusts the old authority.
       assert.match(await cluster.tool('configs', '--describe --broker-defaults'), /log\.retention\.ms=86400000/);

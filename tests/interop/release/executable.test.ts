@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Kafka, text } from '@skarab/client';
-import { authority, THREADS_ENV, tlsProperties } from '../../harness/cluster/threads.ts';
+import { ca, THREADS_ENV, tlsProperties } from '../../harness/cluster/threads.ts';
 import { needsLinux } from '../../harness/platforms.ts';
 import { freePorts } from '../../harness/ports.ts';
 import { requireThirdParty } from '../harness.ts';
@@ -140,7 +140,7 @@ async function testBroker(t: TestContext, root: BareRoot, node: ProgramProcess, 
 }
 
 async function testThreads(securePort: number, metricsPort: number): Promise<void> {
-  const kafka = new Kafka({ bootstrapServers: `127.0.0.1:${securePort}`, tls: { ca: authority.cert } });
+  const kafka = new Kafka({ bootstrapServers: `127.0.0.1:${securePort}`, tls: { ca: ca.cert } });
   for (const compression of ['gzip', 'snappy', 'lz4', 'zstd'] as const) {
     const value = randomBytes(20_000).toString('hex');
     await using producer = kafka.producer({ value: text, compression });

@@ -24,7 +24,7 @@ export interface TokenChanges {
 
 export class IdentityProvider {
   /** Has signed the certificate of `securedUrl`. */
-  readonly authority = new CertificateAuthority('authority');
+  readonly ca = new CertificateAuthority('authority');
   readonly #server: Server;
   readonly #securedServer: Server;
   /** Verifies assertions; undefined accepts only the secret. */
@@ -43,7 +43,7 @@ export class IdentityProvider {
       );
     };
     this.#server = createServer(serve);
-    this.#securedServer = createSecureServer(this.authority.issue('provider', ['127.0.0.1']), serve);
+    this.#securedServer = createSecureServer(this.ca.issue('provider', ['127.0.0.1']), serve);
   }
 
   /** Starts a provider that ends with the test. */

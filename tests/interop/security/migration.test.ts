@@ -69,8 +69,8 @@ test('a cluster moves to JVM Kafka and back to Skarab while a client writes', as
   );
   await mustRun(tools, 'acls', `${admin} --add --allow-principal User:app --operation Read --operation Write ${topic}`);
   const acls = await mustRun(tools, 'acls', `${admin} --list`);
-  const authority = await stores.caPem();
-  const login = ['app', 's', authority];
+  const caFile = await stores.caPem();
+  const login = ['app', 's', caFile];
   const writer = new NumberWriter(t, software.go('survive'), [
     'franz-go',
     cluster.bootstrapServers,

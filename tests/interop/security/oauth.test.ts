@@ -41,7 +41,7 @@ testOnBoth('clients log in with signed tokens', async (t, start) => {
   const [jwks, tokens] = [`${provider.securedUrl}/jwks`, `${provider.securedUrl}/token`];
   const files = await scratchDirectory(t);
   const [keyFile, caFile] = [join(files, 'client.pem'), join(files, 'authority.pem')];
-  await writeFile(caFile, provider.authority.cert);
+  await writeFile(caFile, provider.ca.cert);
   const trustingModule = `${MODULE} ssl.truststore.type="PEM" ssl.truststore.location="${caFile}";`;
   const { privateKey, publicKey } = await generateKeyPair('ES256', { extractable: true });
   await writeFile(keyFile, await exportPKCS8(privateKey));

@@ -20,7 +20,7 @@ export interface IdentityFiles {
 
 export class StoreDirectory {
   readonly #directory: string;
-  readonly #authority = new CertificateAuthority('authority');
+  readonly #ca = new CertificateAuthority('authority');
 
   constructor(directory: string) {
     this.#directory = directory;
@@ -28,14 +28,14 @@ export class StoreDirectory {
 
   /** Writes the authority's certificate and returns the path. */
   async caPem(): Promise<string> {
-    return this.#write('authority.pem', this.#authority.cert);
+    return this.#write('authority.pem', this.#ca.cert);
   }
 
   /** Writes a certificate for `CN=name`, which is valid for loopback. */
   async identity(name: string): Promise<IdentityFiles> {
-    const { cert, key } = this.#authority.issue(name, ['localhost', '127.0.0.1']);
+    const { cert, key } = this.#ca.issue(name, ['localhost', '127.0.0.1']);
     const files = {
-      pem: await this.#write(`${name}.pem`, key + cert + this.#authority.cert),
+      pem: await this.#write(`${name}.pem`, key + cert + this.#ca.cert),
       key: await this.#write(`${name}.key`, key),
       certificate: await this.#write(`${name}.crt`, cert),
       pkcs12: join(this.#directory, `${name}.p12`),

@@ -26,7 +26,7 @@ const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule re
 
 interface SecuredBroker {
   readonly directory: string;
-  readonly authority: string;
+  readonly caFile: string;
   readonly alice: IdentityFiles;
   readonly trustStore: string;
   /** `host:port` by listener. */
@@ -47,7 +47,7 @@ async function prepare(
   const stores = new StoreDirectory(directory);
   const broker = await stores.identity('broker');
   const alice = await stores.identity('alice');
-  const authority = await stores.caPem();
+  const caFile = await stores.caPem();
   const trustStore = await stores.trustStore('JKS');
   const [jks = 0, pkcs12 = 0, pem = 0, plain = 0, controller = 0, login = 0, password = 0] = await freePorts(7);
   const listeners = [
@@ -95,7 +95,7 @@ async function prepare(
     LOGIN: `localhost:${login}`,
     PASSWORD: `localhost:${password}`,
   };
-  return { directory, authority, alice, trustStore, addresses, internal: `127.0.0.1:${plain}` };
+  return { directory, caFile, alice, trustStore, addresses, internal: `127.0.0.1:${plain}` };
 }
 
 testWithThreads('Java clients use SSL listeners, with a certificate where it is required', async (t, start) => {
@@ -155,7 +155,7 @@ testWithThreads('librdkafka uses SSL listeners', async (t, start) => {
   const broker = software && (await prepare(t, start));
   if (software === undefined || broker === undefined) return;
   const { certificate, key } = broker.alice;
-  const secured = `-X security.protocol=SSL -X ssl.ca.location=${broker.authority}`;
+  const secured = `-X security.protocol=SSL -X ssl.ca.location=${broker.caFile}`;
   const identified = `${secured} -X ssl.certificate.location=${certificate} -X ssl.key.location=${key}`;
   for (const [listener, options] of [
     ['JKS', secured],
@@ -176,7 +176,7 @@ testWithThreads('librdkafka uses SSL listeners', async (t, start) => {
 testWithThreads('kafkajs and @skarab/client use SSL listeners', async (t, start) => {
   const broker = await prepare(t, start);
   if (broker === undefined) return;
-  const ca = await readFile(broker.authority, 'utf8');
+  const ca = await readFile(broker.caFile, 'utf8');
   const [cert, key] = await Promise.all(
     [broker.alice.certificate, broker.alice.key].map((path) => readFile(path, 'utf8')),
   );
@@ -217,8 +217,8 @@ testWithThreads('kafkajs and @skarab/client use SSL listeners', async (t, start)
 testWithThreads('each listener has its own TLS settings and users', async (t, start) => {
   const broker = await prepare(t, start);
   if (broker === undefined) return;
-  const { addresses, authority } = broker;
-  const ca = await readFile(authority, 'utf8');
+  const { addresses, caFile } = broker;
+  const ca = await readFile(caFile, 'utf8');
   const negotiated = async (address: string): Promise<string> => {
     const socket = connect({ port: Number(address.split(':')[1]), host: 'localhost', ca });
     await once(socket, 'secureConnect');
@@ -252,7 +252,7 @@ testWithThreads('franz-go uses SSL listeners', async (t, start) => {
   const software = await requireThirdParty(t, 'go');
   const broker = software && (await prepare(t, start));
   if (software === undefined || broker === undefined) return;
-  const env = { TLS_CA: broker.authority };
+  const env = { TLS_CA: broker.caFile };
   const { code, stdout, stderr } = await runProgram(software.go('franz'), [broker.addresses.PEM], {
     env,
     timeoutMs: 90_000,

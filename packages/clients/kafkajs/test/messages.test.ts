@@ -371,8 +371,8 @@ testOnBoth('a consumer also restarts after handlers that throw no errors', (brok
 );
 
 testOnBoth('reads and writes all codecs, over TLS sockets of the application', async (broker, t) => {
-  const authority = new CertificateAuthority('test authority');
-  const { cert, key } = authority.issue('broker');
+  const ca = new CertificateAuthority('test authority');
+  const { cert, key } = ca.issue('broker');
   const proxy = createServer({ cert, key }, (secured) => {
     const plain = connect({ host: '127.0.0.1', port: broker.port });
     secured.pipe(plain).pipe(secured);
@@ -383,7 +383,7 @@ testOnBoth('reads and writes all codecs, over TLS sockets of the application', a
   const { port } = proxy.address() as AddressInfo;
   const kafka = new Kafka({
     brokers: [broker.bootstrapServers],
-    ssl: { ca: authority.cert, checkServerIdentity: () => undefined },
+    ssl: { ca: ca.cert, checkServerIdentity: () => undefined },
     socketFactory: ({ ssl, onConnect }) => connectSecurely({ host: '127.0.0.1', port, ...ssl }, onConnect),
     logLevel: logLevel.NOTHING,
   });

@@ -116,23 +116,20 @@ async function troublesWith(t: TestContext, identity: Identity, trusted: Certifi
 }
 
 test('finds certificates that have expired, are for another host, or come from an unknown authority', async (t) => {
-  const [authority, stranger] = [new CertificateAuthority('ours'), new CertificateAuthority('other')];
+  const [ca, stranger] = [new CertificateAuthority('ours'), new CertificateAuthority('other')];
   const hosts = ['127.0.0.1'];
-  const expired = authority.issue('broker', hosts, -3_600_000);
-  assert.deepEqual(await troublesWith(t, expired, authority), ['Expiry failed']);
-  assert.deepEqual(await troublesWith(t, authority.issue('broker', ['elsewhere']), authority), [
+  const expired = ca.issue('broker', hosts, -3_600_000);
+  assert.deepEqual(await troublesWith(t, expired, ca), ['Expiry failed']);
+  assert.deepEqual(await troublesWith(t, ca.issue('broker', ['elsewhere']), ca), [
     'Expiry warning',
     'Host name failed',
   ]);
-  assert.deepEqual(await troublesWith(t, authority.issue('broker', hosts), stranger), [
-    'Expiry warning',
-    'Trust failed',
-  ]);
+  assert.deepEqual(await troublesWith(t, ca.issue('broker', hosts), stranger), ['Expiry warning', 'Trust failed']);
 });
 
 test('suspects the client certificate if the connection is closed after the handshake', async (t) => {
-  const authority = new CertificateAuthority('ours');
-  const server = createServer(authority.issue('broker', ['127.0.0.1']), (socket) => {
+  const ca = new CertificateAuthority('ours');
+  const server = createServer(ca.issue('broker', ['127.0.0.1']), (socket) => {
     socket.on('error', () => {}).once('data', () => socket.destroy());
   }).listen(0, '127.0.0.1');
   t.after(() => server.close());
@@ -140,7 +137,7 @@ test('suspects the client certificate if the connection is closed after the hand
   const { last } = await examine(`127.0.0.1:${(server.address() as AddressInfo).port}`, {
     'security.protocol': 'SSL',
     'ssl.truststore.type': 'PEM',
-    'ssl.truststore.certificates': authority.cert.replaceAll('\n', ' '),
+    'ssl.truststore.certificates': ca.cert.replaceAll('\n', ' '),
   });
   assert.match(last['advice']!, /client certificate/);
 });

@@ -14,9 +14,9 @@ test('sends each request to its leader, reports both loads, and deletes its topi
   const { code, stdout, stderr } = await runProgram(program, ['load', ...servers, ...options]);
   assert.deepEqual([code, stderr], [0, '']);
   const lines = stdout.trim().split('\n');
-  const figures = lines.map((line) => JSON.parse(line) as { load: string; requests: number });
+  const results = lines.map((line) => JSON.parse(line) as { load: string; requests: number });
   assert.deepEqual(
-    figures.map(({ load, requests }) => `${load} ${requests}`),
+    results.map(({ load, requests }) => `${load} ${requests}`),
     ['produce 200', 'fetch 200'],
   );
   const admin = (await cluster.client()).admin();

@@ -154,8 +154,8 @@ export class ConnectWorker implements AsyncDisposable {
   }
 
   /** Sends the next heartbeat early. Call it when another worker did not respond, so that this one learns about a new leader sooner. @internal */
-  hasten(): void {
-    this.#membership.hasten();
+  heartbeatNow(): void {
+    this.#membership.heartbeatNow();
   }
 
   /** Stops all connectors and tasks, which store their offsets, and then leaves the group. */

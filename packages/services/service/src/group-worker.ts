@@ -119,8 +119,8 @@ export class GroupWorker {
   }
 
   /** Sends the next heartbeat now, because its response shows whether the group is rebalancing. */
-  hasten(): void {
-    this.#membership.hasten();
+  heartbeatNow(): void {
+    this.#membership.heartbeatNow();
     this.#step();
   }
 
@@ -154,8 +154,8 @@ export class GroupWorker {
   }
 
   async #send(call: MemberCall): Promise<void> {
-    const { api, request, timeoutMs = this.#options.sessionTimeoutMs, isPatient } = call;
-    const outcome = await this.coordinator.send(api, request, timeoutMs, isPatient).catch(toKafkaError);
+    const { api, request, timeoutMs = this.#options.sessionTimeoutMs, isLongPoll } = call;
+    const outcome = await this.coordinator.send(api, request, timeoutMs, isLongPoll).catch(toKafkaError);
     if (this.#isClosed) return;
     if (outcome instanceof KafkaError) call.onFailure(outcome, this.clock.monotonicMs());
     else call.onResponse(outcome, this.clock.monotonicMs());

@@ -67,7 +67,7 @@ export interface ServiceContext {
 export interface ServiceLogic {
   readonly api: Pick<
     HttpServerOptions,
-    'routes' | 'sockets' | 'nodeRoutes' | 'limits' | 'renderError' | 'ownHosts' | 'publicUrl' | 'hasOwnLogin'
+    'routes' | 'sockets' | 'nodeRoutes' | 'limits' | 'renderError' | 'ownHosts' | 'publicUrl' | 'hasOwnAuthentication'
   >;
   /** Called before `/metrics` is served, for a service that authenticates users itself. It rejects to deny the request. */
   authorizeMetrics?(request: HttpRequest): Promise<void>;

@@ -33,7 +33,7 @@ test('parses values according to their type', () => {
 });
 
 test("the error for an invalid value has its name, the value and Kafka's message", () => {
-  const refusal = (name: string, text: string): unknown[] => {
+  const errorFor = (name: string, text: string): unknown[] => {
     try {
       topic(name, text);
     } catch (error) {
@@ -42,13 +42,13 @@ test("the error for an invalid value has its name, the value and Kafka's message
     }
     throw new Error('accepted');
   };
-  assert.deepEqual(refusal('retention.ms', 'abc'), [
+  assert.deepEqual(errorFor('retention.ms', 'abc'), [
     'CONFIG',
     'retention.ms',
     'abc',
     'Invalid value abc for configuration retention.ms: Not a number of type LONG',
   ]);
-  assert.deepEqual(refusal('segment.bytes', '14'), [
+  assert.deepEqual(errorFor('segment.bytes', '14'), [
     'CONFIG',
     'segment.bytes',
     '14',

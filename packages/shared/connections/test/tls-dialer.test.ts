@@ -8,14 +8,14 @@ import { type Address, tlsDialer } from '@skarab/connections';
 import { Listener, TlsAcceptor } from '@skarab/network';
 import { CertificateAuthority } from '@skarab/network/testing';
 
-const authority = new CertificateAuthority('test authority');
+const ca = new CertificateAuthority('test authority');
 const REQUEST = Buffer.from([0, 0, 0, 4, 1, 2, 3, 4]);
 const LARGE = 1 << 20;
 
 /** Starts a node that responds to every request with a large frame. */
 async function serve(t: TestContext, hosts: readonly string[]): Promise<number> {
   const { transport } = new TlsAcceptor({
-    options: authority.issue('node', hosts),
+    options: ca.issue('node', hosts),
     principalRules: 'DEFAULT',
     handshakeTimeoutMs: 5000,
     clock: systemClock,
@@ -75,7 +75,7 @@ function exchange(address: Address, ca: string, isHostVerified = true): Promise<
 test('receives a large response, partly into a buffer of the caller', async (t) => {
   const port = await serve(t, ['127.0.0.1', 'localhost']);
   for (const host of ['127.0.0.1', 'localhost']) {
-    const received = await exchange({ host, port }, authority.cert);
+    const received = await exchange({ host, port }, ca.cert);
     assert.ok(received.equals(Buffer.alloc(LARGE, 7)));
   }
 });
@@ -83,11 +83,8 @@ test('receives a large response, partly into a buffer of the caller', async (t) 
 test('rejects a certificate for another host, unless the check is off', async (t) => {
   const port = await serve(t, ['elsewhere']);
   const address = { host: '127.0.0.1', port };
-  await assert.rejects(
-    exchange(address, authority.cert),
-    /untrusted: Hostname\/IP does not match certificate's altnames/,
-  );
-  await exchange(address, authority.cert, false);
+  await assert.rejects(exchange(address, ca.cert), /untrusted: Hostname\/IP does not match certificate's altnames/);
+  await exchange(address, ca.cert, false);
 });
 
 test('rejects a certificate of an unknown authority, even if hosts are not verified', async (t) => {
@@ -97,7 +94,7 @@ test('rejects a certificate of an unknown authority, even if hosts are not verif
 });
 
 test('reports refused connections', async () => {
-  await assert.rejects(exchange({ host: '127.0.0.1', port: 1 }, authority.cert), /refused: /);
+  await assert.rejects(exchange({ host: '127.0.0.1', port: 1 }, ca.cert), /refused: /);
 });
 
 test('closes the connection after a record that cannot be decrypted', async (t) => {
@@ -118,5 +115,5 @@ test('closes the connection after a record that cannot be decrypted', async (t) 
   t.after(() => damaging.close());
   await once(damaging, 'listening');
   const address = { host: '127.0.0.1', port: (damaging.address() as AddressInfo).port };
-  await assert.rejects(exchange(address, authority.cert), /closed: .*SSL routines/);
+  await assert.rejects(exchange(address, ca.cert), /closed: .*SSL routines/);
 });

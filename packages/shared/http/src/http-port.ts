@@ -146,7 +146,7 @@ export class HttpPort {
 
   /** Call this for each request that was admitted. Its connection is then no longer among the first to be closed when the port is full. */
   onAdmitted({ socket }: Incoming): void {
-    if (this.#table.hasStrangers) this.#table.onAdmitted(idOf(socket));
+    if (this.#table.hasUnadmitted) this.#table.onAdmitted(idOf(socket));
   }
 
   #onAccepted(socket: Socket): void {

@@ -70,7 +70,7 @@ export class HttpRequest {
 
   #collect(): Promise<Uint8Array> {
     const incoming = this.#exchange.incoming as IncomingMessage;
-    const parts = this.#newParts();
+    const parts = this.#newBodyCollector();
     return new Promise((resolve, reject) => {
       const onData = (chunk: Uint8Array): void => {
         try {
@@ -98,13 +98,13 @@ export class HttpRequest {
   }
 
   async #iterate(): Promise<Uint8Array> {
-    const parts = this.#newParts();
+    const parts = this.#newBodyCollector();
     for await (const chunk of this.chunks()) parts.add(chunk);
     return parts.whole();
   }
 
   /** Collects a body within the limits. Errors: HttpError 413, 503. */
-  #newParts(): { readonly add: (chunk: Uint8Array) => void; readonly whole: () => Uint8Array } {
+  #newBodyCollector(): { readonly add: (chunk: Uint8Array) => void; readonly whole: () => Uint8Array } {
     const collected = new ByteCollector();
     return {
       add: (chunk) => {

@@ -65,7 +65,7 @@ export interface HttpServerOptions {
   /** The address at which browsers reach the server's own pages through a proxy. */
   readonly publicUrl?: string | undefined;
   /** Whether the routes authenticate their callers themselves, such as by a session cookie. Default: false. */
-  readonly hasOwnLogin?: boolean;
+  readonly hasOwnAuthentication?: boolean;
   /** The addresses and networks of the proxies whose `X-Forwarded-For` header is trusted. Default: none. */
   readonly trustedProxies?: readonly string[];
   /** Returns headers to add to each response, given the current time. A header of the response itself replaces one of the same name. Default: none. */
@@ -296,8 +296,9 @@ export class HttpServer {
 
 /** A DNS rebinding attack has neither the server's certificate nor credentials. So with TLS or authentication, the Host header need not be checked by default. */
 function browserGuardOf(options: HttpServerOptions, cors: Cors): BrowserGuard {
-  const { host, allowedHosts, ownHosts = [], publicUrl, certificates, authentication, hasOwnLogin } = options;
-  const isProtected = certificates !== undefined || authentication?.allowsAnonymous === false || hasOwnLogin === true;
+  const { host, allowedHosts, ownHosts = [], publicUrl, certificates, authentication, hasOwnAuthentication } = options;
+  const isProtected =
+    certificates !== undefined || authentication?.allowsAnonymous === false || hasOwnAuthentication === true;
   const own = publicUrl === undefined ? undefined : new URL(publicUrl);
   const names = [...ownHosts, ...(own === undefined ? [] : [own.hostname]), ...(allowedHosts ?? [])];
   const hosts = isProtected && allowedHosts === undefined ? undefined : new AllowedHosts(host, names);

@@ -141,19 +141,19 @@ test('closes an HTTP/2 connection after a record that cannot be decrypted, inste
 });
 
 test('serves HTTPS to clients with certificates, and replaces its own', async (t) => {
-  const authority = new CertificateAuthority('authority');
+  const ca = new CertificateAuthority('authority');
   const store = (name: string, { cert, key }: { cert: string; key: string }) => fileWith(name, `${key}${cert}`);
-  const keyStore = store('server.pem', authority.issue('first', ['localhost']));
+  const keyStore = store('server.pem', ca.issue('first', ['localhost']));
   const { server } = await startWith(t, {
     listeners: 'https://127.0.0.1:8081',
     'ssl.keystore.type': 'PEM',
     'ssl.keystore.location': keyStore,
     'ssl.truststore.type': 'PEM',
-    'ssl.truststore.location': fileWith('authority.pem', authority.cert),
+    'ssl.truststore.location': fileWith('authority.pem', ca.cert),
     'ssl.client.authentication': 'REQUIRED',
     'ssl.principal.mapping.rules': 'RULE:^CN=(.*)$/$1/U',
   });
-  const alice = { ca: authority.cert, ...authority.issue('alice') };
+  const alice = { ca: ca.cert, ...ca.issue('alice') };
   const get = async (tls: RequestOptions) => {
     const request = httpsRequest({ host: 'localhost', port: server.port, path: '/whoami', agent: false, ...tls }).end();
     const [response] = await once(request, 'response');
@@ -161,8 +161,8 @@ test('serves HTTPS to clients with certificates, and replaces its own', async (t
     return [subject.CN, Buffer.concat(await response.toArray()).toString()];
   };
   assert.deepEqual(await get(alice), ['first', '["ALICE",null]']);
-  await assert.rejects(get({ ca: authority.cert }));
-  await assert.rejects(get({ ca: authority.cert, ...new CertificateAuthority('other').issue('alice') }));
+  await assert.rejects(get({ ca: ca.cert }));
+  await assert.rejects(get({ ca: ca.cert, ...new CertificateAuthority('other').issue('alice') }));
   const session = connectHttp2(`https://localhost:${server.port}`, alice);
   const stream = session.request({ ':path': '/whoami' });
   assert.equal(Buffer.concat(await stream.toArray()).toString(), '["ALICE",null]');
@@ -173,7 +173,7 @@ test('serves HTTPS to clients with certificates, and replaces its own', async (t
   const outcome = new Promise((resolve) => socket.on('error', resolve).resume().renegotiate({}, resolve));
   assert.match(String(await outcome), /no renegotiation/);
   socket.destroy();
-  store('server.pem', authority.issue('second', ['localhost']));
+  store('server.pem', ca.issue('second', ['localhost']));
   await until(async () => (await get(alice))[0] === 'second');
 });
 

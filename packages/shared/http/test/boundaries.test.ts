@@ -37,8 +37,8 @@ test('without TLS or a login, only names that no web page can have are served, o
 });
 
 test('a login makes any name safe, unless the allowed names are listed', async (t) => {
-  const open = await start(t, { routes, hasOwnLogin: true });
-  const listed = await start(t, { routes, hasOwnLogin: true, allowedHosts: ['*.corp.example'] });
+  const open = await start(t, { routes, hasOwnAuthentication: true });
+  const listed = await start(t, { routes, hasOwnAuthentication: true, allowedHosts: ['*.corp.example'] });
   assert.equal(await statusOf(open.url, { host: 'any.example' }), 200);
   assert.equal(await statusOf(listed.url, { host: 'a.corp.example' }), 200);
   assert.equal(await statusOf(listed.url, { host: 'evilcorp.example' }), 403);

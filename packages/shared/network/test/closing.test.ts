@@ -11,7 +11,7 @@ import { acceptorOf, bindListener, openSecureSocket, openSocket, SECURED, type S
 
 /** More than enough for the end of the stream to arrive over loopback. */
 const TURNS = 20;
-const authority = new CertificateAuthority('authority of the test');
+const ca = new CertificateAuthority('authority of the test');
 const requestOf = (number: number): Buffer => Buffer.from([0, 0, 0, 1, number]);
 
 /** Responds to request 0 only when the test says so. */
@@ -32,11 +32,11 @@ async function connect(t: TestContext, handler: FrameHandler, protocol: Secured 
   const isSecure = protocol !== 'TCP';
   const listener = await bindListener(
     handler,
-    isSecure ? { transport: acceptorOf(protocol, authority.issue('b')).transport } : {},
+    isSecure ? { transport: acceptorOf(protocol, ca.issue('b')).transport } : {},
   );
   listener.open();
   t.after(() => listener.stop(0));
-  return isSecure ? openSecureSocket(listener, { ca: authority.cert }) : openSocket(listener);
+  return isSecure ? openSecureSocket(listener, { ca: ca.cert }) : openSocket(listener);
 }
 
 for (const protocol of ['TCP', ...SECURED] as const) {

@@ -69,7 +69,7 @@ class FileHandler implements FrameHandler {
   }
 }
 
-const authority = new CertificateAuthority('test');
+const ca = new CertificateAuthority('test');
 
 async function start(
   t: TestContext,
@@ -77,7 +77,7 @@ async function start(
   protocol: Secured | 'TCP',
   more: Partial<ListenerOptions> = {},
 ): Promise<Listener> {
-  const options = protocol === 'TCP' ? {} : { transport: acceptorOf(protocol, authority.issue('broker')).transport };
+  const options = protocol === 'TCP' ? {} : { transport: acceptorOf(protocol, ca.issue('broker')).transport };
   const listener = await bindListener(handler, { ...options, ...more });
   listener.open();
   t.after(() => listener.stop(1000));
@@ -85,7 +85,7 @@ async function start(
 }
 
 async function open(t: TestContext, listener: Listener, protocol: Secured | 'TCP'): Promise<Socket> {
-  const socket = await (protocol === 'TCP' ? openSocket(listener) : openSecureSocket(listener, { ca: authority.cert }));
+  const socket = await (protocol === 'TCP' ? openSocket(listener) : openSecureSocket(listener, { ca: ca.cert }));
   t.after(() => socket.destroy());
   return socket;
 }

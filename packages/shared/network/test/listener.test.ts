@@ -179,7 +179,7 @@ testOnBoth('idle connections are closed', async ({ bindListener, openSocket }) =
 
 testOnBoth('a client that sends bytes but does not log in is disconnected', async ({ bindListener, openSocket }) => {
   const sasl = () => new SaslAuthenticator({ mechanisms: new Map(), maxReceiveBytes: 1000, failureDelayMs: 0 });
-  const listener = await bindListener(new EchoHandler(), { maxIdleMs: 400, maxLoginMs: 500, sasl });
+  const listener = await bindListener(new EchoHandler(), { maxIdleMs: 400, maxAuthenticationMs: 500, sasl });
   listener.open();
   const socket = await openSocket(listener);
   socket.write(Buffer.of(0, 0, 1, 0));
@@ -334,8 +334,8 @@ testOnBoth(
   'never serves connections above the rate of their address, and closes them after a delay',
   async ({ bindListener, openSocket }) => {
     const handler = new EchoHandler();
-    const refusals = [0, 60];
-    const listener = await bindListener(handler, { connectionRefusalMs: () => refusals.shift() ?? 0 });
+    const throttlesMs = [0, 60];
+    const listener = await bindListener(handler, { ipThrottleMs: () => throttlesMs.shift() ?? 0 });
     listener.open();
     const served = await openSocket(listener);
     const startMs = performance.now();

@@ -7,13 +7,13 @@ import { CertificateAuthority } from '@skarab/network/testing';
 import { readInto } from '../src/host/read-into.ts';
 
 test('a TLS socket reads into the given buffer, and stops and continues as asked', async () => {
-  const authority = new CertificateAuthority('authority of the test');
+  const ca = new CertificateAuthority('authority of the test');
   const buffer = Buffer.alloc(65_536);
   const sent = Buffer.from(Array.from({ length: 300_000 }, (_, i) => i % 251));
   const received: Buffer[] = [];
   const all = Promise.withResolvers<void>();
   let isReplaced = false;
-  const server = createServer(authority.issue('broker'), (secured: TLSSocket) => {
+  const server = createServer(ca.issue('broker'), (secured: TLSSocket) => {
     let length = 0;
     isReplaced = readInto(buffer, secured, (bytes) => {
       received.push(Buffer.from(buffer.subarray(0, bytes)));
@@ -27,7 +27,7 @@ test('a TLS socket reads into the given buffer, and stops and continues as asked
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
-  const client = connect({ host: '127.0.0.1', port, ca: authority.cert, checkServerIdentity: () => undefined });
+  const client = connect({ host: '127.0.0.1', port, ca: ca.cert, checkServerIdentity: () => undefined });
   client.end(sent);
   await all.promise;
   client.destroy();

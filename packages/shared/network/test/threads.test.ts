@@ -15,8 +15,8 @@ import { quietPeriod } from '../../../../tests/harness/delays.ts';
 import { until } from '../../../../tests/harness/eventually.ts';
 import { bindListener, closed, openSecureSocket, openSocket } from './test-listener.ts';
 
-const authority = new CertificateAuthority('authority of the test');
-const broker = authority.issue('broker');
+const ca = new CertificateAuthority('authority of the test');
+const broker = ca.issue('broker');
 
 function frameOf(bytes: Uint8Array): Buffer {
   const length = Buffer.alloc(4);
@@ -56,7 +56,7 @@ async function serve(t: TestContext, handle: FrameHandler['handle'], options: Tl
     await listener.stop(0);
     await threads.stop();
   });
-  const connect = (): Promise<TLSSocket> => openSecureSocket(listener, { ca: authority.cert });
+  const connect = (): Promise<TLSSocket> => openSecureSocket(listener, { ca: ca.cert });
   return {
     threads,
     acceptor,
@@ -206,7 +206,7 @@ test('all threads use replaced certificates for new connections', async (t) => {
   const names = async (): Promise<string[]> =>
     [await connect(), await connect()].map((socket) => socket.getPeerX509Certificate()!.subject);
   assert.deepEqual(await names(), ['CN=broker', 'CN=broker']);
-  acceptor.replaceOptions(authority.issue('renewed'));
+  acceptor.replaceOptions(ca.issue('renewed'));
   assert.deepEqual(await names(), ['CN=renewed', 'CN=renewed']);
 });
 

@@ -18,8 +18,8 @@ import {
   type Secured,
 } from './test-listener.ts';
 
-const authority = new CertificateAuthority('authority of the test');
-const broker = authority.issue('broker');
+const ca = new CertificateAuthority('authority of the test');
+const broker = ca.issue('broker');
 const CIPHER = 'TLS_AES_128_GCM_SHA256';
 const REQUEST = Buffer.from([0, 0, 0, 4, 1, 2, 3, 4]);
 
@@ -54,7 +54,7 @@ for (const place of SECURED)
       test(`carries a request and its response over ${version}`, async (t) => {
         const listener = await serve(t, place);
         const socket = await openSecureSocket(listener, {
-          ca: authority.cert,
+          ca: ca.cert,
           minVersion: version,
           maxVersion: version,
         });
@@ -69,26 +69,26 @@ for (const place of SECURED)
         ...echo,
         handle: ({ principal, tls }, _frame, respond) => respond([Buffer.from(`${tls?.cipher} ${principal.name}`)]),
       };
-      const options = { ca: authority.cert, requestCert: true, rejectUnauthorized: false };
+      const options = { ca: ca.cert, requestCert: true, rejectUnauthorized: false };
       const listener = await serve(t, place, { handler, options });
       for (const [identity, name] of [
-        [authority.issue('alice'), 'CN=alice'],
+        [ca.issue('alice'), 'CN=alice'],
         [{}, 'ANONYMOUS'],
       ] as const) {
-        const socket = await openSecureSocket(listener, { ca: authority.cert, ciphers: CIPHER, ...identity });
+        const socket = await openSecureSocket(listener, { ca: ca.cert, ciphers: CIPHER, ...identity });
         socket.write(REQUEST);
         const [response] = await once(socket, 'data');
         assert.equal(String(response), `${CIPHER} ${name}`);
         socket.destroy();
       }
       const impostor = new CertificateAuthority('untrusted authority').issue('alice');
-      const socket = await openSecureSocket(listener, { ca: authority.cert, ...impostor });
+      const socket = await openSecureSocket(listener, { ca: ca.cert, ...impostor });
       await closed(socket);
     });
 
     test('reports why handshakes have failed, but not connections without any data', async (t) => {
       const failures: string[] = [];
-      const options = { ...broker, ca: authority.cert, requestCert: true, rejectUnauthorized: true };
+      const options = { ...broker, ca: ca.cert, requestCert: true, rejectUnauthorized: true };
       const acceptor = acceptorOf(place, options, {
         principalRules: 'RULE:^CN=(alice)$/$1/',
         onHandshake: (address, error) => failures.push(`${address} ${error?.message ?? 'ok'}`),
@@ -99,12 +99,12 @@ for (const place of SECURED)
       const probe = await openSocket(listener);
       probe.destroy();
       const impostor = new CertificateAuthority('untrusted authority').issue('alice');
-      for (const [index, identity] of [impostor, authority.issue('bob'), {}].entries()) {
-        const socket = await openSecureSocket(listener, { ca: authority.cert, ...identity });
+      for (const [index, identity] of [impostor, ca.issue('bob'), {}].entries()) {
+        const socket = await openSecureSocket(listener, { ca: ca.cert, ...identity });
         await closed(socket);
         await until(() => failures.length > index);
       }
-      const alice = await openSecureSocket(listener, { ca: authority.cert, ...authority.issue('alice') });
+      const alice = await openSecureSocket(listener, { ca: ca.cert, ...ca.issue('alice') });
       alice.write(REQUEST);
       await once(alice, 'data');
       assert.deepEqual(failures.slice(0, 2), [
@@ -120,9 +120,9 @@ for (const place of SECURED)
         ...echo,
         handle: ({ principal }, _frame, respond) => respond([Buffer.from(principal.name)]),
       };
-      const listener = await serve(t, place, { handler, options: { ca: authority.cert, requestCert: true } });
+      const listener = await serve(t, place, { handler, options: { ca: ca.cert, requestCert: true } });
       for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) {
-        const options = { ca: authority.cert, maxVersion, ...authority.issue('alice') };
+        const options = { ca: ca.cert, maxVersion, ...ca.issue('alice') };
         const first = await openSecureSocket(listener, options);
         const sessions: Buffer[] = [];
         first.on('session', (session) => sessions.push(session));
@@ -160,7 +160,7 @@ for (const place of SECURED)
       const silent = await openSocket(listener);
       const begun = await openSocket(listener);
       begun.write(Buffer.from([22, 3, 1, 2, 0, 1, 0, 1, 0xfc]));
-      const other = await openSecureSocket(listener, { ca: authority.cert });
+      const other = await openSecureSocket(listener, { ca: ca.cert });
       other.write(REQUEST);
       await once(other, 'data');
       assert.equal(listener.connectionCount, 3);
@@ -183,8 +183,8 @@ for (const place of SECURED)
       };
       const listener = await serve(t, place, { handler });
       await openSocket(listener);
-      await openSecureSocket(listener, { ca: authority.cert });
-      const busy = await openSecureSocket(listener, { ca: authority.cert });
+      await openSecureSocket(listener, { ca: ca.cert });
+      const busy = await openSecureSocket(listener, { ca: ca.cert });
       busy.write(REQUEST);
       await until(() => pending.length > 0);
       const stopped = listener.stop(3_600_000);
@@ -203,7 +203,7 @@ test('starts one handshake per turn of the event loop, so that established conne
   t.after(() => listener.stop(0));
   let secured = 0;
   for (let i = 0; i < 3; i++) {
-    void openSecureSocket(listener, { ca: authority.cert }).then((socket) => {
+    void openSecureSocket(listener, { ca: ca.cert }).then((socket) => {
       secured++;
       t.after(() => socket.destroy());
     });

@@ -217,12 +217,12 @@ test('rejects invalid sizes, magics and int64 values', () => {
     bytes.set(values, position);
     return bytes;
   };
-  const walk = (bytes: Uint8Array): number => [...iterateBatches(bytes)].length;
-  assert.throws(() => walk(batchWith(8, 0, 0, 0, 13)), CorruptDataError);
-  assert.throws(() => walk(batchWith(8, 0, 0, 0, 48)), CorruptDataError);
-  assert.throws(() => walk(batchWith(8, 0xff)), CorruptDataError);
-  assert.throws(() => walk(batchWith(16, 3)), CorruptDataError);
-  assert.throws(() => walk(batchWith(16, 1)), CorruptDataError);
+  const countBatches = (bytes: Uint8Array): number => [...iterateBatches(bytes)].length;
+  assert.throws(() => countBatches(batchWith(8, 0, 0, 0, 13)), CorruptDataError);
+  assert.throws(() => countBatches(batchWith(8, 0, 0, 0, 48)), CorruptDataError);
+  assert.throws(() => countBatches(batchWith(8, 0xff)), CorruptDataError);
+  assert.throws(() => countBatches(batchWith(16, 3)), CorruptDataError);
+  assert.throws(() => countBatches(batchWith(16, 1)), CorruptDataError);
   assert.throws(() => new RecordBatch(batchWith(0, 0x40)).baseOffset, CorruptDataError);
   assert.throws(() => new RecordBatch(batchWith(22, 7)).compressionType, CorruptDataError);
   assert.throws(() => new RecordBatch(batchWith(22, 0x40)).ensureValid(), CorruptDataError);

@@ -49,7 +49,7 @@ export class RecordCheck {
   readonly #rules: RecordRules;
   readonly #baseOffset: number;
   readonly #isLogAppendTime: boolean;
-  readonly #walk: RecordOutlineDecoder;
+  readonly #decoder: RecordOutlineDecoder;
   readonly #errors: CodedRecordError[] = [];
   #errorCount = 0;
   #maxTimestamp = NO_TIMESTAMP;
@@ -59,16 +59,16 @@ export class RecordCheck {
     this.#rules = rules;
     this.#baseOffset = batch.baseOffset;
     this.#isLogAppendTime = batch.timestampType === 'LogAppendTime';
-    this.#walk = new RecordOutlineDecoder(batch, (record) => this.#onRecord(record));
+    this.#decoder = new RecordOutlineDecoder(batch, (record) => this.#onRecord(record));
   }
 
   push(bytes: Uint8Array): void {
-    this.#walk.push(bytes);
+    this.#decoder.push(bytes);
   }
 
   /** Returns the findings after all pieces were pushed. */
   finish(): RecordFindings {
-    this.#walk.finish();
+    this.#decoder.finish();
     return {
       errors: this.#errors,
       errorCount: this.#errorCount,

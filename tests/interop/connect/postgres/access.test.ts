@@ -21,11 +21,11 @@ const SETUP = `create table t (id int primary key, v text, hidden text); insert 
   grant select (id, v) on t to reader, holder; create publication access for table t`;
 
 test('access to the database', async (t) => {
-  const authority = new CertificateAuthority('database');
-  const [server, client] = [authority.issue('server', ['127.0.0.1']), authority.issue('holder')];
+  const ca = new CertificateAuthority('database');
+  const [server, client] = [ca.issue('server', ['127.0.0.1']), ca.issue('holder')];
   const postgres = await startPostgres(t, {
     parameters: { ssl: 'on', ssl_ca_file: 'root.crt', max_slot_wal_keep_size: '64MB' },
-    files: { 'server.crt': server.cert, 'server.key': server.key, 'root.crt': authority.cert, 'pg_hba.conf': HBA },
+    files: { 'server.crt': server.cert, 'server.key': server.key, 'root.crt': ca.cert, 'pg_hba.conf': HBA },
   });
   if (postgres === undefined) return;
   const directory = await scratchDirectory(t);
@@ -33,7 +33,7 @@ test('access to the database', async (t) => {
     writeFile(join(directory, name), content).then(() => join(directory, name));
   const trusting = {
     'database.sslmode': 'verify-full',
-    'database.sslrootcert': await file('root.crt', authority.cert),
+    'database.sslrootcert': await file('root.crt', ca.cert),
   };
   const reader = {
     'database.user': 'reader',

@@ -45,7 +45,7 @@ export class Commits {
   }
 
   /** Makes the next step commit, if commits are automatic. */
-  hasten(): void {
+  heartbeatNow(): void {
     if (this.isAutomatic) this.#dueAtMs = Number.NEGATIVE_INFINITY;
   }
 

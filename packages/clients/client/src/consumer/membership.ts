@@ -62,7 +62,7 @@ export class Membership {
     const { calls, wakeAtMs } = this.member.step(nowMs);
     for (const call of calls) {
       const sent = this.#send(call);
-      if (call.isPatient) this.#joined = sent;
+      if (call.isLongPoll) this.#joined = sent;
     }
     if (this.#release !== undefined && this.#isReleased()) this.#release();
     const { rebalance } = this.member;
@@ -97,7 +97,7 @@ export class Membership {
     return loop.send(call, (api, request, timeoutMs) =>
       call.to === 'any'
         ? context.cluster.sendToAny(api, request, timeoutMs)
-        : coordinator.send(api, request, timeoutMs, call.isPatient),
+        : coordinator.send(api, request, timeoutMs, call.isLongPoll),
     );
   }
 

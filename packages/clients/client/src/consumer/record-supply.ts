@@ -94,7 +94,7 @@ export class RecordSupply {
       onError: (partition, error) => this.#onPositionError(partition, error),
       onFound: () => loop.schedule(),
       // Otherwise a consumer that crashes before its first commit would skip the records that have arrived meanwhile.
-      onReset: () => this.commits.hasten(),
+      onReset: () => this.commits.heartbeatNow(),
     });
     const resets = positionResets(settings, context, (partition, error) => this.#fail(error, partition));
     this.#fetcher = new Fetcher(config.fetcher, cluster.metadata, assignment, random, resets);

@@ -102,14 +102,14 @@ test('retries wait at most some seconds', () => {
 });
 
 test('certificates of a private authority, and of the client', async (t) => {
-  const authority = new CertificateAuthority('acme');
-  const options = { ...authority.issue('registry', ['localhost']), ca: authority.cert, requestCert: true };
+  const ca = new CertificateAuthority('acme');
+  const options = { ...ca.issue('registry', ['localhost']), ca: ca.cert, requestCert: true };
   const server = createServer(options, (_, response) => response.end('["a"]'));
   await new Promise<void>((resolve) => server.listen(0, 'localhost', resolve));
   t.after(() => server.close());
   const url = `https://localhost:${(server.address() as AddressInfo).port}`;
-  const tls = { ...authority.issue('client'), ca: authority.cert };
+  const tls = { ...ca.issue('client'), ca: ca.cert };
   assert.deepEqual(await new SchemaRegistry({ url, tls }).subjects(), ['a']);
-  const strangers = new SchemaRegistry({ url, tls: { ca: authority.cert }, retries: 0 });
+  const strangers = new SchemaRegistry({ url, tls: { ca: ca.cert }, retries: 0 });
   await assert.rejects(strangers.subjects(), { code: 'REGISTRY_UNAVAILABLE' });
 });

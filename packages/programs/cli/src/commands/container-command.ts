@@ -132,8 +132,8 @@ function formatArguments(
 
 /** Rejects several controllers without a list of voters, because each would bootstrap a quorum of its own. Errors: StateError. */
 function checkQuorum(config: BrokerConfig): void {
-  const isFounder = config.processRoles.has('controller') && config.quorumVoters.size === 0;
-  if (isFounder && (config.get('controller.quorum.bootstrap.servers') ?? []).length > 1)
+  const bootstrapsQuorum = config.processRoles.has('controller') && config.quorumVoters.size === 0;
+  if (bootstrapsQuorum && (config.get('controller.quorum.bootstrap.servers') ?? []).length > 1)
     throw new StateError(
       'a new controller needs the list of all controllers, such as KAFKA_CONTROLLER_QUORUM_VOTERS=1@kafka-1:9093,2@kafka-2:9093',
     );

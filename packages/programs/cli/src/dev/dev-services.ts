@@ -3,7 +3,7 @@
 import { type Logger, systemClock, TransportError } from '@skarab/base';
 import type { Service } from '@skarab/service';
 import { type LoadableService, startService } from '@skarab/service/start';
-import { listenForVisitors } from './first-visitor.ts';
+import { startOnFirstConnection } from './lazy-start.ts';
 
 /** A service to run, with its preferred port. */
 export interface WantedService {
@@ -34,7 +34,9 @@ export async function startDevServices(
         const overrides = new Map([...Object.entries({ ...definition.devProperties, ...properties }), ...used]);
         return startService(definition, { bootstrapServers, overrides, clock: systemClock, logger, port });
       };
-      const open = definition.isAlwaysInDev ? (port: number) => listenForVisitors(port, () => start(0), logger) : start;
+      const open = definition.isAlwaysInDev
+        ? (port: number) => startOnFirstConnection(port, () => start(0), logger)
+        : start;
       const service = await open(port).catch((error: unknown) => {
         if (!(error instanceof TransportError) || error.code !== 'LISTEN') throw error;
         return open(0);

@@ -41,14 +41,14 @@ export async function* examine(address: Address, client: ClientSecurity, timeout
   } catch (error) {
     if (!(error instanceof TransportError)) throw error;
     // A SASL listener answers one ApiVersions request, and closes the connection at the next unauthenticated request.
-    if (!isServed && client.sasl === undefined) yield missingLogin(client, error.message);
+    if (!isServed && client.sasl === undefined) yield missingCredentials(client, error.message);
     else yield failed('Cluster', error.message, 'The log of the broker may tell why it has stopped responding.');
   } finally {
     connection.close();
   }
 }
 
-function missingLogin({ tls }: ClientSecurity, reason: string): Finding {
+function missingCredentials({ tls }: ClientSecurity, reason: string): Finding {
   const protocol = tls === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL';
   const advice = `Set security.protocol=${protocol}, sasl.mechanism and sasl.jaas.config in the file that --command-config names.`;
   return failed('Login', `the port speaks Kafka's protocol, but seems to expect a login (${reason})`, advice);
@@ -72,7 +72,7 @@ async function connected(
     });
   } catch (error) {
     if (!(error instanceof TransportError || error instanceof ConfigError)) throw error;
-    if (error.code === 'AUTHENTICATION') return failed('Login', error.message, adviceOnLogin(error.message));
+    if (error.code === 'AUTHENTICATION') return failed('Login', error.message, authenticationAdvice(error.message));
     const advice =
       tls === undefined
         ? 'Check that this is the port of a Kafka broker, and whether its listener requires a login (SASL).'
@@ -81,7 +81,7 @@ async function connected(
   }
 }
 
-function adviceOnLogin(reason: string): string {
+function authenticationAdvice(reason: string): string {
   if (reason.includes('enabled mechanisms are []'))
     return 'This listener has no logins: set security.protocol to PLAINTEXT or SSL, or use another port.';
   return 'Check sasl.mechanism, and user name and password in sasl.jaas.config.';

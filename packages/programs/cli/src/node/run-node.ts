@@ -9,7 +9,7 @@ import { type BrokerConfig, ConfigResourceType, defaultConfigText, isSensitiveCo
 import manifest from '../../package.json' with { type: 'json' };
 import type { ServiceManager } from '../systemd/service-manager.ts';
 import type { RunningNode, StartNode, StartNodeOptions } from './running-node.ts';
-import { watchStrayFaults } from './uncaught-errors.ts';
+import { handleUncaughtErrors } from './uncaught-errors.ts';
 
 /** The Kafka release whose protocol, files and configurations these are. */
 export const KAFKA_VERSION = '4.3.1';
@@ -44,7 +44,7 @@ export async function runNode(options: RunNodeOptions): Promise<number> {
   for (const name of config.unknownNames) log.warn({ name }, `${ident} ${name} is not a known configuration`);
   service?.starting();
   using _slowPaths = logSlowPaths(log);
-  using faults = watchStrayFaults(log);
+  using faults = handleUncaughtErrors(log);
   const failed = faults.fatal.then((fault) => Promise.reject(fault));
   failed.catch(() => {});
   const end = new AbortController();

@@ -8,9 +8,9 @@ import { promisify } from 'node:util';
 async function printedBy(code: string): Promise<string[]> {
   const program = `
     import { AssertionError, silentLogger } from '@skarab/base';
-    import { watchStrayFaults } from './uncaught-errors.ts';
+    import { handleUncaughtErrors } from './uncaught-errors.ts';
     const logger = { ...silentLogger, error: ({ error }, text) => console.log(text, error.split('\\n')[0]) };
-    const faults = watchStrayFaults(logger);
+    const faults = handleUncaughtErrors(logger);
     faults.fatal.then((fault) => console.log('fatal', fault.message));
     ${code}
     setTimeout(() => console.log('alive'), 50);`;

@@ -14,10 +14,10 @@ export interface UncaughtErrorHandler extends Disposable {
 }
 
 /** Starts to handle the uncaught errors and unhandled rejections of this process. */
-export function watchStrayFaults(logger: Logger): UncaughtErrorHandler {
+export function handleUncaughtErrors(logger: Logger): UncaughtErrorHandler {
   const { promise, resolve } = Promise.withResolvers<unknown>();
   const onFault = (fault: unknown): void => {
-    if (fault instanceof AssertionError || isOfOutput(fault)) resolve(fault);
+    if (fault instanceof AssertionError || isStdoutError(fault)) resolve(fault);
     else logger.error({ error: stackOf(fault) }, 'Uncaught error; the process keeps running.');
   };
   process.on('uncaughtException', onFault).on('unhandledRejection', onFault);
@@ -30,7 +30,7 @@ export function watchStrayFaults(logger: Logger): UncaughtErrorHandler {
 }
 
 /** True for a failed write to standard output. Logging it would fail in the same way. */
-function isOfOutput(fault: unknown): boolean {
+function isStdoutError(fault: unknown): boolean {
   const { syscall, code } = (fault ?? {}) as NodeJS.ErrnoException;
   return syscall === 'write' && (code === 'EPIPE' || code === 'EIO');
 }

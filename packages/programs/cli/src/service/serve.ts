@@ -2,7 +2,7 @@
 import { type Logger, logSlowPaths } from '@skarab/base';
 import type { ProgramContext } from '@skarab/command-line';
 import type { Service } from '@skarab/service';
-import { watchStrayFaults } from '../node/uncaught-errors.ts';
+import { handleUncaughtErrors } from '../node/uncaught-errors.ts';
 import { ServiceManager } from '../systemd/service-manager.ts';
 
 /** A service without an HTTP server has no URL and no certificates. */
@@ -17,7 +17,7 @@ export async function serve(
 ): Promise<number> {
   const manager = ServiceManager.of(env);
   using _slowPaths = logSlowPaths(logger);
-  using faults = watchStrayFaults(logger);
+  using faults = handleUncaughtErrors(logger);
   const fatal = faults.fatal.then((fault) => Promise.reject(fault));
   fatal.catch(() => {});
   let service: Running | undefined;

@@ -38,11 +38,11 @@ function readResource(kind: Kind, path: string, env: Environment): ReadonlyMap<s
   const { KUBERNETES_SERVICE_HOST: host = 'kubernetes.default.svc', KUBERNETES_SERVICE_PORT: port = '443' } = env;
   const server = env['KUBERNETES_MASTER'] ?? `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
   const resource = `${kind.toLowerCase()}s/${encodeURIComponent(name)}`;
-  const authority = env['KUBERNETES_CERTS_CA_FILE'];
+  const caFile = env['KUBERNETES_CERTS_CA_FILE'];
   const url = new URL(`/api/v1/namespaces/${encodeURIComponent(namespace)}/${resource}`, server);
   const token = env['KUBERNETES_AUTH_TOKEN'] ?? accountFile('token');
   const headers = { accept: 'application/json', ...(token && { authorization: `Bearer ${token}` }) };
-  const ca = authority === undefined ? accountFile('ca.crt') : readFileSync(authority, 'utf8');
+  const ca = caFile === undefined ? accountFile('ca.crt') : readFileSync(caFile, 'utf8');
   const failure = (reason: string): ConfigError =>
     providerError(`Failed to retrieve ${kind} ${name} from Kubernetes namespace ${namespace}: ${reason}`);
   let response: ReturnType<typeof requestSync>;

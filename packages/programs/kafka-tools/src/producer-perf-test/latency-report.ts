@@ -47,12 +47,12 @@ export class LatencyReport {
 
   /** Returns the summary line. `kind` is inserted after the number of records. */
   summary(kind: string, nowMs: number): string {
-    const { records, averageMs, maxMs, p50Ms, p95Ms, p99Ms, p999Ms } = this.figures(nowMs);
+    const { records, averageMs, maxMs, p50Ms, p95Ms, p99Ms, p999Ms } = this.results(nowMs);
     return `${records}${kind} records sent, ${ratesOf(this.#total, nowMs, 6)}, ${averageMs.toFixed(2)} ms avg latency, ${maxMs.toFixed(2)} ms max latency, ${p50Ms} ms 50th, ${p95Ms} ms 95th, ${p99Ms} ms 99th, ${p999Ms} ms 99.9th.\n`;
   }
 
   /** Returns the volume and the latencies of all records. */
-  figures(nowMs: number) {
+  results(nowMs: number) {
     const { startMs, count, bytes, latencyMs, maxLatencyMs } = this.#total;
     const samples = Float64Array.from(this.#samples).sort();
     const [p50Ms, p95Ms, p99Ms, p999Ms] = [0.5, 0.95, 0.99, 0.999].map(

@@ -69,7 +69,7 @@ export async function measureProducer(context: ProducerPerfTestContext): Promise
   await transaction?.commit();
   await producer.close();
   const endMs = Date.now();
-  printJson({ ...total.figures(endMs), steadyState: steady?.figures(endMs) });
+  printJson({ ...total.results(endMs), steadyState: steady?.results(endMs) });
   text.write(total.summary('', endMs));
   if (steady !== undefined) text.write(steady.summary(' steady state', endMs));
   if (args.has('print-metrics')) text.write(metricsTable(producer.metrics(), properties.get('client.id')!));

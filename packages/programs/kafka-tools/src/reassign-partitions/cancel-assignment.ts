@@ -3,7 +3,7 @@ import { alterReassignments, listReassignments } from '@skarab/client/admin';
 import { byPartition, partitionName } from '../client/leader-requests.ts';
 import { TerseFailure } from '../terse-failure.ts';
 import { placesOf } from './current-assignment.ts';
-import { DEFAULT_MOVE_TIMEOUT_MS, refusalsIn } from './execute-assignment.ts';
+import { DEFAULT_MOVE_TIMEOUT_MS, errorLines } from './execute-assignment.ts';
 import { isMoving, startMoves } from './log-dir-moves.ts';
 import type { ReassignContext } from './reassign-partitions-options.ts';
 import { readReassignment, replicaName } from './reassignment-file.ts';
@@ -24,7 +24,7 @@ export async function cancelAssignment({ args, stdout, connect }: ReassignContex
       client,
       active.map(({ topic, partition }) => ({ topic, partition, replicas: null })),
     );
-    const refused = refusalsIn(outcomes);
+    const refused = errorLines(outcomes);
     if (refused.length > 0)
       throw new TerseFailure(
         `Error cancelling partition reassignment${refused.length === 1 ? '' : 's'} for:\n${refused.join('\n')}`,

@@ -44,7 +44,7 @@ export async function executeAssignment({ args, stdout, connect }: ReassignConte
   }
   const allowReplicationFactorChange = !args.has('disallow-replication-factor-change');
   const sorted = partitions.toSorted(byPartition);
-  const refused = refusalsIn(await alterReassignments(client, sorted, { allowReplicationFactorChange }));
+  const refused = errorLines(await alterReassignments(client, sorted, { allowReplicationFactorChange }));
   if (refused.length > 0) throw new TerseFailure(`Error reassigning partition(s):\n${refused.join('\n')}`);
   const names = sorted.map(partitionName);
   stdout.write(`Successfully started partition reassignment${names.length === 1 ? '' : 's'} for ${names.join(',')}\n`);
@@ -52,7 +52,7 @@ export async function executeAssignment({ args, stdout, connect }: ReassignConte
 }
 
 /** Returns a line for each partition that the controller has refused. */
-export function refusalsIn(outcomes: Outcomes<true>): string[] {
+export function errorLines(outcomes: Outcomes<true>): string[] {
   return [...outcomes].flatMap(([name, outcome]) =>
     outcome instanceof KafkaError ? [`${name}: ${outcome.message}`] : [],
   );

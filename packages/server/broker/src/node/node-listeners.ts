@@ -259,13 +259,13 @@ export class NodeListeners {
    * Returns the connection rate limits of a listener: its own and the common one, from which the inter-broker listener is exempt. Connections that
    * are refused because of an IP address quota count towards neither.
    */
-  #connectionLimits(listener: string): Pick<ListenerOptions, 'connectionDelayMs' | 'connectionRefusalMs'> {
+  #connectionLimits(listener: string): Pick<ListenerOptions, 'connectionDelayMs' | 'ipThrottleMs'> {
     const { config, image } = this.#options;
     const own = this.#connectionRate(() => config().forListener(listener).get('max.connection.creation.rate'));
     const rates = this.#isProtected(listener) ? [own] : [own, this.#rate];
     return {
       connectionDelayMs: (nowMs) => Math.max(...rates.map((rate) => rate.record(nowMs))),
-      connectionRefusalMs: (address, nowMs) => {
+      ipThrottleMs: (address, nowMs) => {
         const refusalMs = this.#addressRates.record(image().clientQuotas, address, nowMs);
         if (refusalMs > 0) for (const rate of rates) rate.unrecord(nowMs);
         return refusalMs;

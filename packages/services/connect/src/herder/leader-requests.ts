@@ -27,7 +27,7 @@ export class LeaderRequests {
     try {
       await this.#port(membership.leaderUrl, { kind, connector, body, signature });
     } catch (error) {
-      membership.hasten();
+      membership.heartbeatNow();
       // Retry later: the request was unsigned only because the first session key has not been read yet.
       if (signature === undefined && membership.isSessioned) throw new WrongWorkerError(membership.leaderUrl);
       throw error;

@@ -21,7 +21,7 @@ export interface Membership {
   /** Triggers a rebalance if connectors or tasks were added, removed or reconfigured. */
   onConfigChanged(): void;
   /** Sends the next heartbeat early. Call it when another worker did not respond, to notice a rebalance sooner. */
-  hasten(): void;
+  heartbeatNow(): void;
   close(): Promise<void>;
 }
 
@@ -37,7 +37,7 @@ export function standaloneMembership(config: ConfigState): Membership {
     offset: Number.POSITIVE_INFINITY,
     ownerUrl: () => undefined,
     onConfigChanged: () => {},
-    hasten: () => {},
+    heartbeatNow: () => {},
     close: async () => {},
   };
 }

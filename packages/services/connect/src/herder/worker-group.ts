@@ -99,8 +99,8 @@ export class WorkerGroup implements Membership {
       this.#worker.rejoin();
   }
 
-  hasten(): void {
-    this.#worker.hasten();
+  heartbeatNow(): void {
+    this.#worker.heartbeatNow();
   }
 
   /** Leaves the group. Jobs are stopped first, because their next owners start them as soon as this worker has left. */

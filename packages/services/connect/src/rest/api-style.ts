@@ -107,7 +107,7 @@ async function forward(
   const security = identity === undefined ? withoutAuthentication : dependencies.security;
   const response = await forwardRequest(wrongWorker.url, request, { path, body }, security).catch((error: unknown) => {
     if (!(error instanceof ForwardingError)) throw error;
-    worker.hasten();
+    worker.heartbeatNow();
     throw new ConnectError(error.isUnsent ? 409 : 500, `IO Error trying to forward REST request: ${error.message}`);
   });
   if (response.status >= 300) return response;

@@ -95,7 +95,7 @@ export function consoleLogic(options: ConsoleOptions, context: ServiceContext): 
   const api = new Api(dependencies);
   const routes = [...pageRoutes(), ...loginRoutes(api), ...CLUSTER_ROUTES.flatMap((routesOf) => routesOf(api))];
   return {
-    api: { routes, renderError, publicUrl: settings.publicUrl, hasOwnLogin: settings.login !== 'NONE' },
+    api: { routes, renderError, publicUrl: settings.publicUrl, hasOwnAuthentication: settings.login !== 'NONE' },
     authorizeMetrics: async (request) => {
       if (!settings.hasPublicMetrics && (await api.callerOf(request)) === undefined)
         throw new ConsoleError(401, 'Log in first.', 'For a scraper, set metrics.allow.anonymous=true.');

@@ -96,7 +96,7 @@ export class LeaderElection {
   async elected(timeoutMs: number, afterTerm = 0): Promise<ElectedLeader | undefined> {
     const { clock } = this.#worker;
     const endMs = clock.monotonicMs() + timeoutMs;
-    if (afterTerm > 0) this.#worker.hasten();
+    if (afterTerm > 0) this.#worker.heartbeatNow();
     for (;;) {
       const { leader } = this;
       if (leader !== undefined && leader.term > afterTerm) return leader;

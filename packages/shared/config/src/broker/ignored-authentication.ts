@@ -15,10 +15,10 @@ export function* ignoredAuthentication({ listeners, originals }: ParsedBrokerCon
   for (const { listener, securityProtocol } of listeners.all) {
     const own = prefixOf(listener) + CLIENT_AUTH;
     const otherProtocol = `Give the listener ${listener} another protocol than ${securityProtocol}`;
-    const logins = [...originals.keys()].filter(
+    const jaasConfigs = [...originals.keys()].filter(
       (name) => name.startsWith(prefixOf(listener)) && name.endsWith('jaas.config'),
     );
-    if (!securityProtocol.startsWith('SASL')) for (const login of logins) yield [login, otherProtocol];
+    if (!securityProtocol.startsWith('SASL')) for (const jaasConfig of jaasConfigs) yield [jaasConfig, otherProtocol];
     if (!securityProtocol.endsWith('SSL') && isRequired(own)) yield [own, otherProtocol];
     if (!securityProtocol.endsWith('SSL') || originals.has(own)) continue;
 

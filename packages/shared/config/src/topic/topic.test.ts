@@ -109,22 +109,22 @@ test('overrides take precedence over the configuration of the broker, and that o
 test('validates the configurations of tiered topics with the messages of Kafka', () => {
   const tiered = BrokerConfig.fromProperties(minimalProperties({ 'remote.log.storage.system.enable': 'true' }));
   const on = { 'remote.storage.enable': 'true' };
-  const refusal = (configs: Record<string, string>, existing = {}): string =>
+  const errorFor = (configs: Record<string, string>, existing = {}): string =>
     validateTopicConfigs(mapOf(configs), tiered, mapOf(existing))?.message ?? 'valid';
-  assert.equal(refusal({ ...on, 'local.retention.ms': '5', 'cleanup.policy': '' }), 'valid');
-  assert.equal(refusal({ 'local.retention.ms': '5', 'retention.ms': '4' }), 'valid');
-  assert.match(refusal({ ...on, 'cleanup.policy': 'compact,delete' }), /^Remote log storage only supports topics/);
+  assert.equal(errorFor({ ...on, 'local.retention.ms': '5', 'cleanup.policy': '' }), 'valid');
+  assert.equal(errorFor({ 'local.retention.ms': '5', 'retention.ms': '4' }), 'valid');
+  assert.match(errorFor({ ...on, 'cleanup.policy': 'compact,delete' }), /^Remote log storage only supports topics/);
   assert.equal(
-    refusal({ ...on, 'local.retention.ms': '5', 'retention.ms': '4' }),
+    errorFor({ ...on, 'local.retention.ms': '5', 'retention.ms': '4' }),
     'Invalid value 5 for configuration local.retention.ms: Value must not be more than retention.ms property value: 4',
   );
   assert.equal(
-    refusal({ ...on, 'local.retention.bytes': '-1', 'retention.bytes': '4' }),
+    errorFor({ ...on, 'local.retention.bytes': '-1', 'retention.bytes': '4' }),
     'Invalid value -1 for configuration local.retention.bytes: Value must not be -1 as retention.bytes value is set as 4.',
   );
-  assert.match(refusal({ ...on, 'remote.log.copy.disable': 'true', 'local.retention.ms': '5' }), /identical value/);
-  assert.match(refusal({}, on), /^It is invalid to disable remote storage without deleting remote data/);
-  assert.equal(refusal({ 'remote.log.delete.on.disable': 'true' }, on), 'valid');
+  assert.match(errorFor({ ...on, 'remote.log.copy.disable': 'true', 'local.retention.ms': '5' }), /identical value/);
+  assert.match(errorFor({}, on), /^It is invalid to disable remote storage without deleting remote data/);
+  assert.equal(errorFor({ 'remote.log.delete.on.disable': 'true' }, on), 'valid');
 });
 
 test('describes sources and synonyms in order of precedence', () => {

@@ -23,7 +23,7 @@ export interface MemberCall extends Call {
   /** The destination: the group coordinator, or any broker for metadata requests. */
   readonly to: 'coordinator' | 'any';
   /** Whether the response waits for other members, as JoinGroup does. Such a request uses another connection, so that it does not block offset commits. */
-  readonly isPatient?: boolean;
+  readonly isLongPoll?: boolean;
 }
 
 export interface MemberStep {

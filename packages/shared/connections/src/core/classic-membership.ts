@@ -128,7 +128,7 @@ export class ClassicMembership {
   }
 
   /** Makes the next heartbeat due now. */
-  hasten(): void {
+  heartbeatNow(): void {
     this.#heartbeatAtMs = 0;
   }
 
@@ -170,7 +170,7 @@ export class ClassicMembership {
       onResponse: (response, nowMs) => this.#onJoined(response, nowMs),
       onFailure: (error, nowMs) => this.fail(error, nowMs),
     };
-    return { to: 'coordinator', isPatient: true, ...call };
+    return { to: 'coordinator', isLongPoll: true, ...call };
   }
 
   #onJoined(response: JoinGroupResponse, nowMs: number): void {
@@ -207,7 +207,7 @@ export class ClassicMembership {
       },
       onFailure: (error, nowMs) => this.fail(error, nowMs),
     };
-    return { to: 'coordinator', isPatient: true, ...call };
+    return { to: 'coordinator', isLongPoll: true, ...call };
   }
 
   #onAssigned(assignment: Uint8Array, sentMs: number, nowMs: number): void {

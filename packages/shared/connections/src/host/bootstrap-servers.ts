@@ -61,7 +61,7 @@ export class BootstrapServers {
   }
 
   /** Moves a server to the end of the order. A server that is partitioned from the cluster accepts connections, but may know no brokers, not respond, or respond with retriable errors. */
-  passOver(channel: NodeChannel): void {
+  moveToEnd(channel: NodeChannel): void {
     const [node] = [...this.#channels].find(([, one]) => one === channel) ?? [];
     if (node === undefined) return;
     this.#channels.delete(node);

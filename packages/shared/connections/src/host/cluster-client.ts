@@ -86,7 +86,7 @@ export class ClusterClient {
   #seenUntilMs = Number.NEGATIVE_INFINITY;
   readonly #brokers: NodeChannels;
   readonly #urgent: NodeChannels;
-  readonly #patient: NodeChannels;
+  readonly #longPoll: NodeChannels;
   /** The levels of the cluster's features, such as `transaction.version`. */
   readonly features: FinalizedFeatures = new FinalizedFeatures();
   /** Channels that `sendToAny` has used since the metadata last changed. */
@@ -121,7 +121,7 @@ export class ClusterClient {
       onAttempt: (nodeId) => this.#watchLeader(nodeId),
     });
     this.#urgent = new NodeChannels(this.settings, addressOf);
-    this.#patient = new NodeChannels(this.settings, addressOf);
+    this.#longPoll = new NodeChannels(this.settings, addressOf);
     this.#refreshes = new Attempts(this.settings.retry, this.settings);
   }
 
@@ -146,13 +146,13 @@ export class ClusterClient {
   }
 
   /** Like `send`, but over a third connection, for requests such as JoinGroup whose response waits for other clients. The broker reads nothing else from that connection in the meantime. */
-  sendPatient<Request, Response>(
+  sendLongPoll<Request, Response>(
     nodeId: number,
     api: Api<Request, Response>,
     request: Request,
     timeoutMs?: number,
   ): Promise<Response> {
-    return this.#sendThrough(this.#patient, nodeId, api, request, timeoutMs);
+    return this.#sendThrough(this.#longPoll, nodeId, api, request, timeoutMs);
   }
 
   /**
@@ -172,11 +172,11 @@ export class ClusterClient {
       try {
         const response = await channel.send(api, request, timeoutMs);
         if (this.#bootstrap.includes(channel) && hasErrorCode(api, response, isRetriable))
-          this.#bootstrap.passOver(channel);
+          this.#bootstrap.moveToEnd(channel);
         if (api.key === metadataApi.key) this.#onBrokers(channel, response as MetadataResponse);
         return response;
       } catch (error) {
-        if (error instanceof TransportError && error.code === 'TIMEOUT') this.#bootstrap.passOver(channel);
+        if (error instanceof TransportError && error.code === 'TIMEOUT') this.#bootstrap.moveToEnd(channel);
         if (!isUnreachable(error)) throw error;
         failure = error;
       }
@@ -270,7 +270,7 @@ export class ClusterClient {
     this.#bootstrap.close();
     this.#brokers.close();
     this.#urgent.close();
-    this.#patient.close();
+    this.#longPoll.close();
   }
 
   async #requestMetadata(): Promise<KafkaError | undefined> {
@@ -307,7 +307,7 @@ export class ClusterClient {
 
   #onBrokers(channel: NodeChannel, { brokers }: MetadataResponse): void {
     if (brokers.length === 0) {
-      this.#bootstrap.passOver(channel);
+      this.#bootstrap.moveToEnd(channel);
       return;
     }
     this.#seen.addresses = brokers.map(({ host, port }) => ({ host, port }));

@@ -36,18 +36,18 @@ export class CoordinatorChannel {
 
   /**
    * Sends a request to the coordinator, and looks for it first if it is unknown. Call `forget` when the response says that the broker does not
-   * coordinate. `isPatient`: see `ClusterClient.sendPatient`. Errors: the same as for `NodeChannel.send`; ApiError when no coordinator is found within
+   * coordinate. `isLongPoll`: see `ClusterClient.sendLongPoll`. Errors: the same as for `NodeChannel.send`; ApiError when no coordinator is found within
    * `request.timeout.ms`.
    */
   async send<Request, Response>(
     api: Api<Request, Response>,
     request: Request,
     timeoutMs?: number,
-    isPatient = false,
+    isLongPoll = false,
   ): Promise<Response> {
     this.#nodeId ??= await this.#find();
     try {
-      if (isPatient) return await this.#cluster.sendPatient(this.#nodeId, api, request, timeoutMs);
+      if (isLongPoll) return await this.#cluster.sendLongPoll(this.#nodeId, api, request, timeoutMs);
       return await this.#cluster.sendUrgent(this.#nodeId, api, request, timeoutMs);
     } catch (error) {
       this.forget();

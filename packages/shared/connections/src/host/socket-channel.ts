@@ -45,7 +45,7 @@ export function wrapSocket(
     // A reset before the connection is open comes from the TLS handshake, because a failed TCP connect has another error code.
     const isHandshake = openEvent === 'secureConnect' && !isOpen && isReset(error);
     failure = isHandshake ? 'closed during the TLS handshake: the listener may not use TLS' : error.message;
-    isRefused = isRefusal(error);
+    isRefused = isConnectionRefused(error);
     // With TLS 1.3, a server refuses a certificate after the handshake, but before its first response.
     isUntrusted = openEvent === 'secureConnect' && isTlsFailure(error) && socket.bytesRead === 0;
     // Node leaves a socket open after a record that cannot be decrypted.
@@ -80,7 +80,7 @@ function isTlsFailure({ code }: NodeJS.ErrnoException): boolean {
 const UNREACHABLE_FAMILY = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'ENETUNREACH']);
 
 /** Returns true if every reachable address of a name has refused the connection. */
-function isRefusal(error: NodeJS.ErrnoException): boolean {
+function isConnectionRefused(error: NodeJS.ErrnoException): boolean {
   const errors = error instanceof AggregateError ? (error.errors as NodeJS.ErrnoException[]) : [error];
   const codes = errors.map(({ code = '' }) => code).filter((code) => !UNREACHABLE_FAMILY.has(code));
   return codes.length > 0 && codes.every((code) => code === 'ECONNREFUSED');

@@ -9,7 +9,7 @@ import { hostname } from 'node:os';
 
 /** Names below these domains cannot be registered in the public DNS. */
 const PRIVATE_DOMAINS = ['*.localhost', '*.internal', '*.svc', '*.cluster.local'];
-const AUTHORITY = /^(?:\[([^\]]+)\]|([\w.-]+?)\.?)(?::\d*)?$/;
+const HOST_AND_PORT = /^(?:\[([^\]]+)\]|([\w.-]+?)\.?)(?::\d*)?$/;
 
 /** Returns whether only this machine can reach a host, which may be in brackets. */
 export const isLoopback = (host: string): boolean => /^((.+\.)?localhost|127(\.\d+){3}|\[?::1\]?)$/i.test(host);
@@ -26,11 +26,11 @@ export class AllowedHosts {
   }
 
   /** Returns whether the value of a Host header, such as `localhost:8081`, names an allowed host. */
-  has(authority: string): boolean {
-    const [, bracketed, name = bracketed] = AUTHORITY.exec(authority.toLowerCase()) ?? [];
+  has(hostHeader: string): boolean {
+    const [, bracketed, name = bracketed] = HOST_AND_PORT.exec(hostHeader.toLowerCase()) ?? [];
     if (name === undefined) return false;
     // Containers reach each other by names without a dot, which the public DNS does not resolve.
-    if (isIP(name) !== 0 || !authority.includes('.')) return true;
+    if (isIP(name) !== 0 || !hostHeader.includes('.')) return true;
     return this.#patterns.some((one) => (one.startsWith('*') ? name.endsWith(one.slice(1)) : name === one));
   }
 }

@@ -83,14 +83,14 @@ export class Authentication {
   }
 
   async #passwordCaller(users: UserFile, credentials: string, network: string): Promise<Caller> {
-    const login = passwordLogin(credentials);
-    if (login === undefined) throw this.#unauthorized();
+    const basic = parseBasicCredentials(credentials);
+    if (basic === undefined) throw this.#unauthorized();
     // Take the snapshot for revocation first, because the user file may change during the check.
-    const isRevoked = users.revocationOf(login.username);
+    const isRevoked = users.revocationOf(basic.username);
     this.#passwords ??= new PasswordAuthenticator(users, this.#options.clock);
-    if (!(await this.#passwords.check(network, login))) throw this.#unauthorized();
-    const principal = { type: USER_TYPE, name: login.username };
-    return { principal, credentials: { kind: 'password', ...login }, isRevoked };
+    if (!(await this.#passwords.check(network, basic))) throw this.#unauthorized();
+    const principal = { type: USER_TYPE, name: basic.username };
+    return { principal, credentials: { kind: 'password', ...basic }, isRevoked };
   }
 
   /** Invalid tokens do not count as failed attempts: tokens cannot be guessed, and an expired token must not lock out other clients behind the same proxy. */
@@ -132,7 +132,7 @@ export class Authentication {
 }
 
 /** Returns undefined if the credentials are malformed. */
-function passwordLogin(credentials: string): PasswordCredentials | undefined {
+function parseBasicCredentials(credentials: string): PasswordCredentials | undefined {
   const text = Buffer.from(credentials, 'base64').toString();
   const colon = text.indexOf(':');
   return colon < 1 ? undefined : { username: text.slice(0, colon), password: text.slice(colon + 1) };

@@ -17,7 +17,7 @@ interface BrowserGuardOptions {
   readonly ownOrigin: string | undefined;
 }
 
-const authorityOf = (headers: IncomingHttpHeaders): string => String(headers[':authority'] ?? headers.host ?? '');
+const hostHeaderOf = (headers: IncomingHttpHeaders): string => String(headers[':authority'] ?? headers.host ?? '');
 
 export class BrowserGuard {
   readonly #options: BrowserGuardOptions;
@@ -33,10 +33,10 @@ export class BrowserGuard {
    */
   check({ method, headers }: Incoming, isPage = false): void {
     const { hosts, cors } = this.#options;
-    const authority = authorityOf(headers);
+    const hostHeader = hostHeaderOf(headers);
     // Browsers always send a Host header. Some health checks do not, so a request without one is allowed.
-    if (authority !== '' && hosts?.has(authority) === false) {
-      const name = authority.slice(0, MAX_QUOTED_LENGTH).replace(/:\d*$/, '');
+    if (hostHeader !== '' && hosts?.has(hostHeader) === false) {
+      const name = hostHeader.slice(0, MAX_QUOTED_LENGTH).replace(/:\d*$/, '');
       throw new HttpError(
         403,
         `the host name ${name} is not allowed: add it to allowed.hosts, or enable authentication`,
@@ -61,6 +61,6 @@ export class BrowserGuard {
     const page = headers.origin ?? (method === 'POST' ? headers.referer : undefined);
     if (page === undefined) return false;
     const url = URL.parse(page);
-    return url === null || (url.host !== authorityOf(headers) && url.origin !== this.#options.ownOrigin);
+    return url === null || (url.host !== hostHeaderOf(headers) && url.origin !== this.#options.ownOrigin);
   }
 }

@@ -12,7 +12,7 @@ export interface Connection {
 }
 
 /** Connections without an admitted request are closed first only if they exceed this share of the limit. Below it, they are probably about to authenticate. */
-const STRANGERS_SHARE = 0.1;
+const UNADMITTED_SHARE = 0.1;
 
 /** Connections by network, the oldest first. */
 class Groups {
@@ -48,16 +48,16 @@ export class ConnectionTable {
   readonly #max: number;
   readonly #maxOfNetwork: number;
   readonly #all = new Groups();
-  readonly #strangers = new Groups();
-  readonly #strangersById = new Map<string, Connection>();
+  readonly #unadmitted = new Groups();
+  readonly #unadmittedById = new Map<string, Connection>();
 
   constructor(max: number, maxOfNetwork: number) {
     this.#max = max;
     this.#maxOfNetwork = maxOfNetwork;
   }
 
-  get hasStrangers(): boolean {
-    return this.#strangers.size > 0;
+  get hasUnadmitted(): boolean {
+    return this.#unadmitted.size > 0;
   }
 
   /** Adds a connection, and may close another connection to make room. Returns false if there is no room. */
@@ -70,27 +70,27 @@ export class ConnectionTable {
       replaced.close();
     }
     this.#all.add(connection);
-    this.#strangers.add(connection);
-    this.#strangersById.set(connection.id, connection);
+    this.#unadmitted.add(connection);
+    this.#unadmittedById.set(connection.id, connection);
     return true;
   }
 
   /** Call this when a request was admitted on a connection. */
   onAdmitted(id: string): void {
-    const connection = this.#strangersById.get(id);
+    const connection = this.#unadmittedById.get(id);
     if (connection === undefined) return;
-    this.#strangersById.delete(id);
-    this.#strangers.delete(connection);
+    this.#unadmittedById.delete(id);
+    this.#unadmitted.delete(connection);
   }
 
   delete(connection: Connection): void {
     this.#all.delete(connection);
-    this.#strangers.delete(connection);
-    if (this.#strangersById.get(connection.id) === connection) this.#strangersById.delete(connection.id);
+    this.#unadmitted.delete(connection);
+    if (this.#unadmittedById.get(connection.id) === connection) this.#unadmittedById.delete(connection.id);
   }
 
   #replacedBy({ network }: Connection): Connection | undefined {
-    if (this.#strangers.size > Math.max(1, this.#max * STRANGERS_SHARE)) return this.#strangers.oldestOfLargest();
+    if (this.#unadmitted.size > Math.max(1, this.#max * UNADMITTED_SHARE)) return this.#unadmitted.oldestOfLargest();
     const oldest = this.#all.oldestOfLargest();
     const isUnfair = oldest !== undefined && this.#all.sizeOf(oldest.network) > 2 * (this.#all.sizeOf(network) + 1);
     return isUnfair ? oldest : undefined;

@@ -5,7 +5,7 @@ import { ManualClock } from '@skarab/base/testing';
 import { PasswordAuthenticator } from './password-authenticator.ts';
 
 /** Every user has the password `right`. Plain ones are known without a slow check. Returns the result of an attempt, or its status. */
-function loginsOf(form: 'plain' | 'salted') {
+function newAttempter(form: 'plain' | 'salted') {
   const users = {
     knows: (_name: string, password: string) => form === 'plain' && password === 'right',
     matches: (_name: string, password: string) => setImmediate(password === 'right'),
@@ -18,10 +18,10 @@ function loginsOf(form: 'plain' | 'salted') {
 const guesses = [...Array.from({ length: 50 }, (_, i) => `wrong-${i}`), 'right'];
 
 for (const form of ['plain', 'salted'] as const) {
-  for (const hasLoggedIn of [false, true])
-    test(`only ten guesses of a ${form} password get a result${hasLoggedIn ? ', also after a login' : ''}`, async () => {
-      const attempt = loginsOf(form);
-      if (hasLoggedIn) assert.equal(await attempt('admin', 'right'), true);
+  for (const hasAuthenticated of [false, true])
+    test(`only ten guesses of a ${form} password get a result${hasAuthenticated ? ', also after a login' : ''}`, async () => {
+      const attempt = newAttempter(form);
+      if (hasAuthenticated) assert.equal(await attempt('admin', 'right'), true);
       const results = await Promise.all(guesses.map((guess) => attempt('admin', guess)));
       assert.deepEqual(
         results,
@@ -32,14 +32,14 @@ for (const form of ['plain', 'salted'] as const) {
     });
 
   test(`users with ${form} passwords go on working beside a guesser at their address`, async () => {
-    const attempt = loginsOf(form);
+    const attempt = newAttempter(form);
     await attempt('alice', 'right');
     for (const guess of guesses) await attempt('admin', guess);
     for (let i = 0; i < 20; i++) assert.equal(await attempt('alice', 'right'), true);
   });
 
   test(`hundreds of users with ${form} passwords can log in at once`, async () => {
-    const attempt = loginsOf(form);
+    const attempt = newAttempter(form);
     const logins = Array.from({ length: 400 }, (_, i) => attempt(`user-${i}`, 'right', i < 200 ? 'proxy' : `${i}`));
     assert.deepEqual(new Set(await Promise.all(logins)), new Set([true]));
   });

@@ -41,32 +41,32 @@ export class PasswordAuthenticator {
   }
 
   /** Returns whether the password is right. Errors: HttpError 429 after too many wrong passwords, 503 if too many checks are pending. */
-  async check(network: string, login: PasswordCredentials): Promise<boolean> {
-    const source = `${network} ${login.username}`;
-    const key = `${source}:${login.password}`;
+  async check(network: string, credentials: PasswordCredentials): Promise<boolean> {
+    const source = `${network} ${credentials.username}`;
+    const key = `${source}:${credentials.password}`;
     const pending = this.#pending.get(key);
     if (pending !== undefined) return pending;
     const isFamiliar = this.#familiar.has(source);
     if (isFamiliar) {
       this.#refuseWhileWaiting(this.#ofFamiliar, source);
-      if (this.#users.knows(login.username, login.password)) return true;
+      if (this.#users.knows(credentials.username, credentials.password)) return true;
     }
     const checking = isFamiliar
-      ? this.#checkFamiliar(network, source, login)
-      : this.#checkUnfamiliar(network, source, login);
+      ? this.#checkFamiliar(network, source, credentials)
+      : this.#checkUnfamiliar(network, source, credentials);
     this.#pending.set(key, checking);
     return checking.finally(() => this.#pending.delete(key));
   }
 
   /** Runs the slow check, because the password may have changed. The attempt counts as failed until it succeeds, which limits concurrent guesses. */
-  async #checkFamiliar(network: string, source: string, login: PasswordCredentials): Promise<boolean> {
+  async #checkFamiliar(network: string, source: string, credentials: PasswordCredentials): Promise<boolean> {
     const takeBack = this.#ofFamiliar.add(source, this.#clock.monotonicMs());
-    const isRight = await this.#matches(network, login);
+    const isRight = await this.#matches(network, credentials);
     if (isRight) takeBack();
     return isRight;
   }
 
-  async #checkUnfamiliar(network: string, source: string, login: PasswordCredentials): Promise<boolean> {
+  async #checkUnfamiliar(network: string, source: string, credentials: PasswordCredentials): Promise<boolean> {
     const queue = this.#queues.get(network) ?? new ConcurrencyLimit(1);
     if (queue.pendingCount >= MAX_PENDING_OF_NETWORK || this.#pending.size >= MAX_PENDING)
       throw new HttpError(503, 'too many logins at once', { 'retry-after': '1' });
@@ -74,7 +74,8 @@ export class PasswordAuthenticator {
     try {
       return await queue.run(async () => {
         this.#refuseWhileWaiting(this.#ofNetworks, network);
-        const isRight = this.#users.knows(login.username, login.password) || (await this.#matches(network, login));
+        const isRight =
+          this.#users.knows(credentials.username, credentials.password) || (await this.#matches(network, credentials));
         if (isRight) this.#addFamiliar(source);
         return isRight;
       });

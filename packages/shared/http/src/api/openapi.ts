@@ -18,7 +18,7 @@ type Described = Omit<DeclaredRoute, 'handle'>;
 type JsonSchema = Readonly<Record<string, unknown>>;
 type Convert = (schema: Schema) => JsonSchema;
 
-const LOGINS = {
+const SECURITY_SCHEMES = {
   password: { type: 'http', scheme: 'basic' },
   token: { type: 'http', scheme: 'bearer' },
   certificate: { type: 'mutualTLS' },
@@ -75,8 +75,8 @@ async function openApiDocument(info: ApiInfo, routes: readonly Described[]): Pro
     servers: [{ url: '/' }],
     paths,
     // Any one scheme suffices. The empty entry allows for a service without authentication.
-    security: [{}, ...Object.keys(LOGINS).map((name) => ({ [name]: [] }))],
-    components: { schemas, securitySchemes: LOGINS },
+    security: [{}, ...Object.keys(SECURITY_SCHEMES).map((name) => ({ [name]: [] }))],
+    components: { schemas, securitySchemes: SECURITY_SCHEMES },
   };
 }
 

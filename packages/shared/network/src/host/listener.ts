@@ -35,7 +35,7 @@ export interface ListenerOptions {
   /** Counts a new connection and returns how many milliseconds it must wait. Default: 0. */
   readonly connectionDelayMs?: (nowMs: number) => number;
   /** Returns 0, or the milliseconds after which the new connection is closed because its address creates connections too fast. Default: 0. */
-  readonly connectionRefusalMs?: (address: string, nowMs: number) => number;
+  readonly ipThrottleMs?: (address: string, nowMs: number) => number;
   readonly backlog: number;
   /** The socket buffer sizes of each connection. By default, the kernel tunes them. */
   readonly buffers?: SocketBuffers;
@@ -46,7 +46,7 @@ export interface ListenerOptions {
   /** Creates the authenticator of each connection. By default, clients need not authenticate. */
   readonly sasl?: () => SaslAuthenticator;
   /** A connection is closed if its client needs longer than this to authenticate. Default: 60 s. */
-  readonly maxLoginMs?: number;
+  readonly maxAuthenticationMs?: number;
   readonly handler: FrameHandler;
   readonly framePool?: FramePool;
   /** Limits the number and the memory of requests; may be shared with other listeners. */
@@ -61,7 +61,7 @@ const unlimited = (): number => Number.POSITIVE_INFINITY;
 const NO_LIMITS = { maxConnections: unlimited, maxConnectionsPerAddress: unlimited };
 const DEFAULT_QUEUED_REQUESTS = 500;
 const DEFAULT_REQUEST_BYTES = 512 << 20;
-const DEFAULT_MAX_LOGIN_MS = 60_000;
+const DEFAULT_MAX_AUTHENTICATION_MS = 60_000;
 const MAX_REAPER_INTERVAL_MS = 5_000;
 
 export class Listener implements ServerListener {
@@ -237,10 +237,10 @@ export class Listener implements ServerListener {
       socket.destroy();
       return;
     }
-    const { connectionRefusalMs, clock } = this.#options;
-    const refusalMs = connectionRefusalMs?.(address, clock.monotonicMs()) ?? 0;
-    if (refusalMs > 0) {
-      this.#refuse(socket, refusalMs);
+    const { ipThrottleMs, clock } = this.#options;
+    const throttleMs = ipThrottleMs?.(address, clock.monotonicMs()) ?? 0;
+    if (throttleMs > 0) {
+      this.#refuse(socket, throttleMs);
       return;
     }
     if (this.#slots.hasReachedLimit(address)) {
@@ -302,13 +302,13 @@ export class Listener implements ServerListener {
 
   /** Periodically closes connections that are idle, that have not authenticated in time, or whose stalled requests hold memory that others need. */
   #armReaper(): void {
-    const { maxIdleMs: idleMs, maxLoginMs = DEFAULT_MAX_LOGIN_MS, clock } = this.#options;
+    const { maxIdleMs: idleMs, maxAuthenticationMs = DEFAULT_MAX_AUTHENTICATION_MS, clock } = this.#options;
     const maxIdleMs = idleMs < 0 ? Number.POSITIVE_INFINITY : idleMs;
     const intervalMs = Math.max(100, Math.min(maxIdleMs / 4, MAX_REAPER_INTERVAL_MS));
     this.#reaper = clock.after(intervalMs, () => {
       const nowMs = clock.monotonicMs();
       this.closeWhere((connection) => connection.isUnusedSince(nowMs - maxIdleMs));
-      this.closeWhere((connection) => connection.lacksLoginSince(nowMs - maxLoginMs));
+      this.closeWhere((connection) => connection.isUnauthenticatedSince(nowMs - maxAuthenticationMs));
       // A parked request would otherwise outlast the credentials of its client.
       this.closeWhere((connection) => connection.sasl?.isRevoked === true);
       this.#endStalled(intervalMs);

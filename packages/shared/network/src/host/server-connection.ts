@@ -148,7 +148,7 @@ export class ServerConnection implements PeerConnection {
   }
 
   /** Whether an authentication that was due or had begun before this time is still unfinished. */
-  lacksLoginSince(monotonicMs: number): boolean {
+  isUnauthenticatedSince(monotonicMs: number): boolean {
     const { sasl } = this;
     if (sasl === undefined) return false;
     return sasl.hasSession ? sasl.isReauthenticatingSince(monotonicMs) : this.#openedAtMs < monotonicMs;

@@ -16,7 +16,7 @@ const ECDSA_WITH_SHA256 = Buffer.from('300a06082a8648ce3d040302', 'hex');
 const COMMON_NAME = Buffer.from('0603550403', 'hex');
 const SUBJECT_ALTERNATIVE_NAME = Buffer.from('0603551d11', 'hex');
 /** The extension basicConstraints with CA:TRUE. */
-const IS_AUTHORITY = Buffer.from('300f0603551d130101ff040530030101ff', 'hex');
+const CA_CONSTRAINT = Buffer.from('300f0603551d130101ff040530030101ff', 'hex');
 
 /** Signs certificates. */
 export class CertificateAuthority {
@@ -28,7 +28,7 @@ export class CertificateAuthority {
     const { publicKey, privateKey } = newKeys();
     this.#name = name;
     this.#key = privateKey;
-    this.cert = this.#certify(name, publicKey, VALIDITY_MS, IS_AUTHORITY);
+    this.cert = this.#certify(name, publicKey, VALIDITY_MS, CA_CONSTRAINT);
   }
 
   /**

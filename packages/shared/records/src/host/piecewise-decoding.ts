@@ -13,13 +13,13 @@ const SLICE_BYTES = 32 * 1024;
 /** Yields each piece after `decoder` has processed it. Errors: `CorruptDataError`, and those thrown by `decoder`. */
 export async function* decodeInPieces(
   batch: RecordBatch,
-  walk: { push(bytes: Uint8Array): void },
+  decoder: { push(bytes: Uint8Array): void },
   pause: Pause,
   maxBytes: number = DEFAULT_MAX_DECOMPRESSED_BYTES,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   for await (const piece of decompressPieces(batch.compressionType, batch.recordBytes, maxBytes)) {
     for (let at = 0; at < piece.length; at += SLICE_BYTES) {
-      walk.push(piece.subarray(at, at + SLICE_BYTES));
+      decoder.push(piece.subarray(at, at + SLICE_BYTES));
       await pause();
     }
     yield piece;

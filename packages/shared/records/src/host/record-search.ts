@@ -13,10 +13,10 @@ export async function findRecord(
   pause: Pause,
 ): Promise<Readonly<RecordOutline> | null> {
   const found: RecordOutline[] = [];
-  const walk = new RecordOutlineDecoder(batch, (record) => {
+  const decoder = new RecordOutlineDecoder(batch, (record) => {
     if (found.length === 0 && matches(record)) found.push({ ...record });
   });
-  for await (const piece of decodeInPieces(batch, walk, pause)) {
+  for await (const piece of decodeInPieces(batch, decoder, pause)) {
     freeMemory(piece);
     if (found.length > 0) break;
   }

@@ -40,7 +40,7 @@ export class JsonIdentity {
     const [id, otherId] = [this.#idOf(one), this.#idOf(other)];
     if (id === otherId) return true;
     if (!this.#uncertain.has(id) || !this.#uncertain.has(otherId)) return false;
-    return getOrInsert(this.#verdicts, `${id} ${otherId}`, () => this.#walk(one, other));
+    return getOrInsert(this.#verdicts, `${id} ${otherId}`, () => this.#compareStructure(one, other));
   }
 
   /** Returns the list without repetitions. */
@@ -49,7 +49,7 @@ export class JsonIdentity {
   }
 
   /** Traverses both schemas side by side. They are equal if no pair of parts differs. */
-  #walk(one: JsonNode, other: JsonNode): boolean {
+  #compareStructure(one: JsonNode, other: JsonNode): boolean {
     const seen = new Set<string>();
     const pairs: Pair[] = [[one, other]];
     for (const [left, right] of pairs) {

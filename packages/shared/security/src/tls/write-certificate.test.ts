@@ -11,18 +11,18 @@ const [own, other] = [
   generateKeyPairSync('ec', { namedCurve: 'P-256' }),
 ];
 const times = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2060, 0), serial: randomBytes(16) };
-const authority = writeCertificate(
+const ca = writeCertificate(
   { ...times, subject: { commonName: 'ca' }, publicKey: own.publicKey, isCa: true },
   { key: own.privateKey },
 );
 const request = { ...times, subject: { commonName: 'node', organization: 'us' }, publicKey: other.publicKey };
 const leaf = writeCertificate(
   { ...request, hosts: ['a.example', '10.0.0.1', 'fd00::1:2'] },
-  { key: own.privateKey, certificate: authority },
+  { key: own.privateKey, certificate: ca },
 );
 
 test('an issued certificate has its issuer, its names and its times', () => {
-  assert.ok(authority.ca && !leaf.ca && leaf.checkIssued(authority) && leaf.verify(authority.publicKey));
+  assert.ok(ca.ca && !leaf.ca && leaf.checkIssued(ca) && leaf.verify(ca.publicKey));
   assert.equal(leaf.subject, 'O=us\nCN=node');
   assert.deepEqual(
     [leaf.checkHost('a.example'), leaf.checkIP('10.0.0.1'), leaf.checkIP('fd00::1:2')],
@@ -33,15 +33,15 @@ test('an issued certificate has its issuer, its names and its times', () => {
 
 test('a renewed authority is the issuer of what the earlier one has signed', () => {
   const renewed = writeCertificate(
-    { ...times, subject: authority, publicKey: own.publicKey, isCa: true },
+    { ...times, subject: ca, publicKey: own.publicKey, isCa: true },
     { key: own.privateKey },
   );
   assert.ok(leaf.checkIssued(renewed));
 });
 
 test('a written store is read by OpenSSL and as Java reads it, but only with its password', () => {
-  const key = { alias: 'node', privateKey: other.privateKey, chain: [leaf, authority] };
-  const pfx = writePkcs12({ key, trusted: new Map([['ca', authority]]) }, 'secret');
+  const key = { alias: 'node', privateKey: other.privateKey, chain: [leaf, ca] };
+  const pfx = writePkcs12({ key, trusted: new Map([['ca', ca]]) }, 'secret');
   createSecureContext({ pfx, passphrase: 'secret' });
   assert.throws(() => createSecureContext({ pfx, passphrase: 'wrong' }));
   const { keys, trusted } = readStore(pfx, 'secret', undefined);

@@ -38,7 +38,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
   #path: string;
   #fd = -1;
   /** The error from opening the file for writing, if the descriptor is read-only because of it. */
-  #writeRefusal: unknown;
+  #writeOpenError: unknown;
   #retainCount = 0;
   /** True if `close` was called while the file was retained: the last release closes the descriptor. */
   #isClosing = false;
@@ -213,18 +213,19 @@ export class DiskFile implements StorageFile, DescriptorOwner {
       this.#fd = onDisk('open', this.#path, () => this.#cache.withRoom(() => this.#open(isWriting)));
       this.#cache.add(this);
     } else this.#cache.touch(this);
-    if (isWriting && this.#writeRefusal !== undefined) throw toStorageError('write to', this.#path, this.#writeRefusal);
+    if (isWriting && this.#writeOpenError !== undefined)
+      throw toStorageError('write to', this.#path, this.#writeOpenError);
     return this.#fd;
   }
 
   /** A writer creates the file. A reader also accepts a read-only file, such as a metadata snapshot of JVM Kafka. */
   #open(isWriting: boolean): number {
-    this.#writeRefusal = undefined;
+    this.#writeOpenError = undefined;
     try {
       return openSync(this.#path, modes.O_RDWR | (isWriting ? modes.O_CREAT : 0), fileModeOf(this.#path));
     } catch (error) {
       if (isWriting || !['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
-      this.#writeRefusal = error;
+      this.#writeOpenError = error;
       return openSync(this.#path, modes.O_RDONLY);
     }
   }

@@ -25,11 +25,11 @@ import { promisify } from 'node:util';
 import { realTimers } from '@skarab/base';
 import { parentOf } from '../paths.ts';
 import type { DirectoryEntry, FileStatus, Storage, StorageFile } from '../ports.ts';
+import { cpuWaitMs } from './cpu-wait.ts';
 import { DescriptorCache } from './descriptor-cache.ts';
 import { lockDirectory } from './directory-lock.ts';
 import { DiskFile, deleteFile, syncDescriptor } from './disk-file.ts';
 import { fileModeOf, protectDirectory } from './file-modes.ts';
-import { cpuWaitMs } from './processor-wait.ts';
 import { isMissing, onDisk, toStorageError } from './storage-errors.ts';
 import { WriteStalls } from './write-stalls.ts';
 

@@ -26,7 +26,7 @@ export interface GssapiClientOptions {
   /** `sasl.kerberos.service.name`. */
   readonly serviceName: string;
   /** What krb5.conf says about realms. */
-  readonly conf: Pick<Krb5Conf, 'realmOf' | 'centresOf'>;
+  readonly conf: Pick<Krb5Conf, 'realmOf' | 'kdcsOf'>;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -96,7 +96,7 @@ async function requestTicket(host: string, options: GssapiClientOptions): Promis
       confounder: random.bytes(CONFOUNDER_BYTES),
       nonce: random.int(2 ** 31),
     };
-    const ticket = readTicketResponse(await sendToKdc(await conf.centresOf(realm), ticketRequest(request)), request);
+    const ticket = readTicketResponse(await sendToKdc(await conf.kdcsOf(realm), ticketRequest(request)), request);
     if (realm === target) return ticket;
     credential = ticket;
     realm = realmGrantedBy(ticket);

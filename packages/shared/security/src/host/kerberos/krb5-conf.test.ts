@@ -33,7 +33,7 @@ include ${file}
   );
   const conf = new Krb5Conf(new Map([['java.security.krb5.conf', file]]));
   assert.equal(conf.defaultRealm, 'A.COM');
-  assert.deepEqual(await conf.centresOf('A.COM'), [
+  assert.deepEqual(await conf.kdcsOf('A.COM'), [
     { host: 'one.a.com', port: 88 },
     { host: 'two.a.com', port: 1088 },
   ]);
@@ -42,7 +42,7 @@ include ${file}
   );
   assert.deepEqual(realms, ['A.COM', 'B.COM', 'B.COM', undefined, 'C.COM', undefined]);
   const properties = { 'java.security.krb5.realm': 'C.COM', 'java.security.krb5.kdc': 'one:two' };
-  const kdcs = await new Krb5Conf(new Map(Object.entries(properties))).centresOf('C.COM');
+  const kdcs = await new Krb5Conf(new Map(Object.entries(properties))).kdcsOf('C.COM');
   assert.deepEqual(
     kdcs.map(({ host }) => host),
     ['one', 'two'],

@@ -42,7 +42,7 @@ export class Krb5Conf {
   }
 
   /** Returns the KDCs of a realm. Errors: a DNS error if the file lists none and the lookup fails. */
-  async centresOf(realm: string): Promise<readonly KdcAddress[]> {
+  async kdcsOf(realm: string): Promise<readonly KdcAddress[]> {
     const blocks = this.#text.matchAll(/^\s*(\S+)\s*=\s*\{([^}]*)\}/gm);
     const block = [...blocks].find(([, name]) => name === realm)?.[2] ?? '';
     const listed = [...block.matchAll(/^\s*kdc\s*=\s*(?:tcp\/)?([^\s:]+)(?::(\d+))?/gm)].map(([, host = '', port]) => ({

@@ -20,7 +20,7 @@ const LIMITS = { timeoutMs: 5000, maxResponseBytes: 64 << 10, maxConnections: 32
 
 /** Returns a function that resolves with the decision about an input document. A response without a result is a denial. */
 export function policyEndpoint({ url, token, trustStore }: PolicyEndpointOptions): (input: object) => Promise<boolean> {
-  const ca = trustStore === null ? undefined : authoritiesIn(trustStore.bytes, trustStore.password);
+  const ca = trustStore === null ? undefined : trustedCertificatesIn(trustStore.bytes, trustStore.password);
   const client = new HttpClient({ ...LIMITS, tls: { ca } });
   const headers = { 'content-type': 'application/json', ...(token !== null && { authorization: `Bearer ${token}` }) };
   return async (input) => {
@@ -30,7 +30,7 @@ export function policyEndpoint({ url, token, trustStore }: PolicyEndpointOptions
   };
 }
 
-function authoritiesIn(bytes: Buffer, password: string): string[] {
+function trustedCertificatesIn(bytes: Buffer, password: string): string[] {
   const certificates = bytes.includes('-----BEGIN ')
     ? certificatesIn(bytes.toString())
     : trustedCertificates(readStore(bytes, password));

@@ -8,7 +8,7 @@ const HOST = '127.0.0.1';
 const MAX_CONNECTIONS = 256;
 
 /** `start` must run the service on another port of the same host. Errors: TransportError LISTEN. */
-export async function listenForVisitors(
+export async function startOnFirstConnection(
   port: number,
   start: () => Promise<Service>,
   logger: Logger,
