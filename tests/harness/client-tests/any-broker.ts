@@ -43,7 +43,7 @@ export function boundAddress(broker: AnyBroker, listener: keyof typeof LISTENERS
 
 /** Returns the configuration of a broker, and the certificate of the authority that its listener SECURE needs. */
 export function newBrokerConfig(): { config: Record<string, string>; ca: string } {
-  const ca = new CertificateAuthority('test authority');
+  const ca = new CertificateAuthority('test CA');
   const { cert, key } = ca.issue('broker', ['127.0.0.1']);
   const scram = 'org.apache.kafka.common.security.scram.ScramLoginModule required;';
   const plain = ['PLAINTEXT', 'CONTROLLER', 'UNREACHABLE', 'NAMED'].map((name) => `${name}:PLAINTEXT`);

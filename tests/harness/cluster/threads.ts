@@ -5,7 +5,7 @@ import type { NodeProcess } from './node-process.ts';
 
 export const THREADS_ENV = { SKARAB_CORES: '8', SKARAB_OVERWRITE_RELEASED: '1' };
 
-export const ca = new CertificateAuthority('authority of the cluster');
+export const ca = new CertificateAuthority('cluster CA');
 
 /** Returns the configuration that secures the listener named PLAINTEXT. */
 export function tlsProperties(): Record<string, string> {

@@ -371,7 +371,7 @@ testOnBoth('a consumer also restarts after handlers that throw no errors', (brok
 );
 
 testOnBoth('reads and writes all codecs, over TLS sockets of the application', async (broker, t) => {
-  const ca = new CertificateAuthority('test authority');
+  const ca = new CertificateAuthority('test CA');
   const { cert, key } = ca.issue('broker');
   const proxy = createServer({ cert, key }, (secured) => {
     const plain = connect({ host: '127.0.0.1', port: broker.port });

@@ -62,7 +62,7 @@ test('finds the step that fails, and says what to do', async () => {
     'sasl.mechanism': 'PLAIN',
     'sasl.jaas.config': 'PlainLoginModule required username="a" password="b";',
   });
-  assert.match(login.last['advice']!, /^This listener has no logins/);
+  assert.match(login.last['advice']!, /^This listener does not use SASL/);
 });
 
 test('finds an advertised address that clients cannot reach', needsLinux, async (t) => {
@@ -75,7 +75,7 @@ test('finds an advertised address that clients cannot reach', needsLinux, async 
   assert.match(failed!['advice']!, /advertised\.listeners/);
 });
 
-test('finds a wrong password and a missing login', async (t) => {
+test('finds a wrong password and missing credentials', async (t) => {
   const guarded = await startBroker({
     config: {
       'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
@@ -94,9 +94,9 @@ test('finds a wrong password and a missing login', async (t) => {
   const right = await login('right');
   assert.equal(right.code, 0, JSON.stringify(right.findings));
   const { last } = await login('wrong');
-  assert.deepEqual([last['subject'], last['status']], ['Login', 'failed']);
+  assert.deepEqual([last['subject'], last['status']], ['Credentials', 'failed']);
   const anonymous = await examine(guarded.bootstrapServers);
-  assert.deepEqual([anonymous.code, anonymous.last['subject'], anonymous.last['status']], [1, 'Login', 'failed']);
+  assert.deepEqual([anonymous.code, anonymous.last['subject'], anonymous.last['status']], [1, 'Credentials', 'failed']);
   assert.match(anonymous.last['advice']!, /SASL_PLAINTEXT/);
 });
 
@@ -115,7 +115,7 @@ async function troublesWith(t: TestContext, identity: Identity, trusted: Certifi
   return findings.filter(({ status }) => status !== 'ok').map(({ subject, status }) => `${subject} ${status}`);
 }
 
-test('finds certificates that have expired, are for another host, or come from an unknown authority', async (t) => {
+test('finds certificates that have expired, are for another host, or come from an unknown CA', async (t) => {
   const [ca, stranger] = [new CertificateAuthority('ours'), new CertificateAuthority('other')];
   const hosts = ['127.0.0.1'];
   const expired = ca.issue('broker', hosts, -3_600_000);

@@ -7,10 +7,10 @@ test('reads durations with a unit and numbers of milliseconds', () => {
   assert.deepEqual(durations.map(durationMs), [250, 250, 30_000, 90_000, 7_200_000, 604_800_000]);
 });
 
-test('rejects other texts and negative numbers', () => {
+test('rejects other strings and negative numbers', () => {
   for (const duration of ['7', 'week', '7w', -1, Number.NaN]) {
     assert.throws(() => durationMs(duration as Duration), {
-      message: `invalid duration '${duration}'; expected milliseconds, or a text such as '30s', '5m', '2h' or '7d'`,
+      message: `invalid duration '${duration}'; expected milliseconds, or a string such as '30s', '5m', '2h' or '7d'`,
     });
   }
 });

@@ -8,7 +8,7 @@ export function durationMs(duration: Duration): number {
   const [, amount, unit = 'ms'] = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)?$/.exec(String(duration)) ?? [];
   if (amount === undefined || (typeof duration === 'string' && !/[a-z]$/.test(duration)))
     throw new TypeError(
-      `invalid duration '${duration}'; expected milliseconds, or a text such as '30s', '5m', '2h' or '7d'`,
+      `invalid duration '${duration}'; expected milliseconds, or a string such as '30s', '5m', '2h' or '7d'`,
     );
   return Number(amount) * UNITS[unit]!;
 }

@@ -52,7 +52,7 @@ test('what another user has put into a shared directory is refused, also behind 
   mkdirSync(join(shared, 'ours'));
   symlinkSync('/', join(shared, 'their-link'));
   symlinkSync('../theirs', join(shared, 'ours/link'));
-  // Only root can give files away. Any other user pretends to be somebody else, to whom all of these are foreign.
+  // Only root can give files away. Any other user pretends to be somebody else, who owns none of these.
   if (UID === 0) for (const name of ['theirs', 'their-link']) lchownSync(join(shared, name), NOBODY, NOBODY);
   else t.mock.method(process as { geteuid(): number }, 'geteuid', () => UID + 1);
   for (const path of ['theirs', 'theirs/data', 'their-link/etc', 'ours/link/data', 'ours/../theirs'])

@@ -8,7 +8,7 @@ import { type Address, tlsDialer } from '@skarab/connections';
 import { Listener, TlsAcceptor } from '@skarab/network';
 import { CertificateAuthority } from '@skarab/network/testing';
 
-const ca = new CertificateAuthority('test authority');
+const ca = new CertificateAuthority('test CA');
 const REQUEST = Buffer.from([0, 0, 0, 4, 1, 2, 3, 4]);
 const LARGE = 1 << 20;
 
@@ -87,7 +87,7 @@ test('rejects a certificate for another host, unless the check is off', async (t
   await exchange(address, ca.cert, false);
 });
 
-test('rejects a certificate of an unknown authority, even if hosts are not verified', async (t) => {
+test('rejects a certificate of an unknown CA, even if hosts are not verified', async (t) => {
   const port = await serve(t, ['127.0.0.1']);
   const { cert } = new CertificateAuthority('another authority');
   await assert.rejects(exchange({ host: '127.0.0.1', port }, cert, false), /untrusted: unable to/);

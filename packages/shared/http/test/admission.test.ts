@@ -121,7 +121,7 @@ test('checks signature, issuer, audience and scope of tokens', async (t) => {
 });
 
 test('closes an HTTP/2 connection after a record that cannot be decrypted, instead of keeping what follows', async (t) => {
-  const { cert, key } = new CertificateAuthority('authority').issue('server');
+  const { cert, key } = new CertificateAuthority('ca').issue('server');
   const { server } = await startWith(t, {
     listeners: 'https://127.0.0.1:8081',
     'ssl.keystore.type': 'PEM',
@@ -141,7 +141,7 @@ test('closes an HTTP/2 connection after a record that cannot be decrypted, inste
 });
 
 test('serves HTTPS to clients with certificates, and replaces its own', async (t) => {
-  const ca = new CertificateAuthority('authority');
+  const ca = new CertificateAuthority('ca');
   const store = (name: string, { cert, key }: { cert: string; key: string }) => fileWith(name, `${key}${cert}`);
   const keyStore = store('server.pem', ca.issue('first', ['localhost']));
   const { server } = await startWith(t, {

@@ -21,7 +21,7 @@ async function send(url: string, headers: Record<string, string>, method = 'GET'
 
 const statusOf = async (...args: Parameters<typeof send>) => (await send(...args)).resume().statusCode;
 
-test('without TLS or a login, only names that no web page can have are served, on any address', async (t) => {
+test('without TLS or authentication, only names that no web page can have are served, on any address', async (t) => {
   const { url } = await start(t, { routes, host: '0.0.0.0', ownHosts: ['own.example'] });
   for (const host of ['localhost:1', 'a.LOCALHOST.', '10.1.2.3', '[::1]:80', 'registry:8081', 'a.b.svc', 'own.example'])
     assert.equal(await statusOf(url, { host }), 200, host);
@@ -36,7 +36,7 @@ test('without TLS or a login, only names that no web page can have are served, o
     assert.equal(await statusOf(url, { host }), 403, host);
 });
 
-test('a login makes any name safe, unless the allowed names are listed', async (t) => {
+test('authentication makes any name safe, unless the allowed names are listed', async (t) => {
   const open = await start(t, { routes, hasOwnAuthentication: true });
   const listed = await start(t, { routes, hasOwnAuthentication: true, allowedHosts: ['*.corp.example'] });
   assert.equal(await statusOf(open.url, { host: 'any.example' }), 200);

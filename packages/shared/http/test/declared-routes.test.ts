@@ -35,7 +35,7 @@ async function serve(t: TestContext) {
     prefix: '/v1',
     clock: { monotonicMs: () => (nowMs += 1000), soon },
     serve: async (request, respond) => {
-      if (request.query.has('stranger')) throw new HttpError(403, 'no rights');
+      if (request.query.has('stranger')) throw new HttpError(403, 'no permission');
       return respond(request);
     },
     readJson: (request) => {
@@ -103,10 +103,10 @@ test('a map keeps the keys that objects inherit, without changing its prototype'
   assert.equal(JSON.stringify(check(mapOf(v.string()), JSON.parse(text))), text);
 });
 
-test('neither checks nor reads a request before its rights are checked', async (t) => {
+test('neither checks nor reads a request before its permissions are checked', async (t) => {
   const { call, counts } = await serve(t);
-  assert.equal(await call('GET', '/v1/users?stranger&limit=x'), '403 no rights');
-  assert.equal(await call('POST', '/v1/users?stranger', 'invalid'), '403 no rights');
+  assert.equal(await call('GET', '/v1/users?stranger&limit=x'), '403 no permission');
+  assert.equal(await call('POST', '/v1/users?stranger', 'invalid'), '403 no permission');
   assert.equal(counts.reads, 0);
 });
 

@@ -85,7 +85,7 @@ test('unfinished bodies at a public route keep out neither callers nor small pub
     assert.equal(await (await fetch(`${url}${path}`, { method: 'POST', body: 'x'.repeat(size) })).json(), size);
 });
 
-test('idle connections of a stranger do not keep a caller out', async (t) => {
+test('idle connections of an unauthenticated client do not keep a caller out', async (t) => {
   const limits = { maxConnections: 10, headersMs: 600_000 };
   const { server, url } = await start(t, { routes: [sizeRoute('/size')], limits });
   for (let i = 0; i < 20; i++) await open(t, server.port);

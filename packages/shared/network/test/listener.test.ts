@@ -177,17 +177,20 @@ testOnBoth('idle connections are closed', async ({ bindListener, openSocket }) =
   await listener.stop(1000);
 });
 
-testOnBoth('a client that sends bytes but does not log in is disconnected', async ({ bindListener, openSocket }) => {
-  const sasl = () => new SaslAuthenticator({ mechanisms: new Map(), maxReceiveBytes: 1000, failureDelayMs: 0 });
-  const listener = await bindListener(new EchoHandler(), { maxIdleMs: 400, maxAuthenticationMs: 500, sasl });
-  listener.open();
-  const socket = await openSocket(listener);
-  socket.write(Buffer.of(0, 0, 1, 0));
-  const timer = setInterval(() => socket.write(Buffer.of(0)), 50);
-  await closed(socket);
-  clearInterval(timer);
-  await listener.stop(1000);
-});
+testOnBoth(
+  'a client that sends bytes but does not authenticate is disconnected',
+  async ({ bindListener, openSocket }) => {
+    const sasl = () => new SaslAuthenticator({ mechanisms: new Map(), maxReceiveBytes: 1000, failureDelayMs: 0 });
+    const listener = await bindListener(new EchoHandler(), { maxIdleMs: 400, maxAuthenticationMs: 500, sasl });
+    listener.open();
+    const socket = await openSocket(listener);
+    socket.write(Buffer.of(0, 0, 1, 0));
+    const timer = setInterval(() => socket.write(Buffer.of(0)), 50);
+    await closed(socket);
+    clearInterval(timer);
+    await listener.stop(1000);
+  },
+);
 
 testOnBoth('a peer that does not read its responses does not delay others', async ({ bindListener, openSocket }) => {
   const big = 'x'.repeat(500_000);

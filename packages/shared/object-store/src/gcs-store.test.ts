@@ -63,7 +63,7 @@ test('cancels an upload whose source fails', async (t) => {
   assert.equal(await cancelled.promise, '/session');
 });
 
-test('sends its token and condition, and explains each refusal', async (t) => {
+test('sends its token and condition, and explains each error status', async (t) => {
   const store = await storeAt(t, ({ url, headers }, response) => {
     const query = new URL(url!, 'http://host').searchParams;
     const isRight = headers.authorization === 'Bearer SECRET' && query.get('ifGenerationMatch') === '0';
@@ -106,7 +106,7 @@ test('closes the connection of an aborted request, before and after the headers 
   }
 });
 
-test('gets a token, and takes no refusal of the server for tokens for a missing object', async (t) => {
+test('gets a token, and does not mistake an error of the token endpoint for a missing object', async (t) => {
   const statuses = [404, 400];
   const tokens = createServer((_, response) => {
     if (statuses.length > 0) response.writeHead(statuses[0]!).end('{"error":"SECRET"}');

@@ -48,7 +48,7 @@ test('logs denials with user, address, operation and resource', () => {
   ]);
 });
 
-test('logs permissions once the level of kafka.authorizer.logger is DEBUG', () => {
+test('logs allowed actions once the level of kafka.authorizer.logger is DEBUG', () => {
   const { lines, levels, authorizer } = audited(true);
   assert.equal(authorizer.authorize(action), true);
   assert.deepEqual(lines, []);

@@ -16,7 +16,7 @@ test('addresses are formatted as in Java', () => {
   for (const [address, shown] of Object.entries(known)) assert.equal(clientHostOf(address), shown);
 });
 
-test('all notations of an address have the same canonical form, and other texts stay as they are', () => {
+test('all notations of an address have the same canonical form, and other strings stay as they are', () => {
   for (const address of ['10.1.2.3', '::FFFF:10.1.2.3', '::ffff:a01:203', '0:0:0:0:0:ffff:10.1.2.3'])
     assert.equal(canonicalAddress(address), '10.1.2.3');
   for (const address of ['2001:DB8::1', '[2001:db8::1]', '2001:0db8:0:0:0:0:0:0001'])

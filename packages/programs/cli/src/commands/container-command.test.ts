@@ -154,7 +154,7 @@ test('a controller starts with an empty KAFKA_ADVERTISED_LISTENERS, and only a b
   assert.doesNotMatch(controller.stdout, line);
 });
 
-test('with initial controllers, a node founds or joins a quorum, and formats a directory that was added', async (t) => {
+test('with initial controllers, a node bootstraps or joins a quorum, and formats a directory that was added', async (t) => {
   const { directory, server, run } = setUp(t);
   const { KAFKA_CONTROLLER_QUORUM_VOTERS: _, ...dynamic } = compose;
   const env = {

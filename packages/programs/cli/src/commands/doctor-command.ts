@@ -24,7 +24,7 @@ export const doctorCommand: Command = {
   summary: 'explain why a client cannot connect, or what a cluster lacks',
   usage: '[HOST:PORT] [options]',
   description: [
-    'Examines the way to a Kafka cluster step by step: name, port, TLS and certificates, versions, login, advertised addresses, topics, and ' +
+    'Checks the connection to a Kafka cluster step by step: DNS, port, TLS and certificates, versions, authentication, advertised addresses, topics, and ' +
       'settings that risk data. Changes nothing in the cluster, and works with any Kafka. The exit code is 1 if something is broken.',
   ],
   options,

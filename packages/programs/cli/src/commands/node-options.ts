@@ -69,9 +69,9 @@ export function observabilityAddresses(values: ObservabilityValues): {
 export const hostOptions = {
   nodes: {
     value: 'N',
-    help: 'Run N brokers on this host, to use more cores; 1 by default. Each further one adds 10000 to node.id, and has its directories in LOG_DIR/nodes.',
+    help: 'Run N brokers on this host, to use more cores; 1 by default. Each additional one adds 10000 to node.id, and has its directories in LOG_DIR/nodes.',
   },
-  'port-step': { value: 'N', help: 'What each further node adds to every port; 10 by default.' },
+  'port-step': { value: 'N', help: 'What each additional node adds to every port; 10 by default.' },
 } as const;
 
 export interface HostValues {

@@ -68,7 +68,7 @@ export function collectFindings(
     );
   else findings.push(ok('Expiry', `valid for ${days} more days`));
   if (trustFault !== undefined && days >= 0) {
-    const advice = 'Add the certificate of its authority to ssl.truststore.location.';
+    const advice = 'Add the certificate of its CA to ssl.truststore.location.';
     findings.push(failed('Trust', `this client does not trust it (${trustFault})`, advice));
   }
   if (nameFault !== undefined) {

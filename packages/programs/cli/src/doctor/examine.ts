@@ -36,7 +36,7 @@ export async function* examine(address: Address, client: ClientSecurity, timeout
   try {
     yield await describeVersions(connection);
     isServed = true;
-    if (client.sasl !== undefined) yield ok('Login', `accepted with ${client.sasl.mechanism}`);
+    if (client.sasl !== undefined) yield ok('Credentials', `accepted with ${client.sasl.mechanism}`);
     yield* await checkCluster(connection, address, timeoutMs);
   } catch (error) {
     if (!(error instanceof TransportError)) throw error;
@@ -51,7 +51,11 @@ export async function* examine(address: Address, client: ClientSecurity, timeout
 function missingCredentials({ tls }: ClientSecurity, reason: string): Finding {
   const protocol = tls === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL';
   const advice = `Set security.protocol=${protocol}, sasl.mechanism and sasl.jaas.config in the file that --command-config names.`;
-  return failed('Login', `the port speaks Kafka's protocol, but seems to expect a login (${reason})`, advice);
+  return failed(
+    'Credentials',
+    `the port speaks Kafka's protocol, but seems to expect SASL authentication (${reason})`,
+    advice,
+  );
 }
 
 async function connected(
@@ -72,10 +76,11 @@ async function connected(
     });
   } catch (error) {
     if (!(error instanceof TransportError || error instanceof ConfigError)) throw error;
-    if (error.code === 'AUTHENTICATION') return failed('Login', error.message, authenticationAdvice(error.message));
+    if (error.code === 'AUTHENTICATION')
+      return failed('Credentials', error.message, authenticationAdvice(error.message));
     const advice =
       tls === undefined
-        ? 'Check that this is the port of a Kafka broker, and whether its listener requires a login (SASL).'
+        ? 'Check that this is the port of a Kafka broker, and whether its listener requires SASL authentication.'
         : 'If the listener requires a client certificate, check that ssl.keystore.location has one that is valid and that the broker trusts. The log of the broker has the reason.';
     return failed('Protocol', error.message, advice);
   }
@@ -83,7 +88,7 @@ async function connected(
 
 function authenticationAdvice(reason: string): string {
   if (reason.includes('enabled mechanisms are []'))
-    return 'This listener has no logins: set security.protocol to PLAINTEXT or SSL, or use another port.';
+    return 'This listener does not use SASL: set security.protocol to PLAINTEXT or SSL, or use another port.';
   return 'Check sasl.mechanism, and user name and password in sasl.jaas.config.';
 }
 

@@ -21,7 +21,7 @@ const options = {
 
 export const loadCommand: Command = {
   name: 'skarab load',
-  summary: 'measure how fast a cluster takes and serves records',
+  summary: 'measure the produce and fetch throughput of a cluster',
   usage: '[options]',
   description: [
     'Creates a topic skarab-load-…, produces to it as fast as its leaders acknowledge, fetches those batches, and deletes the topic. Prints ' +

@@ -14,17 +14,17 @@ import { serve } from '../service/serve.ts';
 const options = {
   kubeconfig: {
     value: 'FILE',
-    help: "How to reach Kubernetes; by default KUBECONFIG, ~/.kube/config, or the pod's account.",
+    help: "How to reach Kubernetes; by default KUBECONFIG, ~/.kube/config, or the pod's service account.",
   },
   namespace: {
     value: 'NAME',
     short: 'n',
-    help: "The operator's own namespace, or that of a command; by default that of the login.",
+    help: "The operator's own namespace, or that of a command; by default that of the kubeconfig context or the pod.",
   },
   'watch-namespaces': { value: 'NAME,…', help: 'The namespaces to serve besides its own, or * for all.' },
   image: { value: 'IMAGE', help: 'The image of Skarab for resources that name none.' },
-  'image-pull-policy': { value: 'POLICY', help: 'When a machine pulls an image.' },
-  'image-pull-secrets': { value: 'NAME,…', help: 'The Secrets with the logins for the registry.' },
+  'image-pull-policy': { value: 'POLICY', help: 'The imagePullPolicy of the pods.' },
+  'image-pull-secrets': { value: 'NAME,…', help: 'The Secrets with the credentials for the image registry.' },
   'dns-domain': { value: 'DOMAIN', default: 'cluster.local', help: 'The domain of the Services.' },
   'leave-user': { help: 'Let the platform choose the user of each pod, as OpenShift does.' },
   'listen-addr': { value: 'HOST:PORT', help: 'Serve /metrics, /healthz and /readyz at this address.' },

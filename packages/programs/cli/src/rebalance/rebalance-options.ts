@@ -8,7 +8,7 @@ export const options = {
     value: 'FILE',
     help: "Properties of Kafka's clients, such as security.protocol, ssl.truststore.location and sasl.jaas.config.",
   },
-  config: { value: 'FILE', help: 'The property file of skarab rebalancer, for its goals, limits and login.' },
+  config: { value: 'FILE', help: 'The property file of skarab rebalancer, for its goals, limits and credentials.' },
   set: {
     value: 'NAME=VALUE',
     multiple: true,

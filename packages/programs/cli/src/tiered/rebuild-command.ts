@@ -19,7 +19,11 @@ const options = {
     noEnv: true,
     help: 'The number of partitions of created topics. Default: up to the last one that has a segment.',
   },
-  'replication-factor': { value: 'N', noEnv: true, help: 'Of created topics. Default: that of the cluster.' },
+  'replication-factor': {
+    value: 'N',
+    noEnv: true,
+    help: 'The replication factor of created topics; by default that of the cluster.',
+  },
   'timeout-ms': {
     value: 'MS',
     default: '120000',

@@ -54,7 +54,7 @@ function textOf(audit: StoreAudit, hasDeletedOrphans: boolean): string {
       'Every object is missing. Check that the properties name the bucket and the prefix that the brokers have used.',
     );
   else if (missing.length > 0)
-    lines.push('Consumers stop at a missing object. Restore it, or pass it over with kafka-delete-records.sh.');
+    lines.push('Consumers stop at a missing object. Restore it, or skip its records with kafka-delete-records.sh.');
   if (damaged.length > 0)
     lines.push(`Damaged objects: ${damaged.length}. Restore them, or pass them over with kafka-delete-records.sh.`);
   if (audit.gaps.length > 0 && unlisted.length === 0)

@@ -24,7 +24,7 @@ export interface Comparison {
   readonly options?: StartBrokerOptions;
   /** Replaces the broker that `options` describes. */
   readonly start?: () => Promise<Cluster>;
-  /** A properties file for connections, if the brokers need a login. */
+  /** A properties file for connections, if the brokers need authentication. */
   readonly clientConfig?: string;
   /** Makes topics, records and groups. */
   readonly prepare?: (cluster: Cluster) => Promise<void>;

@@ -10,7 +10,7 @@ export const delegationTokensTool: KafkaTool<keyof typeof options> = {
   name: 'delegation-tokens',
   summary: 'create, renew, expire and show delegation tokens',
   description: [
-    'Needs a --command-config with a login. Exactly one of --create, --renew, --expire and --describe is required.',
+    'Needs a --command-config with credentials. Exactly one of --create, --renew, --expire and --describe is required.',
   ],
   examples: [
     'skarab delegation-tokens --bootstrap-server localhost:9092 --command-config client.properties --create --max-life-time-period -1 --renewer-principal User:bob',

@@ -87,7 +87,7 @@ test('ignores a response without brokers', () => {
   assert.equal(leaderIdIn(metadata), 2);
 });
 
-test('takes the leader that a refusal names, unless it is older than the known one', () => {
+test('takes the leader that an error response names, unless it is older than the known one', () => {
   const metadata = after(responseOf(2, 6));
   const endpoint = { nodeId: 9, host: 'node9', port: 9092 };
   assert.equal(metadata.applyLeader('topic', 0, { leaderId: 9, leaderEpoch: 7 }, [endpoint]), true);

@@ -66,7 +66,7 @@ function saslClient(properties: ReadonlyMap<string, string>): SaslClient {
     throw new ConfigError(
       'sasl.mechanism',
       name,
-      'clients can log in with PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER and GSSAPI',
+      'clients can authenticate with PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER and GSSAPI',
     );
   const { options } = module;
   const [user, password] = [options.get('username'), options.get('password')];

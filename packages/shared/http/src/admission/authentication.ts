@@ -98,7 +98,7 @@ export class Authentication {
     let running = this.#tokenChecks.get(token);
     if (running === undefined) {
       if (this.#tokenChecks.size >= MAX_TOKEN_CHECKS)
-        throw new HttpError(503, 'too many logins at once', { 'retry-after': '1' });
+        throw new HttpError(503, 'too many concurrent authentication attempts', { 'retry-after': '1' });
       running = tokenCaller(tokens, token).finally(() => this.#tokenChecks.delete(token));
       this.#tokenChecks.set(token, running);
     }

@@ -17,14 +17,14 @@ function tableOf(maxOfNetwork = Number.POSITIVE_INFINITY) {
   return { open, closed };
 }
 
-test('callers replace strangers, also those at their own address', () => {
+test('new connections replace unadmitted ones, also those from the same address', () => {
   const { open, closed } = tableOf();
   open('proxy', 100, false);
   assert.equal(open('proxy', 50, true), 50);
   assert.equal(closed.length, 50);
 });
 
-test('a caller with all connections cannot keep others out, and strangers take only a tenth from it', () => {
+test('a caller with all connections cannot keep others out, and unadmitted connections take only a tenth from it', () => {
   const { open, closed } = tableOf();
   assert.equal(open('proxy', 150, true), 100);
   open('stranger', 500, false);

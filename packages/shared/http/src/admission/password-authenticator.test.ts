@@ -19,7 +19,7 @@ const guesses = [...Array.from({ length: 50 }, (_, i) => `wrong-${i}`), 'right']
 
 for (const form of ['plain', 'salted'] as const) {
   for (const hasAuthenticated of [false, true])
-    test(`only ten guesses of a ${form} password get a result${hasAuthenticated ? ', also after a login' : ''}`, async () => {
+    test(`only ten guesses of a ${form} password get a result${hasAuthenticated ? ', also after a successful attempt' : ''}`, async () => {
       const attempt = newAttempter(form);
       if (hasAuthenticated) assert.equal(await attempt('admin', 'right'), true);
       const results = await Promise.all(guesses.map((guess) => attempt('admin', guess)));
@@ -38,7 +38,7 @@ for (const form of ['plain', 'salted'] as const) {
     for (let i = 0; i < 20; i++) assert.equal(await attempt('alice', 'right'), true);
   });
 
-  test(`hundreds of users with ${form} passwords can log in at once`, async () => {
+  test(`hundreds of users with ${form} passwords can authenticate at once`, async () => {
     const attempt = newAttempter(form);
     const logins = Array.from({ length: 400 }, (_, i) => attempt(`user-${i}`, 'right', i < 200 ? 'proxy' : `${i}`));
     assert.deepEqual(new Set(await Promise.all(logins)), new Set([true]));

@@ -69,7 +69,7 @@ export class PasswordAuthenticator {
   async #checkUnfamiliar(network: string, source: string, credentials: PasswordCredentials): Promise<boolean> {
     const queue = this.#queues.get(network) ?? new ConcurrencyLimit(1);
     if (queue.pendingCount >= MAX_PENDING_OF_NETWORK || this.#pending.size >= MAX_PENDING)
-      throw new HttpError(503, 'too many logins at once', { 'retry-after': '1' });
+      throw new HttpError(503, 'too many concurrent authentication attempts', { 'retry-after': '1' });
     this.#queues.set(network, queue);
     try {
       return await queue.run(async () => {
@@ -98,6 +98,7 @@ export class PasswordAuthenticator {
 
   #refuseWhileWaiting(attempts: FailedAttempts, source: string): void {
     const waitSeconds = attempts.waitSeconds(source, this.#clock.monotonicMs());
-    if (waitSeconds > 0) throw new HttpError(429, 'too many failed logins', { 'retry-after': String(waitSeconds) });
+    if (waitSeconds > 0)
+      throw new HttpError(429, 'too many failed authentication attempts', { 'retry-after': String(waitSeconds) });
   }
 }

@@ -8,7 +8,7 @@ import { Reader } from '../../src/wire/reader.ts';
 import { Writer } from '../../src/wire/writer.ts';
 import type { NamedCodec } from './corpus.ts';
 
-/** Processor time, because the machine may have other load. */
+/** The limit is on CPU time, because the machine may have other load. */
 const MAX_MS = 250;
 
 /** Returns whether the bytes are a valid message. Errors: throws if the codec behaves incorrectly. */

@@ -225,7 +225,7 @@ test('a session ends when its credentials are revoked', () => {
   assert.equal(authenticator.admit(metadata, 1), 'revoked');
 });
 
-test('knows since when a repeated login is unfinished', () => {
+test('knows since when a re-authentication is unfinished', () => {
   const authenticator = authenticatorOf({ PLAIN: plain(10_000) });
   logIn(authenticator, 'alice');
   assert.equal(authenticator.isReauthenticatingSince(9000), false);

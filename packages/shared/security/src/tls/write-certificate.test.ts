@@ -31,7 +31,7 @@ test('an issued certificate has its issuer, its names and its times', () => {
   assert.deepEqual([leaf.validFromDate.getTime(), leaf.validToDate.getTime()], [times.notBeforeMs, times.notAfterMs]);
 });
 
-test('a renewed authority is the issuer of what the earlier one has signed', () => {
+test('a renewed CA is accepted as the issuer of certificates that the earlier one signed', () => {
   const renewed = writeCertificate(
     { ...times, subject: ca, publicKey: own.publicKey, isCa: true },
     { key: own.privateKey },

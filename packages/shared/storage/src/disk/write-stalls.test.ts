@@ -35,14 +35,14 @@ test('forgets a short stall within seconds, but not a long one before it', () =>
   assert.ok(stalls.blockingWriteBytes(30_000) <= FULL_BATCH_BYTES);
 });
 
-test('a stall in the thread pool prolongs the memory', () => {
+test('a stall in the thread pool is remembered too', () => {
   const stalls = new WriteStalls(() => 0);
   stalls.onWritten(0, 10, false);
   stalls.onWritten(2000, 2025, true);
   assert.ok(stalls.blockingWriteBytes(9000) <= FULL_BATCH_BYTES);
 });
 
-test('counts no stall if a write has waited for a processor', () => {
+test('counts no stall if a write has waited for a CPU', () => {
   let waitMs = 500;
   const stalls = new WriteStalls(() => waitMs);
   stalls.onWriting(0);
@@ -51,7 +51,7 @@ test('counts no stall if a write has waited for a processor', () => {
   assert.equal(stalls.blockingWriteBytes(21), Number.POSITIVE_INFINITY);
 });
 
-test('counts a stall if the wait for a processor came before the write', () => {
+test('counts a stall if the wait for a CPU came before the write', () => {
   let waitMs = 0;
   const stalls = new WriteStalls(() => waitMs);
   stalls.onWriting(0);

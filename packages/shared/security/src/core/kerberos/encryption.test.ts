@@ -6,7 +6,7 @@ import { decrypt, derive, ENCRYPTION_TYPES, encrypt, nFold } from './encryption.
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const bytes = (text: string): Uint8Array => Buffer.from(text, 'hex');
 
-test('folds texts as in the examples of RFC 3961', () => {
+test('n-folds strings as in the examples of RFC 3961', () => {
   assert.equal(hex(nFold(Buffer.from('012345'), 8)), 'be072631276b1955');
   assert.equal(hex(nFold(Buffer.from('password'), 7)), '78a07b6caf85fa');
   assert.equal(hex(nFold(Buffer.from('kerberos'), 16)), '6b65726265726f737b9b5b2b93132b93');

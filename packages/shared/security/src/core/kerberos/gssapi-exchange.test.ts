@@ -28,7 +28,7 @@ interface TicketChanges {
   readonly owner?: string;
 }
 
-/** Issues a ticket like a key distribution centre. */
+/** Issues a ticket like a KDC. */
 function ticketOf(
   client: string,
   { service = 'kafka/host', endMs = NOW_MS + 1000, owner = client }: TicketChanges = {},

@@ -26,7 +26,7 @@ function evaluate(exchange: SaslExchange, token: Uint8Array): SaslResult {
   return result!;
 }
 
-test('a client logs in as the principal of its token until that expires', async () => {
+test('a client authenticates as the principal of its token until that expires', async () => {
   const client = bearerClient(async () => newUnsecuredToken(login, NOW_MS)!, new Map([['traceId', '1']])).begin(
     'localhost',
   );

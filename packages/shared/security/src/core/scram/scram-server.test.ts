@@ -74,7 +74,7 @@ for (const mechanism of [SCRAM_SHA_256, SCRAM_SHA_512]) {
   });
 }
 
-test('fails without a text of its own for a wrong password, an unknown user and malformed messages', async () => {
+test('fails with the default message for a wrong password, an unknown user and malformed messages', async () => {
   const user = await account(SCRAM_SHA_256, 'pen');
   const wrongPassword = exchange(SCRAM_SHA_256, user);
   evaluate(wrongPassword, RFC.clientFirst);
@@ -105,7 +105,7 @@ test('rejects huge tokens without parsing them', async () => {
   assert.equal(evaluate(server, RFC.clientFirst + ',a=b'.repeat(10_000)).state, 'failed');
 });
 
-test('the account at the time of the last message decides about a login', async () => {
+test('the account at the time of the last message decides the authentication', async () => {
   const first = { ...(await account(SCRAM_SHA_256, 'pencil')), lifetimeMs: 9000 };
   const finishWith = (last: ScramAccount | undefined): SaslResult => {
     const found = [first, last];

@@ -12,12 +12,12 @@ const TIMEOUT_MS = 5_000;
 
 /** Tries the KDCs in order, and returns the first response. Errors: StateError if none responds. */
 export async function sendToKdc(kdcs: readonly KdcAddress[], request: Uint8Array): Promise<Uint8Array> {
-  let failure = 'no key distribution centre is configured for the realm';
+  let failure = 'no KDC is configured for the realm';
   for (const { host, port } of kdcs) {
     try {
       return await exchange({ host, port }, request);
     } catch (error) {
-      failure = `cannot reach the key distribution centre ${host}:${port}: ${(error as Error).message}`;
+      failure = `cannot reach the KDC ${host}:${port}: ${(error as Error).message}`;
     }
   }
   throw new StateError(failure);

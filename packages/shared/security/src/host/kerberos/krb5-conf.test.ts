@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Krb5Conf } from './krb5-conf.ts';
 
-test('reads the default realm and the key distribution centres of a realm', async (t) => {
+test('reads the default realm and the KDCs of a realm', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'krb5-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const file = join(directory, 'krb5.conf');

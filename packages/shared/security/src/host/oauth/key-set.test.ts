@@ -104,7 +104,7 @@ test('logs rejected tokens at most every ten seconds, and little of what they co
   assert.ok(JSON.stringify(lines).length < 1000);
 });
 
-test('a withdrawn key is refused by the first login after the refresh interval, and revokes its tokens', async (t) => {
+test('a withdrawn key is rejected by the first authentication after the refresh interval, and revokes its tokens', async (t) => {
   const provider = new Provider(t);
   await provider.rotate('key');
   const check = checkOf(provider, 0);
