@@ -105,7 +105,7 @@ async function troublesWith(t: TestContext, identity: Identity, trusted: Certifi
   const server = createServer(identity).listen(0, '127.0.0.1');
   t.after(() => server.close());
   await new Promise((resolve) => server.once('listening', resolve));
-  const store = join(directory, 'authority.pem');
+  const store = join(directory, 'ca.pem');
   writeFileSync(store, trusted.cert);
   const { findings } = await examine(`127.0.0.1:${(server.address() as AddressInfo).port}`, {
     'security.protocol': 'SSL',

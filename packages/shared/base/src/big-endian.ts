@@ -48,7 +48,7 @@ export function writeInt16(bytes: Uint8Array, position: number, value: number): 
   bytes[position + 1] = value;
 }
 
-/** Also writes uint32 values. */
+/** Writes an int32. It also works for uint32 values. */
 export function writeInt32(bytes: Uint8Array, position: number, value: number): void {
   bytes[position] = value >>> 24;
   bytes[position + 1] = value >>> 16;

@@ -89,7 +89,7 @@ test('rejects a certificate for another host, unless the check is off', async (t
 
 test('rejects a certificate of an unknown CA, even if hosts are not verified', async (t) => {
   const port = await serve(t, ['127.0.0.1']);
-  const { cert } = new CertificateAuthority('another authority');
+  const { cert } = new CertificateAuthority('another CA');
   await assert.rejects(exchange({ host: '127.0.0.1', port }, cert, false), /untrusted: unable to/);
 });
 

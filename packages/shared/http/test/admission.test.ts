@@ -149,7 +149,7 @@ test('serves HTTPS to clients with certificates, and replaces its own', async (t
     'ssl.keystore.type': 'PEM',
     'ssl.keystore.location': keyStore,
     'ssl.truststore.type': 'PEM',
-    'ssl.truststore.location': fileWith('authority.pem', ca.cert),
+    'ssl.truststore.location': fileWith('ca.pem', ca.cert),
     'ssl.client.authentication': 'REQUIRED',
     'ssl.principal.mapping.rules': 'RULE:^CN=(.*)$/$1/U',
   });

@@ -7,7 +7,7 @@ import { CertificateAuthority } from '@skarab/network/testing';
 import { until } from '../../../../tests/harness/eventually.ts';
 import { acceptorOf, bindListener, openSocket, SECURED } from './test-listener.ts';
 
-const broker = new CertificateAuthority('authority of the test').issue('broker');
+const broker = new CertificateAuthority('test CA').issue('broker');
 const REQUEST = Buffer.of(0, 0, 0, 1, 1);
 const FORGED_RECORD = Buffer.concat([Buffer.of(23, 3, 3, 0, 40), Buffer.alloc(40)]);
 

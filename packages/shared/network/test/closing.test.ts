@@ -11,7 +11,7 @@ import { acceptorOf, bindListener, openSecureSocket, openSocket, SECURED, type S
 
 /** More than enough for the end of the stream to arrive over loopback. */
 const TURNS = 20;
-const ca = new CertificateAuthority('authority of the test');
+const ca = new CertificateAuthority('test CA');
 const requestOf = (number: number): Buffer => Buffer.from([0, 0, 0, 1, number]);
 
 /** Responds to request 0 only when the test says so. */

@@ -7,7 +7,7 @@ import { CertificateAuthority } from '@skarab/network/testing';
 import { readInto } from '../src/host/read-into.ts';
 
 test('a TLS socket reads into the given buffer, and stops and continues as asked', async () => {
-  const ca = new CertificateAuthority('authority of the test');
+  const ca = new CertificateAuthority('test CA');
   const buffer = Buffer.alloc(65_536);
   const sent = Buffer.from(Array.from({ length: 300_000 }, (_, i) => i % 251));
   const received: Buffer[] = [];

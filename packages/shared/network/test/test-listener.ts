@@ -77,7 +77,7 @@ interface Sockets {
   readonly openSocket: typeof openSocket;
 }
 
-const identity = new CertificateAuthority('authority of the listeners').issue('broker');
+const identity = new CertificateAuthority('test CA').issue('broker');
 
 /** All connections share one thread, so that they compete for its credit. */
 const inThread: Sockets = {

@@ -15,7 +15,7 @@ import { quietPeriod } from '../../../../tests/harness/delays.ts';
 import { until } from '../../../../tests/harness/eventually.ts';
 import { bindListener, closed, openSecureSocket, openSocket } from './test-listener.ts';
 
-const ca = new CertificateAuthority('authority of the test');
+const ca = new CertificateAuthority('test CA');
 const broker = ca.issue('broker');
 
 function frameOf(bytes: Uint8Array): Buffer {

@@ -18,7 +18,7 @@ import {
   type Secured,
 } from './test-listener.ts';
 
-const ca = new CertificateAuthority('authority of the test');
+const ca = new CertificateAuthority('test CA');
 const broker = ca.issue('broker');
 const CIPHER = 'TLS_AES_128_GCM_SHA256';
 const REQUEST = Buffer.from([0, 0, 0, 4, 1, 2, 3, 4]);
@@ -81,7 +81,7 @@ for (const place of SECURED)
         assert.equal(String(response), `${CIPHER} ${name}`);
         socket.destroy();
       }
-      const impostor = new CertificateAuthority('untrusted authority').issue('alice');
+      const impostor = new CertificateAuthority('untrusted CA').issue('alice');
       const socket = await openSecureSocket(listener, { ca: ca.cert, ...impostor });
       await closed(socket);
     });
@@ -98,7 +98,7 @@ for (const place of SECURED)
       t.after(() => listener.stop(0));
       const probe = await openSocket(listener);
       probe.destroy();
-      const impostor = new CertificateAuthority('untrusted authority').issue('alice');
+      const impostor = new CertificateAuthority('untrusted CA').issue('alice');
       for (const [index, identity] of [impostor, ca.issue('bob'), {}].entries()) {
         const socket = await openSecureSocket(listener, { ca: ca.cert, ...identity });
         await closed(socket);

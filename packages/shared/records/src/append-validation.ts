@@ -76,7 +76,7 @@ export interface InspectedBatch {
   readonly isRebuilt: boolean;
 }
 
-/** The findings about valid records. */
+/** What validation has learned about a batch's records. */
 interface RecordSummary {
   readonly maxTimestamp: number;
   readonly isContiguous: boolean;

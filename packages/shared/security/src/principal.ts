@@ -2,7 +2,7 @@
  * The identity of a client or broker. Source: org.apache.kafka.common.security.auth.KafkaPrincipal.
  */
 
-/** Written as `User:alice`. */
+/** A principal, which is written as `User:alice`. */
 export interface Principal {
   readonly type: string;
   readonly name: string;

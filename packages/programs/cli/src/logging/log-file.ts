@@ -36,7 +36,7 @@ export class LogFile implements Output {
       if (this.#size >= this.#maxBytes) this.#rotate();
       this.#size += writeSync(this.#descriptor, text);
     } catch {
-      // The line is lost.
+      // Drop the line, because a node must not fail because of its log.
     }
   }
 

@@ -88,7 +88,7 @@ export async function runNode(options: RunNodeOptions): Promise<number> {
 /** Returns the settings that differ from their defaults, without secrets. */
 function settingsOf({ originals }: BrokerConfig): Record<string, string> {
   const { BROKER } = ConfigResourceType;
-  // `broker.id` repeats `node.id`.
+  // Leave out `broker.id`, which only repeats `node.id`.
   const changed = [...originals].filter(
     ([name, value]) => name !== 'broker.id' && value !== defaultConfigText(BROKER, name),
   );

@@ -17,7 +17,7 @@ export function uuidHashCode(uuid: Uuid): number {
 const uuidBytes = new Uint8Array(16);
 const uuidView = new DataView(uuidBytes.buffer);
 
-/** `Integer.hashCode`. */
+/** Returns Java's `Integer.hashCode`. */
 export function intHashCode(value: number): number {
   return value;
 }

@@ -120,7 +120,7 @@ export class JavaHashMap<K, V> {
     this.#back.delete(key);
   }
 
-  /** In Java's iteration order. */
+  /** Returns the keys in Java's iteration order. */
   keys(): K[] {
     return hashOrder([...[...this.#front.keys()].reverse(), ...this.#back.keys()], this.#hashOf, this.#capacity);
   }

@@ -28,7 +28,7 @@ export function parseDouble(text: string): number | undefined {
   return doublePattern.test(text) ? Number(text.replace(/[fFdD]$/, '')) : undefined;
 }
 
-/** AbstractCollection.toString. */
+/** Formats values as Java's `AbstractCollection.toString` does: `[a, b]`. */
 export function listToText(values: Iterable<string>): string {
   return `[${[...values].join(', ')}]`;
 }

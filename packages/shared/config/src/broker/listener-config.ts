@@ -13,7 +13,7 @@ import type { ListenerSource } from './listeners.ts';
 /** Errors: getters throw `ConfigError` for an invalid override. */
 export class ListenerConfig {
   readonly #source: ListenerSource;
-  /** `listener.name.<name>.` */
+  /** The prefix of this listener's overrides: `listener.name.<name>.` */
   readonly prefix: string;
 
   constructor(source: ListenerSource, listener: string) {

@@ -312,7 +312,7 @@ export class Listener implements ServerListener {
       // A parked request would otherwise outlast the credentials of its client.
       this.closeWhere((connection) => connection.sasl?.isRevoked === true);
       this.#endStalled(intervalMs);
-      // Limits may have been raised.
+      // Check the waiting connections again, because the limits may have been raised.
       this.#admitWaiting();
       if (!this.#stopping) this.#armReaper();
     });

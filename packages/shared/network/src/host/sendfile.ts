@@ -23,7 +23,7 @@ interface Kernel {
   readonly sched_yield: YieldCpu;
   readonly offset: BigInt64Array;
   readonly offsetPointer: bigint;
-  /** `struct iovec` of one byte. */
+  /** A `struct iovec` that points to one byte. */
   readonly vector: BigInt64Array;
   readonly vectorPointer: bigint;
   readonly byte: Uint8Array;

@@ -81,7 +81,7 @@ function alternativeNames(hosts: readonly string[]): Uint8Array {
   return sequence(SUBJECT_ALTERNATIVE_NAME, encodeDer(0x04, sequence(...names)));
 }
 
-/** `YYMMDDhhmmssZ`. */
+/** Encodes a time as UTCTime: `YYMMDDhhmmssZ`. */
 function utcTime(timeMs: number): Uint8Array {
   const digits = new Date(timeMs).toISOString().replace(/[-:T]/g, '').slice(2, 14);
   return encodeDer(0x17, Buffer.from(`${digits}Z`));

@@ -40,7 +40,7 @@ export class ReusedDecompressor {
    * Errors: `CorruptDataError` if the result exceeds `maxBytes`.
    */
   decompress(bytes: Uint8Array, maxBytes: number): Uint8Array | null {
-    // An error destroys the stream.
+    // Create a new stream after an error, which destroys the old one.
     if (this.#stream === undefined || this.#stream.destroyed) this.#stream = this.#create().on('error', () => {});
     const stream = this.#stream;
     const { _handle: handle, _writeState: unused, _finishFlushFlag: finish } = stream;

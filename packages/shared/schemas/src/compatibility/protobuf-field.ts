@@ -18,7 +18,7 @@ export interface ProtobufField {
   readonly isRequired: boolean;
 }
 
-/** LEGACY_REQUIRED of google.protobuf.FeatureSet.FieldPresence. */
+/** The value of LEGACY_REQUIRED in google.protobuf.FeatureSet.FieldPresence. */
 const REQUIRED = 3;
 
 /** The kinds within each group have compatible encodings. */

@@ -31,7 +31,7 @@ const MAX_ENUM_NUMBER = 2 ** 31 - 1;
 /** The place in which a field is declared. `extendee` is set within an `extend` block, and `oneofIndex` within a oneof. */
 interface FieldScope {
   readonly fields: FieldDescriptorProto[];
-  /** Receives the messages of groups. */
+  /** The list to which the parser adds the message type of each proto2 group. */
   readonly messages: DescriptorProto[];
   /** Receives the messages of map fields. It is undefined where map fields are not allowed. */
   readonly mapEntries?: DescriptorProto[];

@@ -5,7 +5,7 @@ import { crypto } from '@skarab/base';
 import { parseCertificate } from './certificate-store.ts';
 
 interface PemBlock {
-  /** Such as `CERTIFICATE`. */
+  /** The block's type, such as `CERTIFICATE`. */
   readonly label: string;
   readonly content: Buffer;
 }

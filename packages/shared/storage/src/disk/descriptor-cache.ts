@@ -16,7 +16,7 @@ export interface DescriptorOwner {
 
 export class DescriptorCache {
   readonly #maxOpen: number;
-  /** Least recently used first. */
+  /** The owners of the open descriptors, least recently used first. */
   readonly #owners = new Set<DescriptorOwner>();
   #latest: DescriptorOwner | undefined;
 

@@ -17,7 +17,7 @@ export class ConfluentProtobufRules {
     if (reader.file.package !== writer.file.package) return false;
     const messagesOf = (schema: ProtobufSchema): DescMessage[] =>
       schema.file.messageType.map((_, index) => schema.message(schema.messageName([index])));
-    // Comparing messages adds further pairs.
+    // The loop also visits the pairs that comparing a message adds.
     return (
       this.#keepsMessages(messagesOf(reader), messagesOf(writer)) &&
       this.#pairs.values().every(([own, other]) => this.#acceptsMessage(own, other))

@@ -9,7 +9,7 @@ import type { Clock, Logger, Random } from '@skarab/base';
 export interface AccessTokenOptions {
   /** Requests a new token (JWT). */
   readonly retrieve: () => Promise<string>;
-  /** `sasl.login.refresh.*`. */
+  /** The `sasl.login.refresh.*` configurations. */
   readonly refresh: {
     readonly windowFactor: number;
     readonly windowJitter: number;
