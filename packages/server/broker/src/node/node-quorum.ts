@@ -1,4 +1,5 @@
 /** The first stage of a node's start: creates its replica of the metadata log, as a voter or an observer of the quorum, and its route to the active controller. */
+
 import type { Dialer } from '@skarab/connections';
 import type { BrokerIdAndEpoch, ControllerApi, MetadataNode } from '@skarab/metadata';
 import { BrokerFailureDetector } from '../controller/broker-failure-detector.ts';
@@ -14,6 +15,7 @@ import { addMutationMetrics } from '../metrics/quota-metrics.ts';
 import { ChannelTraffic } from '../quorum/channel-traffic.ts';
 import { QuorumProbe } from '../quorum/quorum-probe.ts';
 import { RaftChannels } from '../quorum/raft-channels.ts';
+import { createRejectionLog } from '../quorum/rejection-log.ts';
 import { ControllerServer } from './controller-server.ts';
 import { InterNodeChannels } from './inter-node-channels.ts';
 import { NodeController } from './node-controller.ts';
@@ -30,7 +32,6 @@ export interface NodeQuorum {
 
 /** Raft may send other requests to a node while a fetch is in flight. */
 const RAFT_MAX_IN_FLIGHT = 16;
-const DENIAL_INTERVAL_MS = 10_000;
 const RAFT_RECONNECT = { initialMs: 20, maxMs: 500 };
 
 /** Resolves once the committed metadata is loaded and the quorum has a leader. Errors: `CorruptDataError`, `StateError`, `StorageError`, `TransportError`. */
@@ -68,7 +69,7 @@ export async function joinQuorum(environment: NodeEnvironment, lifecycle: NodeLi
   lifecycle.onStop(() => metadata.close(isQuorumPossible));
   lifecycle.onStop(() => controller.close());
   const failureDetector = new BrokerFailureDetector(metadata, dialer, clock);
-  transport.onForbidden = denialLog(environment);
+  transport.onErrorCode = createRejectionLog(environment.clock, environment.logger.child({ component: 'raft' }));
   transport.onRefused = (peerId) => failureDetector.suspectRegistered(peerId);
   metadata.install(controller);
   if (!config.current.processRoles.has('broker'))
@@ -142,19 +143,6 @@ function linksToControllers(
     config: () => config.current,
     dialer: observed(tls.dialerTo(listener)),
   });
-}
-
-/** Returns a rate-limited function that logs that a controller has denied this node's requests. */
-function denialLog({ clock, logger }: NodeEnvironment): (nodeId: number) => void {
-  const raftLogger = logger.child({ component: 'raft' });
-  let nextMs = Number.NEGATIVE_INFINITY;
-  return (nodeId) => {
-    const nowMs = clock.monotonicMs();
-    if (nowMs < nextMs) return;
-    nextMs = nowMs + DENIAL_INTERVAL_MS;
-    const text = `node ${nodeId} denies the requests of this node: its principal needs CLUSTER_ACTION on the cluster, for example as one of super.users`;
-    raftLogger.error({}, text);
-  };
 }
 
 function newRaftChannels(environment: NodeEnvironment, traffic: ChannelTraffic): RaftChannels {

@@ -22,8 +22,8 @@ export class RaftChannels implements RaftTransport {
   readonly #traffic: ChannelTraffic;
   /** Called for nodes that refuse connections: their processes have probably ended. May be set after construction. */
   onRefused: (nodeId: number) => void = () => {};
-  /** Called when a node responds that this node is not authorized to send raft requests. May be set after construction. */
-  onForbidden: (nodeId: number) => void = () => {};
+  /** Called for each response with a top-level error. */
+  onErrorCode: (nodeId: number, errorCode: ErrorCode) => void = () => {};
   /** The peers by node ID. Bootstrap servers have negative IDs. */
   readonly #peers = new Map<number, Peer>();
 
@@ -39,7 +39,7 @@ export class RaftChannels implements RaftTransport {
       const response = await this.#peer(destination).channel.send(api, message, timeoutMs);
       this.#traffic.responses++;
       const { errorCode } = response as { readonly errorCode?: ErrorCode };
-      if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) this.onForbidden(destination.nodeId);
+      if (errorCode) this.onErrorCode(destination.nodeId, errorCode);
       return { apiKey, message: response } as RaftResponse;
     } catch (error) {
       if (error instanceof KafkaError && error.code === 'REFUSED') this.onRefused(destination.nodeId);

@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { silentLogger } from '@skarab/base';
+import { ManualClock } from '@skarab/base/testing';
+import { ErrorCode } from '@skarab/protocol';
+import { createRejectionLog } from './rejection-log.ts';
+
+test('logs a wrong cluster ID and a missing ACL, but not on every retry', () => {
+  const [clock, lines] = [new ManualClock(), [] as string[]];
+  const log = createRejectionLog(clock, { ...silentLogger, error: (_fields, line) => lines.push(line) });
+  for (const errorCode of [
+    ErrorCode.NOT_LEADER_OR_FOLLOWER,
+    ErrorCode.INCONSISTENT_CLUSTER_ID,
+    ErrorCode.INCONSISTENT_CLUSTER_ID,
+  ])
+    log(2, errorCode);
+  clock.advance(3_600_000);
+  log(3, ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+
+  assert.equal(lines.length, 2);
+  assert.match(lines[0]!, /^node 2 .*different cluster IDs/);
+  assert.match(lines[1]!, /^node 3 .*CLUSTER_ACTION/);
+});
