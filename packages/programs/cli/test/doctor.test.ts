@@ -142,6 +142,23 @@ test('suspects the client certificate if the connection is closed after the hand
   assert.match(last['advice']!, /client certificate/);
 });
 
+test('suspects the client certificate, and not SASL, if the server demands one with a TLS alert', async (t) => {
+  const ca = new CertificateAuthority('ours');
+  const server = createServer({ ...ca.issue('broker', ['127.0.0.1']), ca: ca.cert, requestCert: true }).listen(
+    0,
+    '127.0.0.1',
+  );
+  t.after(() => server.close());
+  await new Promise((resolve) => server.once('listening', resolve));
+
+  const { last } = await examine(`127.0.0.1:${(server.address() as AddressInfo).port}`, {
+    'security.protocol': 'SSL',
+    'ssl.truststore.type': 'PEM',
+    'ssl.truststore.certificates': ca.cert.replaceAll('\n', ' '),
+  });
+  assert.match(last['advice']!, /client certificate/);
+});
+
 test('checks the store that the properties of a node name, and says what is wrong', async () => {
   const check = async (...lines: string[]) => {
     const file = join(directory, 'server.properties');

@@ -76,7 +76,8 @@ async function connected(
     });
   } catch (error) {
     if (!(error instanceof TransportError || error instanceof ConfigError)) throw error;
-    if (error.code === 'AUTHENTICATION')
+    // Without SASL, this code means that TLS has rejected a certificate.
+    if (error.code === 'AUTHENTICATION' && sasl !== undefined)
       return failed('Credentials', error.message, authenticationAdvice(error.message));
     const advice =
       tls === undefined
