@@ -17,7 +17,7 @@ import { ErrorCode, type PushTelemetryRequest } from '@skarab/protocol';
 import { compressionTypes } from '@skarab/records';
 import { subscriptionId } from './subscription-id.ts';
 
-/** The push interval of clients that match no subscription, and the upper limit for all others. */
+/** The push interval of clients that match no subscription. It is also the longest push interval that any other client gets. */
 const DEFAULT_INTERVAL_MS = 300_000;
 const MAX_INSTANCES = 16_384;
 const MIN_EXPIRY_MS = 60_000;
@@ -152,7 +152,7 @@ export class ClientMetricsManager {
     };
   }
 
-  /** Makes room for an instance: removes expired ones, and the least recently used one if there are too many. */
+  /** Makes room for a new client instance. Removes the expired instances, and the least recently used instance if there are still too many. */
   #evict(nowMs: number): void {
     for (const [instanceId, { expiresAtMs }] of this.#instances) {
       if (expiresAtMs > nowMs && this.#instances.size < MAX_INSTANCES) return;

@@ -20,7 +20,7 @@ interface ClientMetricsOptions {
   readonly nodeId: number;
   /** The collector's address for metrics, such as `http://localhost:4318/v1/metrics`. */
   readonly url: URL;
-  /** `telemetry.max.bytes`, before and after decompression. */
+  /** The size limit of one push (`telemetry.max.bytes`). It applies both before and after decompression. */
   readonly maxBytes: number;
   readonly metrics: MetricsRegistry;
   readonly clock: Clock;
@@ -91,7 +91,7 @@ export class ClientMetrics {
     this.#exporter.stop();
   }
 
-  /** Returns the attributes that tell client metrics apart: those of KIP-714, and those that OpenTelemetry expects. */
+  /** Returns the attributes that identify the client in its exported metrics: the labels that KIP-714 defines, and the attributes that OpenTelemetry expects. */
   #attributesOf({ attributes }: MetricsClient, { principal }: RequestContext): Map<string, string> {
     return new Map([
       ...attributes,

@@ -38,10 +38,10 @@ export interface AlterationOutcome {
 
 export interface AlterationCheckDependencies {
   readonly nodeId: number;
-  /** True on a controller's listener, which accepts resources of all brokers: each broker has already validated its own. */
+  /** True on a controller's listener. A controller accepts the BROKER resources of all brokers, because each broker validates its own resource before it forwards the request. */
   readonly isController?: boolean;
   readonly broker: DynamicBrokerConfig;
-  /** Returns the stored configuration of a BROKER resource; empty for legacy alterations, which replace everything. */
+  /** Returns the stored configuration of a BROKER resource. The result is empty for legacy alterations, because they replace the whole configuration. */
   readonly stored: (resourceName: string) => ReadonlyMap<string, string>;
   /** Alters logger levels immediately; absent where they cannot be altered. */
   readonly alterLoggers?: (resource: ResourceAlteration) => AlterationOutcome;
@@ -65,7 +65,7 @@ export function setAlterations(resource: {
   };
 }
 
-/** Returns outcomes by position in `resources`. Alterations without an outcome go to the controller. */
+/** Returns the outcomes that this node can decide by itself, by position in `resources`. Alterations without an outcome must be sent to the controller. */
 export function checkAlterations(
   deps: AlterationCheck,
   resources: readonly ResourceAlteration[],
@@ -117,7 +117,7 @@ function checkBroker(
   { nodeId, broker, stored, mayAlterCluster }: AlterationCheck,
   resource: ResourceAlteration,
 ): AlterationOutcome | undefined {
-  // Authorize here, because validating a configuration reads files. The controller's authorization would come too late.
+  // The broker authorizes the client here, because validating a configuration reads files. The controller authorizes the request too, but only after those files have been read.
   if (!mayAlterCluster()) return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage: null };
   const { resourceName: name } = resource;
   if (name !== '' && !/^[+-]?\d+$/.test(name)) return invalid(`Node id must be an integer, but it is: ${name}`);
@@ -134,7 +134,7 @@ function checkBroker(
   );
 }
 
-/** With `--bootstrap-controller`, no broker has validated the alteration. The controller itself rejects an unauthorized client. */
+/** Validates an alteration on the controller. A client with `--bootstrap-controller` bypasses the brokers, so no broker has validated the alteration. An unauthorized client is rejected later, by the controller itself. */
 function checkOnController(deps: AlterationCheck, resource: ResourceAlteration): AlterationOutcome | undefined {
   return deps.mayAlterCluster() ? outcomeOf(validateRestrictionNames(namesSetBy(resource))) : undefined;
 }

@@ -13,7 +13,7 @@ import {
   type ResourceAlteration,
 } from './alteration-check.ts';
 
-/** Describes the named loggers, or all if `names` is null. Their documentation is always empty, never null. */
+/** Describes the named loggers, or all loggers if `names` is null. The documentation field of a logger is always an empty string, never null. */
 export function describeLoggers(levels: LogLevels, names: readonly string[] | null): DescribedConfig[] {
   return levels
     .names()

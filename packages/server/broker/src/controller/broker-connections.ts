@@ -11,14 +11,14 @@ import type { PeerConnection } from '@skarab/network';
 export class BrokerConnections {
   readonly #onLost: (broker: BrokerIdAndEpoch) => void;
   readonly #brokers = new Map<PeerConnection, BrokerIdAndEpoch>();
-  /** The latest connection of each broker. Older ones may be closed while the broker is alive. */
+  /** The latest heartbeat connection of each broker. A broker's older connections may be closed while the broker is alive, so closing them raises no suspicion. */
   readonly #latest = new Map<number, PeerConnection>();
 
   constructor(onLost: (broker: BrokerIdAndEpoch) => void) {
     this.#onLost = onLost;
   }
 
-  /** Called when a heartbeat has been accepted. Its connection may have been closed during processing. */
+  /** Called when a heartbeat has been accepted. The heartbeat's connection may already have been closed while the controller processed it. */
   onHeartbeat(connection: PeerConnection, id: number, epoch: number): void {
     this.#brokers.set(connection, { id, epoch });
     this.#latest.set(id, connection);

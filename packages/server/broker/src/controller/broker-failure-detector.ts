@@ -1,15 +1,13 @@
 /**
- * Checks suspected brokers by connecting to their listeners, and fences those that refuse connections twice in a row before their session times out.
+ * Checks suspected brokers by connecting to their listeners. A broker that refuses connections twice in a row is fenced without waiting for its session to time out.
  *
- * A broker is suspected when its heartbeat connection is closed, when it refuses connections to the quorum leader, or when a new active controller
- * receives no heartbeat from it. The check ends with the broker's next heartbeat, which a live broker sends immediately over a new connection. A live
- * broker that is too busy for that does not refuse connections, because the operating system accepts them. Shape: host over the dialer port.
+ * A broker is suspected when its heartbeat connection is closed, when it refuses connections from the quorum leader, or when a new active controller receives no heartbeat from it. The check ends with the broker's next heartbeat, which a live broker sends immediately over a new connection. A live broker that is too busy to send a heartbeat does not refuse connections, because the operating system accepts them. Shape: host over the dialer port.
  */
 import { type Clock, sleep } from '@skarab/base';
 import { type Dialer, probeAddress } from '@skarab/connections';
 import type { BrokerIdAndEpoch, MetadataImage } from '@skarab/metadata';
 
-/** Within this time, a live broker sends its next heartbeat, and a dying one closes its listeners. */
+/** The delay before a suspected broker is first checked. Within this time, a live broker sends its next heartbeat, and a dying broker closes its listeners. */
 const INITIAL_DELAY_MS = 50;
 const INTERVAL_MS = 250;
 const CONNECT_TIMEOUT_MS = 500;
@@ -68,7 +66,7 @@ export class BrokerFailureDetector {
     }
   }
 
-  /** Returns whether all listeners refuse connections. One is not enough, because an address such as localhost may mean a different machine on the controller. */
+  /** Returns whether all listeners of the broker refuse connections. A single refusing listener proves nothing, because an address such as localhost may lead to a different machine when the controller connects to it. */
   async #refuses({ id }: BrokerIdAndEpoch): Promise<boolean> {
     const listeners = [...(this.#controller.image.cluster.brokers.get(id)?.listeners.values() ?? [])];
     const presences = await Promise.all(

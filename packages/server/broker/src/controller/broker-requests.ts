@@ -41,10 +41,7 @@ export class BrokerRequests {
     return this.#controller.assignReplicasToDirs({ requestVersion: 0 }, request);
   }
 
-  /**
-   * Creates topics without authorization. `client` is the client that needs them, whose quota of mutations applies and which the caller must have
-   * authorized; undefined for internal topics.
-   */
+  /** Creates topics without authorization. `client` is the client that needs the topics, or undefined for internal topics. The client's controller mutation quota applies, and the caller must already have authorized the client. */
   createTopics(request: CreateTopicsRequest, client: RequestOrigin | undefined): Promise<CreateTopicsResponse> {
     const access = { mayCreate: () => true, mayDescribeConfigs: () => true };
     const context = { requestVersion: VERSIONS.createTopics, ...(client !== undefined && { origin: client }) };

@@ -19,7 +19,7 @@ import { aclNames, formatPrincipal } from '@skarab/security';
 
 interface Change<M extends ControllerMethodName> {
   readonly text: string;
-  /** Returns what has changed; nothing if the request failed. */
+  /** Returns a description of each thing that the request has changed. The list is empty if the request failed. */
   readonly subjects: (request: ControllerRequest<M>, response: ControllerResponse<M>) => readonly string[];
 }
 
@@ -47,7 +47,7 @@ function changedConfigs(
     });
 }
 
-/** The token itself must stay secret, and these requests contain nothing else that identifies it. */
+/** Describes a delegation token request for the log by the token's expiry time. The token itself must stay secret, and the request contains nothing else that identifies the token. */
 function tokenExpiry(_request: object, response: ControllerResponse<'renewDelegationToken'>): string[] {
   return isDone(response) ? [`valid until ${new Date(Number(response.expiryTimestampMs)).toISOString()}`] : [];
 }
@@ -162,7 +162,7 @@ export function withChangeLog(controller: ControllerApi, logger: Logger): Contro
   });
 }
 
-/** Requests without an origin come from the nodes themselves, for example to create a topic on demand. */
+/** Returns the log fields that say who made a change. Requests without an origin come from the nodes themselves, for example to create a topic on demand. */
 function authorOf({ origin }: ControllerRequestContext): object {
   return origin === undefined ? {} : { by: formatPrincipal(origin.principal), from: origin.host };
 }

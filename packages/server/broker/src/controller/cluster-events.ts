@@ -34,7 +34,7 @@ const COLLECT_MS = 1000;
 class PartitionChanges {
   readonly lost = new Set<string>();
   readonly unclean: string[] = [];
-  /** Led again by the last leader, which did not shut down cleanly. */
+  /** Partitions whose last known leader has become the leader again, although it did not shut down cleanly. */
   readonly resumed: string[] = [];
   readonly moved: string[] = [];
   readonly shrunk: string[] = [];
@@ -54,7 +54,7 @@ class PartitionChanges {
   }
 
   #listFor({ isr, elr, lastKnownElr }: PartitionRegistration, after: PartitionRegistration): string[] {
-    // RECOVERING lasts until the next ISR change, so it alone does not show that this election was unclean.
+    // A partition stays in the state RECOVERING until its next ISR change. So that state alone does not show that this election was unclean.
     const isRecovering = after.leaderRecoveryState === LeaderRecoveryState.RECOVERING;
     if (!isRecovering || isr.includes(after.leader) || elr.includes(after.leader)) return this.moved;
     return lastKnownElr.includes(after.leader) ? this.resumed : this.unclean;
@@ -90,14 +90,14 @@ export class ClusterEvents implements MetadataPublisher {
   readonly #options: ClusterEventsOptions;
   #partitions = new PartitionChanges();
   #timer: Timer | undefined;
-  /** Brokers that have requested a controlled shutdown. A broker that leads no partition is fenced immediately, so the metadata alone does not show the reason. */
+  /** Brokers that have requested a controlled shutdown. A stopping broker that leads no partition is fenced immediately, so the metadata alone does not show why it was fenced. */
   readonly #stopping = new Set<number>();
 
   constructor(options: ClusterEventsOptions) {
     this.#options = options;
   }
 
-  /** Returns the same controller, whose heartbeats tell which brokers are shutting down. */
+  /** Wraps the controller, so that this logger learns from the heartbeats which brokers are shutting down. */
   withHeartbeats(controller: ControllerApi): ControllerApi {
     return {
       ...controller,
@@ -123,7 +123,7 @@ export class ClusterEvents implements MetadataPublisher {
     }
   }
 
-  /** Drops the changes that are not logged yet: they come from the shutdown of this node. */
+  /** Drops the changes that have not been logged yet, because the shutdown of this node has caused them. */
   stop(): void {
     this.#timer?.cancel();
   }

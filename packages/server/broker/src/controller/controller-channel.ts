@@ -8,9 +8,9 @@ import type { Api, ErrorCode } from '@skarab/protocol';
 /** Calls the active controller. */
 export interface ControllerChannel {
   /**
-   * Sends a request in the highest version that both sides know. A response with the error code NOT_CONTROLLER is retried.
-   * Errors: ApiError REQUEST_TIMED_OUT when no controller has responded in time; UNSUPPORTED_VERSION when it does not know the API;
-   * NOT_CONTROLLER when this node is the active one.
+   * Sends a request in the highest version that both sides support. If the response has the error code NOT_CONTROLLER, the request is retried.
+   * Errors: ApiError REQUEST_TIMED_OUT when no controller has responded in time; UNSUPPORTED_VERSION when the controller does not know the API;
+   * NOT_CONTROLLER when this node is the active controller.
    */
   call<Request, Response extends { readonly errorCode?: ErrorCode }>(
     api: Api<Request, Response>,
@@ -18,7 +18,7 @@ export interface ControllerChannel {
   ): Promise<Response>;
 }
 
-/** One channel per purpose, because requests on the same connection wait for each other. */
+/** The channels to the active controller. Each purpose has its own channel, because requests on the same connection wait for each other. */
 export interface ControllerChannels {
   /** Registration and heartbeats, which must never wait for other requests. */
   readonly lifecycle: ControllerChannel;

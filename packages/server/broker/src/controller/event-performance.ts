@@ -1,6 +1,5 @@
 /**
- * Measures how long each controller operation blocks the event loop to decide, write and replay. Very slow operations are logged immediately,
- * the average once per sample period.
+ * Measures how long each controller operation blocks the event loop to decide, write and replay. Very slow operations are logged immediately, and the average duration is logged once per sample period.
  *
  * Source: org.apache.kafka.controller.EventPerformanceMonitor; `controller.performance.always.log.threshold.ms`, `….sample.period.ms`.
  */
@@ -39,7 +38,7 @@ export class EventPerformance {
     });
   }
 
-  /** Stops the summaries. */
+  /** Stops logging the periodic summary of operation durations. */
   stop(): void {
     this.#timer?.cancel();
   }

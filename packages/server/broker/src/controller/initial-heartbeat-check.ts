@@ -1,8 +1,7 @@
 /**
  * Reports brokers that have sent no heartbeat shortly after this node has become the active controller.
  *
- * Live brokers immediately send a heartbeat to a new active controller. A broker that failed together with the previous controller does not, but the
- * new controller considers it alive until its session times out.
+ * Live brokers immediately send a heartbeat to a new active controller. A broker that failed together with the previous controller sends none. Without this check, the new controller would consider that broker alive until its session times out.
  */
 import type { Clock, Timer } from '@skarab/base';
 import type { BrokerIdAndEpoch, MetadataPublisher } from '@skarab/metadata';
@@ -13,7 +12,7 @@ const GRACE_PERIOD_MS = 50;
 
 interface NewController {
   readonly leader: LeaderAndEpoch;
-  /** Null while the controller is not active. */
+  /** The brokers that have sent no heartbeat to this controller yet; null while the controller is not active. */
   readonly unconfirmedBrokers: readonly BrokerIdAndEpoch[] | null;
 }
 

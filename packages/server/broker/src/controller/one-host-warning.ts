@@ -1,4 +1,4 @@
-/** Warns, on the active controller, of partitions with several replicas on one host: when it becomes active, and when there are new ones. */
+/** Warns about partitions that have several replicas on one host. The active controller logs the warning when it becomes active, and again when more such partitions appear. */
 import { type Clock, type Logger, listed, type Timer } from '@skarab/base';
 import {
   hostsOf,

@@ -34,7 +34,7 @@ export class ProducerIds {
     }
   }
 
-  /** Returns the next unused ID, or null if none is available; then requests a block. */
+  /** Returns the next unused ID. If no ID is available, requests a new block and returns null. */
   takeNow(): number | null {
     if (!this.#isAvailable) {
       this.#prefetch();
@@ -59,7 +59,7 @@ export class ProducerIds {
     return this.#used < this.#current.length;
   }
 
-  /** Ignores errors: once the current block is used up, the next caller requests a block again. */
+  /** Requests the next block in advance. Errors are ignored, because the next caller requests a block again once the current block is used up. */
   #prefetch(): void {
     if (this.#next === undefined) this.#allocateNext().catch(() => {});
   }

@@ -6,7 +6,7 @@
 import type { Clock } from '@skarab/base';
 import { type AnyControllerCall, type ControllerApi, createControllerApi } from '@skarab/metadata';
 
-/** Returns a controller that repeats a heartbeat every `intervalMs` until the first one has its response. */
+/** Wraps the controller, so that each heartbeat is repeated every `intervalMs` until the original heartbeat has received its response. */
 export function withRepeatedHeartbeats(own: ControllerApi, clock: Clock, intervalMs: number): ControllerApi {
   const processBrokerHeartbeat: ControllerApi['processBrokerHeartbeat'] = (context, request) => {
     const repeat = (): void => {

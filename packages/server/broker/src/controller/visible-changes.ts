@@ -26,7 +26,7 @@ export interface VisibleChangesDependencies {
   readonly logger: Logger;
 }
 
-/** The longest wait for a change to be published. It exceeds what a healthy broker needs for thousands of new partitions, but not the request timeouts of clients. */
+/** The longest wait for a change to be published. It is longer than a healthy broker needs to create thousands of new partitions, and does not exceed the request timeouts of clients. */
 const MAX_WAIT_MS = 10_000;
 
 /**
@@ -46,7 +46,7 @@ export function withVisibleChanges(controller: ControllerApi, deps: VisibleChang
   });
 }
 
-/** Resolves once this broker has published everything that is committed now, or has lagged behind for too long. */
+/** Resolves once this broker has published all metadata that is committed now. If the broker lags behind, resolves after `MAX_WAIT_MS` anyway. */
 export async function whenVisible(deps: VisibleChangesDependencies): Promise<void> {
   const reached = deps.committedOffset().then((offset) => deps.whenPublished(offset - 1));
   try {

@@ -1,7 +1,7 @@
 /**
- * Drives one coordinator: passes it requests, elections, commits and the time, and executes its effects on the log and the pending requests.
+ * Drives one coordinator: passes it requests, elections, commits and the time, and executes its effects on the log and on the pending requests.
  *
- * Coordinators are synchronous; their promises and timers are here. After each input, all resulting effects are executed before the next input.
+ * Coordinators are synchronous, so the driver owns all their promises and timers. All effects of an input are executed before the next input.
  * Source: org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime.
  */
 import { type Clock, type Logger, stackOf, type Timer } from '@skarab/base';
@@ -50,7 +50,7 @@ interface CoordinatorDriverOptions<E extends AnyEffect> {
   readonly logger: Logger;
 }
 
-/** Smaller differences between wall clock and monotonic clock are ordinary corrections. */
+/** The smallest change of the wall clock, relative to the monotonic clock, that counts as a jump. Smaller changes are ordinary clock corrections. */
 const MIN_JUMP_MS = 1000;
 
 export class CoordinatorDriver<E extends AnyEffect> {
@@ -62,7 +62,7 @@ export class CoordinatorDriver<E extends AnyEffect> {
   #lastToken = 0;
   #timer: Timer | undefined;
   #timerDeadlineMs = Number.POSITIVE_INFINITY;
-  /** Wall clock minus monotonic clock, as of the last jump. */
+  /** The wall-clock time minus the monotonic time, as measured when the wall clock last jumped. */
   #clockOffsetMs: number;
   #isDraining = false;
   #isStopped = false;
@@ -72,7 +72,7 @@ export class CoordinatorDriver<E extends AnyEffect> {
     this.#clockOffsetMs = options.clock.nowMs() - options.clock.monotonicMs();
   }
 
-  /** Submits a request to the coordinator; resolves with the response to its token. Rejects if `submit` throws. */
+  /** Submits a request to the coordinator under a new token, and resolves with the response that the coordinator gives for that token. Rejects if `submit` throws. */
   request<R>(submit: (token: number, nowMs: number) => void): Promise<R> {
     const token = ++this.#lastToken;
     return new Promise((resolve, reject) => {
@@ -135,10 +135,7 @@ export class CoordinatorDriver<E extends AnyEffect> {
     this.#timer?.cancel();
   }
 
-  /**
-   * Returns the wall clock time, which records need. If the wall clock was set, first notifies the coordinator, which then shifts its deadlines by
-   * the difference.
-   */
+  /** Returns the wall-clock time, which coordinators need for the timestamps in their records. If the wall clock has jumped, first notifies the coordinator, which shifts its deadlines by the size of the jump. */
   #now(): number {
     const { clock, coordinator } = this.#options;
     const nowMs = clock.nowMs();

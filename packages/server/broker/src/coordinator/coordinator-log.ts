@@ -8,7 +8,7 @@ import type { RecordBatch } from '@skarab/records';
 /** A batch, with the append options that transactional batches and markers need. */
 export interface AppendedBatch {
   readonly bytes: Uint8Array;
-  /** Shows that the transaction coordinator has verified the transaction. */
+  /** Proves to the log that the transaction coordinator has verified the batch's transaction. */
   readonly verificationGuard?: VerificationGuard;
   /** The transaction version of a marker. Not set for other batches. */
   readonly transactionVersion?: number;

@@ -96,7 +96,7 @@ export class GroupCoordinatorHost {
     return this.driver.request((token, nowMs) => this.#groups.shareGroupStates(groupId, token, nowMs));
   }
 
-  /** Starts deleting a share group. The caller must delete the returned states before the group. */
+  /** Starts deleting a share group. The caller must delete the returned states at the share coordinator before it deletes the group. */
   beginShareGroupDeletion(groupId: string): Promise<StatesToDelete> {
     return this.driver.request((token, nowMs) => this.#groups.beginShareGroupDeletion(groupId, token, nowMs));
   }

@@ -50,7 +50,7 @@ export class MarkerSender implements TransactionMarkers {
     return [...results, ...written.flat()];
   }
 
-  /** Checks the local replica first, because the metadata may name this broker as leader before its replica has applied that. */
+  /** Returns the leader of a partition. Checks the local replica first, because the metadata may name this broker as the leader before its replica has applied that change. */
   #leaderOf(at: TopicPartition): number | undefined {
     const { nodeId, replicas, leaderOf } = this.#options;
     if (replicas.get(at.topic, at.partition)?.isLeader === true) return nodeId;

@@ -19,12 +19,12 @@ export interface TransactionalBatch extends BatchToVerify {
   readonly producerEpoch: number;
 }
 
-/** The guard for the append, null if the batch needs none; or the error for the producer. */
+/** The result of verifying a batch: either the verification guard to append it with (null if the batch needs none), or the error for the producer. */
 export type ProduceVerdict =
   | { readonly errorCode: 0; readonly guard: VerificationGuard | null }
   | { readonly errorCode: ErrorCode; readonly message: string | null };
 
-/** Errors that are not retriable for old producers. They are replaced by NOT_ENOUGH_REPLICAS, which is retried without a metadata update. */
+/** Errors that old producers do not retry. They are replaced by NOT_ENOUGH_REPLICAS, which producers retry without a metadata update. */
 const replacedErrors: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.NETWORK_EXCEPTION,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -40,7 +40,7 @@ export function transactionalBatchOf(topic: string, partition: number, records: 
   return { topic, partition, producerId, producerEpoch, baseSequence };
 }
 
-/** Returns a batch of the only producer, or null if the batches are from several producers. */
+/** Returns one of the batches if all of them come from the same producer, or null if they come from several producers. */
 export function soleProducerOf(batches: readonly TransactionalBatch[]): TransactionalBatch | null {
   const [first] = batches;
   const isSame = ({ producerId, producerEpoch }: TransactionalBatch): boolean =>
@@ -48,7 +48,7 @@ export function soleProducerOf(batches: readonly TransactionalBatch[]): Transact
   return first !== undefined && batches.every(isSame) ? first : null;
 }
 
-/** Verifies the batches of one producer; returns the verdicts by `keyOf`. */
+/** Verifies the batches of one producer. Returns the verdict for each partition, under the key that `keyOf` gives the partition. */
 export async function verifyProduce(
   verification: TransactionVerification,
   producer: TransactionalProducer,

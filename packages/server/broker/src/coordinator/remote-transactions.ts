@@ -1,7 +1,7 @@
 /**
- * Adds partitions to transactions, or verifies that they were added, at transaction coordinators on other brokers.
+ * Asks transaction coordinators on other brokers to add partitions to transactions, or to verify that the partitions were added.
  *
- * Uses the batched form of AddPartitionsToTxn that only brokers send: one request per broker in flight, the rest batched.
+ * Uses the batched form of AddPartitionsToTxn, which only brokers send. One request per broker is in flight, and further transactions are batched into the next request.
  * Source: org.apache.kafka.server.transaction.AddPartitionsToTxnManager (KIP-890).
  */
 import { type Logger, TransportError } from '@skarab/base';
@@ -68,7 +68,7 @@ function requestOf({ transactionalId, producerId, producerEpoch, partitions, ver
   });
 }
 
-/** A coordinator without this API version does not support verification, so its transactions continue without it. */
+/** Returns the error code for a failed request. A coordinator that lacks the required API version cannot verify transactions, so its transactions continue without verification. */
 function errorOf(error: unknown): ErrorCode {
   const isUnsupported = error instanceof TransportError && error.code === 'UNSUPPORTED_VERSION';
   return isUnsupported ? ErrorCode.NONE : ErrorCode.NETWORK_EXCEPTION;
@@ -79,7 +79,7 @@ function errorsIn(
   { transactionalId, partitions }: TransactionPartitions,
 ): ErrorCode[] {
   if (errorCode !== ErrorCode.NONE) {
-    // Producers must not see an authorization error that concerns this broker.
+    // CLUSTER_AUTHORIZATION_FAILED means that this broker lacks a permission, not the producer. So the producer must not see that error.
     const isUnauthorized = errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
     return partitions.map(() => (isUnauthorized ? ErrorCode.INVALID_TXN_STATE : errorCode));
   }

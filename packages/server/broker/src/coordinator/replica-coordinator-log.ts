@@ -67,7 +67,7 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
       });
       if (read.errorCode !== ErrorCode.NONE)
         throw new StateError(`cannot read ${this.topic}-${index} from offset ${offset}`);
-      // Compaction may have removed all records from here on.
+      // An empty read ends the loading, because compaction may have removed all records from this offset on.
       if (read.records.byteLength === 0) break;
       const bytes = toBytes(read.records);
       const previous = offset;

@@ -38,7 +38,7 @@ export class TransactionCoordinatorHost {
       coordinator: transactions,
       log,
       name: 'transaction coordinator',
-      // Kafka never compresses this topic, regardless of its configuration.
+      // JVM Kafka never compresses the records of `__transaction_state`, regardless of the topic's configuration.
       compression: 'none',
       execute: (effect) => void this.#writeMarkers(effect),
       clock,
@@ -60,7 +60,7 @@ export class TransactionCoordinatorHost {
     return this.driver.request((token, nowMs) => this.#options.transactions.handleRequest(kind, request, token, nowMs));
   }
 
-  /** Waits for a producer ID, which saves new producers a retry. If none can be allocated, the coordinator returns the error. */
+  /** Waits until a producer ID is available, which saves new producers a retry. If no ID can be allocated, the coordinator returns the error to the producer. */
   async #awaitProducerId(): Promise<void> {
     const { producerIds, logger } = this.#options;
     try {

@@ -39,7 +39,7 @@ export interface BatchToVerify extends TopicPartition {
 
 interface VerifiedBatch {
   readonly errorCode: ErrorCode;
-  /** Must accompany the batch when it is appended; null if the batch needs none. */
+  /** The verification guard that must accompany the batch when it is appended; null if the batch needs no guard. */
   readonly guard: VerificationGuard | null;
 }
 
@@ -60,7 +60,7 @@ interface TransactionVerificationOptions {
 }
 
 const INITIAL_BACKOFF_MS = 1;
-/** The transaction version in which brokers add partitions. */
+/** The transaction version in which brokers, instead of producers, add partitions to a transaction. */
 const TRANSACTION_VERSION = 2;
 
 export class TransactionVerification {
@@ -72,7 +72,7 @@ export class TransactionVerification {
     this.#options = options;
   }
 
-  /** Like `verify`. If partitions are added, retries while the producer's previous transaction is still being completed. */
+  /** Like `verify`. If the broker adds partitions to the transaction, it retries while the producer's previous transaction is still being completed. */
   async verifyWithRetries(
     producer: TransactionalProducer,
     batches: readonly BatchToVerify[],
@@ -80,7 +80,7 @@ export class TransactionVerification {
   ): Promise<VerifiedBatch[]> {
     const { clock, retryBackoffMs, retryMaxMs } = this.#options;
     const deadlineMs = clock.monotonicMs() + retryMaxMs();
-    // Starts below the configured backoff, because the previous transaction is usually completed within milliseconds.
+    // The first retries wait less than the configured backoff, because the previous transaction is usually completed within milliseconds.
     for (let failures = 0; ; failures++) {
       const verified = await this.verify(producer, batches, support);
       const isConcurrent = verified.some(({ errorCode }) => errorCode === ErrorCode.CONCURRENT_TRANSACTIONS);

@@ -1,7 +1,8 @@
 /**
- * Turns request frames into response frames: header, version check, decoding, handler, encoding. Closes connections that cannot get a response.
+ * Turns request frames into response frames: reads the header, checks the version, decodes the request, calls the handler and encodes the response. Closes the connection if a request cannot get a response.
  *
- * Knows no API except ApiVersions: Kafka responds to its unknown versions in version 0. Source: kafka.network.Processor, RequestChannel.
+ * ApiVersions is the only API that the dispatcher treats specially: as in JVM Kafka, an ApiVersions request of an unknown version gets a response of version 0.
+ * Source: kafka.network.Processor, RequestChannel.
  */
 
 import { Buffer } from 'node:buffer';
@@ -42,7 +43,7 @@ interface DispatcherOptions {
 export type RequestInterceptor = (handler: AnyApiHandler, context: RequestContext, request: object) => AnyApiHandler;
 
 const HEADER_BYTES = 8;
-/** Larger frames are not copied: they have a buffer of their own, and are rare unless they contain records. */
+/** The largest frame that `#frameForHandler` copies. Larger frames have a buffer of their own, and are rare unless they contain records. */
 const MAX_COPIED_FRAME_BYTES = 64 * 1024;
 
 type Respond = (response: ResponseChunks | null) => void;
@@ -146,7 +147,7 @@ export class Dispatcher implements FrameHandler {
     return frame.length < HEADER_BYTES ? undefined : this.#options.apis.get(frame.readInt16BE(0))?.handler;
   }
 
-  /** Returns a copy of the frame, and releases the original, if the handler may keep views of it. Otherwise each fetch or heartbeat would keep a whole slab of the buffer pool from being reused until a full garbage collection. */
+  /** If the handler may keep views of the frame, returns a copy of the frame and releases the original. Without the copy, each fetch or heartbeat would keep a whole slab of the buffer pool from being reused until a full garbage collection. */
   #frameForHandler(frame: Buffer): Buffer {
     if (this.#handlerOf(frame)?.recyclesFrame === true || frame.length > MAX_COPIED_FRAME_BYTES) return frame;
     const copy = Buffer.from(frame);
@@ -198,7 +199,7 @@ export class Dispatcher implements FrameHandler {
     );
   }
 
-  /** Mutes a throttled connection. Returns the throttle time, the longest of all quotas, which the response must report (KIP-219). */
+  /** Mutes the connection if the client is throttled. Returns the longest throttle time of all quotas, which the response must report (KIP-219). */
   #throttle(
     { handler, isClusterAction }: ServedApi,
     context: RequestContext,
@@ -218,7 +219,7 @@ export class Dispatcher implements FrameHandler {
     return encodeResponseFrame(correlationId, apiKey, apiVersion, handler.api.encodeResponse, message);
   }
 
-  /** KIP-511: a client that does not know the supported versions yet gets them in a response of version 0. */
+  /** Responds to an ApiVersions request of an unsupported version. The response has version 0, which every client can read, and lists the supported versions (KIP-511). */
   #respondToUnknownApiVersions(connection: PeerConnection, frame: Buffer, api: ServedApi, respond: Respond): void {
     const correlationId = frame.readInt32BE(4);
     const message = {

@@ -7,7 +7,7 @@ import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { RequestContext } from './request-context.ts';
 import { DecisionPending } from './request-decisions.ts';
 
-/** Yields to the event loop after this time. */
+/** After handling elements for this long, `handleEach` yields to the event loop. */
 const SLICE_MS = 5;
 
 /** Returns the results in the order of the elements. `failed` creates the result of an element whose handling throws. */

@@ -103,7 +103,10 @@ export class RequestContext implements RequestDetails {
     return sasl === undefined ? transport : `SASL_${transport}`;
   }
 
-  /** True if the client is authorized for `operation` on the named resource. Handlers may call it for each partition of a topic; the authorizer is asked only once. Errors: `DecisionPending`, after which the handler is run again. So a handler must authorize before it changes anything. */
+  /**
+   * True if the client is authorized for `operation` on the named resource. Handlers may call this method for each partition of a topic, because the authorizer is asked only once per resource.
+   * Errors: `DecisionPending`, after which the handler is run again. So a handler must authorize before it changes anything.
+   */
   isAuthorized(
     operation: AclOperation,
     resourceType: ResourceType,
@@ -135,7 +138,7 @@ export class RequestContext implements RequestDetails {
     return this.#decisions !== undefined;
   }
 
-  /** Requests authorization decisions for many resources at once. Returns undefined if all are already known, which is always so with a local authorizer. A handler that must not be run twice awaits the promise, and can then authorize without `DecisionPending`. */
+  /** Requests authorization decisions for many resources at once. Returns undefined if all decisions are already known, which is always the case with a local authorizer. A handler that must not be run twice awaits the returned promise, and can then authorize without getting `DecisionPending`. */
   whenDecided(
     operation: AclOperation,
     resourceType: ResourceType,

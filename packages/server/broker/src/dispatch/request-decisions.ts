@@ -1,8 +1,7 @@
 /**
  * The decisions of a remote authorizer about one request.
  *
- * Handlers are synchronous until they have authorized. So an unknown decision ends the handler with `DecisionPending`, and `runHandler` calls it
- * again once the decision is known. Each decision stays known until the end of the request, even if the authorizer has forgotten it.
+ * Handlers are synchronous until they have authorized the request, so they cannot wait for a decision. Instead, an unknown decision ends the handler with `DecisionPending`, and `runHandler` calls the handler again once the decision is known. Each decision is kept until the end of the request, even if the authorizer has evicted it from its cache.
  */
 import { KafkaError } from '@skarab/base';
 import type { AccessDecision, Action, Authorizer } from '@skarab/security';
@@ -41,7 +40,7 @@ export class RequestDecisions implements Authorizer {
     return this.#decide(action, () => this.#remote.authorizeByResourceType(action));
   }
 
-  /** Requests a decision unless it is known. Returns undefined if it is. */
+  /** Requests the decision about an action, and resolves once it has arrived. Returns undefined if the decision is already known. */
   whenDecided(action: Action): Promise<void> | undefined {
     return this.#fetch(keyOf(action), () => this.#remote.authorize(action));
   }

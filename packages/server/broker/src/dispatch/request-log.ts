@@ -1,6 +1,4 @@
-/**
- * Logs each completed request at DEBUG, like `kafka.request.logger`. Unlike Kafka, it leaves out the bodies, which can contain secrets and records.
- */
+/** Logs each completed request at DEBUG, like `kafka.request.logger`. Unlike JVM Kafka, it leaves out the request and response bodies, which can contain secrets and records. */
 import { LevelledLogger, type Logger } from '@skarab/base';
 import { apiInfo } from '@skarab/protocol';
 import { formatPrincipal } from '@skarab/security';

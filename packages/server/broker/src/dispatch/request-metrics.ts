@@ -1,8 +1,7 @@
 /**
  * Counts and times requests by API. Kafka's names: kafka.network:type=RequestMetrics.
  *
- * Only the number of requests and their total time are measured always. The rest begins with the first scrape, so that a node whose metrics are not
- * read does not spend time on them. Source: kafka.network.RequestChannel.
+ * Only the number of requests and their total time are always measured. The other measurements begin with the first scrape, so that a node whose metrics nobody reads spends no time on them. Source: kafka.network.RequestChannel.
  */
 import { type AnyApi, ApiKey, apiInfo, errorName } from '@skarab/protocol';
 import { type Counter, type Histogram, type Labels, type MetricsRegistry, Summary } from '@skarab/telemetry';
@@ -20,7 +19,7 @@ export class RequestMetrics {
     this.#registry = registry;
   }
 
-  /** Whether the phases and errors of requests are wanted. */
+  /** Whether the phases and errors of requests are measured. That is the case once the metrics have been scraped. */
   get isDetailed(): boolean {
     return this.#registry.isScraped;
   }
@@ -33,10 +32,7 @@ export class RequestMetrics {
     seconds.observe(elapsedMs / 1000);
   }
 
-  /**
-   * Records the phases of a completed request, in milliseconds: on the event loop until it responded or waited, waiting, paused by quotas, and handing
-   * the response to the operating system. `isFromBroker` distinguishes the fetches of followers from those of consumers.
-   */
+  /** Records how long each phase of a completed request took, in milliseconds. The phases are: running on the event loop until the handler responded or first waited, waiting, being paused by quotas, and handing the response to the operating system. `isFromBroker` distinguishes the fetches of followers from those of consumers. */
   onPhases(
     apiKey: number,
     apiVersion: number,

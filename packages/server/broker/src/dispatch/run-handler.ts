@@ -12,7 +12,7 @@ import { withoutEmptyErrorMessages } from './empty-error-messages.ts';
 import type { RequestContext } from './request-context.ts';
 import { DecisionPending } from './request-decisions.ts';
 
-/** Receives the encoded response, null if the request has none, or undefined and the error if no response can report it. */
+/** Receives the encoded response, or null if the request has no response. If the request failed and no response can report the failure, receives undefined and the error. */
 export type OnResponse = (response: ResponseChunks | null | undefined, error?: unknown) => void;
 
 /** A request and everything needed to handle it. */

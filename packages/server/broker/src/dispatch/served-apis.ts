@@ -1,12 +1,12 @@
 /**
- * The APIs and versions that a listener serves: those with a handler, in the versions of Kafka 4.3.1's API table.
+ * The APIs and versions that a listener serves. An API is served if it has a handler, in the versions that Kafka 4.3.1's API table lists.
  *
  * APIs without a handler are not advertised. Unstable latest versions are hidden unless `unstable.api.versions.enable` is set.
  */
 import { ApiKey } from '@skarab/protocol';
 import type { AnyApiHandler } from './api-handler.ts';
 
-/** A row of the advertised table. */
+/** An API that the listener serves and advertises in ApiVersions responses. */
 export interface ServedApi {
   readonly apiKey: number;
   readonly minVersion: number;

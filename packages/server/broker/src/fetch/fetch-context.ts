@@ -15,9 +15,9 @@ export const FETCH_TOPIC_IDS_VERSION = 13;
 
 /** The partitions to read for one request, and the session of its response. */
 export interface FetchContext {
-  /** In the order in which to serve them. */
+  /** The partitions to read, in the order in which they must be served. */
   readonly partitions: readonly FetchPartition[];
-  /** The existing session, or 0. A full request gets its new session from `conclude`. */
+  /** The ID of the existing fetch session, or 0 if there is none. A full request gets its new session from `conclude`. */
   readonly sessionId: number;
   /**
    * Selects the session and the partitions of the response, given all outcomes in the order of `partitions`.

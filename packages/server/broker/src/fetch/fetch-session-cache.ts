@@ -1,8 +1,7 @@
 /**
- * The broker's bounded set of fetch sessions, and the rules by which a new one evicts an old one.
+ * The broker's bounded set of fetch sessions, and the rules by which a new session evicts an old one.
  *
- * A session that was not used for `evictionMs` is evicted first. Otherwise followers take precedence over consumers, and larger sessions over
- * smaller ones. Source: KIP-227, kafka.server.FetchSessionCache.
+ * A session that has not been used for `evictionMs` is evicted first. Otherwise the sessions of followers take precedence over those of consumers, and larger sessions take precedence over smaller ones. Source: KIP-227, kafka.server.FetchSessionCache.
  */
 import type { Random } from '@skarab/base';
 import { FetchSession } from './fetch-session.ts';

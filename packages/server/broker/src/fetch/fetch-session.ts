@@ -1,7 +1,7 @@
 /**
  * Incremental fetch sessions: the partitions that a client reads, remembered between its requests.
  *
- * Partitions are kept in the order in which they are served. One that returned data moves to the end, so that none starves.
+ * Partitions are kept in the order in which they are served. A partition that has returned data moves to the end, so that no partition starves.
  * Shape: plain state, one epoch per request. Source: KIP-227, kafka.server.FetchSession.
  */
 import { ErrorCode } from '@skarab/protocol';
@@ -65,7 +65,7 @@ export class FetchSession {
     return this.#partitions.size;
   }
 
-  /** In the order in which to serve them. */
+  /** Returns the session's partitions, in the order in which they must be served. */
   partitions(): Iterable<SessionPartition> {
     return this.#partitions.values();
   }
@@ -106,7 +106,7 @@ export class FetchSession {
 
   /** Remembers an outcome that is being sent. A partition with data moves to the end. */
   commit(partition: SessionPartition, outcome: FetchOutcome): void {
-    // A follower that gets a diverging epoch truncates and ignores the offsets, so they must be sent again.
+    // A follower that gets a diverging epoch truncates its log and ignores the offsets in the response. So the session must send those offsets again.
     const isApplied = outcome.errorCode === ErrorCode.NONE && !outcome.diverging;
     partition.sentHighWatermark = isApplied ? outcome.highWatermark : -1;
     partition.sentLogStartOffset = outcome.logStartOffset;
@@ -115,7 +115,7 @@ export class FetchSession {
     if (this.#partitions.delete(key)) this.#partitions.set(key, partition);
   }
 
-  /** Advances to the epoch of the next request; wraps to 1. */
+  /** Advances the session to the epoch that the next request must have. After the largest epoch, it wraps around to 1. */
   advanceEpoch(): void {
     this.epoch = this.epoch === MAX_EPOCH ? 1 : this.epoch + 1;
   }

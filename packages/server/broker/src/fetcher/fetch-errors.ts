@@ -8,10 +8,7 @@ export const SESSION_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR,
 ]);
 
-/**
- * Errors of a leader whose metadata is older than this replica's. That lasts for milliseconds, during which producers with acks=all wait for this
- * replica, so the first retries come soon. Kafka waits for the whole backoff.
- */
+/** Errors that a leader returns while its metadata is older than this replica's. Its metadata catches up within milliseconds, and producers with acks=all wait for this replica meanwhile, so the first retries are sent quickly. JVM Kafka waits for the whole backoff. */
 export const STALE_LEADER_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.UNKNOWN_LEADER_EPOCH,

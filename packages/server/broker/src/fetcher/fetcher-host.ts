@@ -88,7 +88,7 @@ export class FetcherHost {
     this.#wake?.();
   }
 
-  /** Sends no more requests, and ignores the response of one in flight. */
+  /** Sends no more requests, and ignores the response to a request that is still in flight. */
   stop(): void {
     this.#isStopped = true;
     this.#options.channel.close();
@@ -140,7 +140,7 @@ export class FetcherHost {
     else for (const each of outOfRange) await this.#reset(each);
   }
 
-  /** Moves a follower to an offset that its leader has. The fetcher waits for the leader's responses, but fetches other partitions while remote storage is read. */
+  /** Moves a follower's fetch offset to an offset that its leader has. The fetcher waits while the leader is asked for its offsets, but continues to fetch other partitions while remote storage is read. */
   async #reset(outOfRange: OutOfRange): Promise<void> {
     const { channel, nodeId, skipsTiered } = this.#options;
     const { partition, isMoved } = outOfRange;
@@ -169,7 +169,7 @@ export class FetcherHost {
     };
     try {
       const history = await partition.remote!.historyAfter(segment, bounds.startOffset);
-      // The old epochs must be durably removed first, or a crash could leave them next to the new log start offset.
+      // The log's old leader epochs must be durably removed first. Otherwise a crash could leave them on disk together with the new log start offset.
       const { startOffset } = bounds;
       const nothing = { logStartOffset: startOffset, endOffset: startOffset, epochs: [], producerSnapshot: null };
       await startDurably(nothing);

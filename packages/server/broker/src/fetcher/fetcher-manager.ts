@@ -32,7 +32,7 @@ export class FetcherManager implements FollowerFetchers {
     return Math.max(0, ...[...this.#fetchers.values()].map((fetcher) => fetcher.maxLag));
   }
 
-  /** Fetch requests per second of the fetcher that sends the fewest; 0 if this broker follows no partition. */
+  /** The lowest rate of fetch requests among all fetchers, per second; 0 if this broker follows no partition. */
   get minFetchRate(): number {
     const rates = [...this.#fetchers.values()].map((fetcher) => fetcher.fetchRate());
     return rates.length === 0 ? 0 : Math.min(...rates);

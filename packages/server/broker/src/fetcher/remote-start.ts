@@ -1,7 +1,7 @@
 /**
- * Finds the remote segment after which a follower starts, when its leader no longer has the next records locally.
+ * Finds the remote segment after which a follower starts its log, when the leader no longer has the follower's next records on disk.
  *
- * The follower takes the epochs and the producers of that segment, and fetches only what comes after it.
+ * The follower takes over the leader epochs and the producer state of that segment, and fetches only the records after the segment.
  * Source: kafka.server.TierStateMachine; KIP-405, KIP-1023.
  */
 import { StateError } from '@skarab/base';
@@ -31,7 +31,7 @@ export async function findRemoteStart(
       'The leader has moved records to remote storage; restart this broker with the same rsm.config.* settings',
     );
   for (const segment of partition.remote.startingPoints(partition, offset)) {
-    // A log that has the last record of a segment in the same epoch also has all records before it.
+    // It is enough to compare the segment's last epoch: a log that has the segment's last record in the same epoch also has all records before it.
     const epoch = segment.epochs.findLast(({ startOffset }) => startOffset < segment.nextOffset)?.epoch ?? 0;
     const end = await leader.endOfEpoch(epoch);
     if (end.epoch === epoch && end.endOffset >= segment.nextOffset) return segment;

@@ -25,7 +25,7 @@ import { truncationPoint } from './truncation-point.ts';
 export interface ReplicaFetcherOptions {
   /** `replica.fetch.max.bytes`. */
   readonly maxPartitionBytes: () => number;
-  /** `replica.fetch.backoff.ms`. A leader with stale metadata is retried sooner at first. */
+  /** The delay after an error (`replica.fetch.backoff.ms`). If the error comes from a leader with stale metadata, the first retries are sent sooner. */
   readonly backoffMs: () => number;
   /** Limits the rate of throttled replicas (KIP-73). */
   readonly quota: ReplicationQuota;
@@ -44,9 +44,9 @@ interface FollowedPartition {
   lastFetchedEpoch: number;
   /** The partition is not fetched before this time. */
   delayedUntilMs: number;
-  /** Consecutive errors of a leader with stale metadata. */
+  /** The number of consecutive errors that show that the leader's metadata is stale. */
   staleLeaderErrors: number;
-  /** Offsets missing below the leader's high watermark at the last response; undefined before the first. */
+  /** By how many offsets this replica was behind the leader's high watermark in the last response; undefined before the first response. */
   lag: number | undefined;
   /** False until records that may diverge from the leader's have been truncated. */
   isPrepared: boolean;
@@ -58,16 +58,16 @@ interface FollowedPartition {
 
 /** The next action of the host. */
 export type FetcherStep =
-  /** The leader must respond by `untilMs`, even without records, because partitions that this request omits become fetchable then. */
+  /** Send this fetch request. The leader must respond by `untilMs`, even if it has no records, because partitions that the request omits become fetchable at that time. */
   | { readonly kind: 'fetch'; readonly request: SessionRequest; readonly untilMs: number | undefined }
-  /** Wait until this time, or until a partition is added if undefined. */
+  /** Wait until `untilMs`. If `untilMs` is undefined, wait until a partition is added. */
   | { readonly kind: 'wait'; readonly untilMs: number | undefined };
 
 /** A partition whose fetch offset is not in the leader's log. */
 export interface OutOfRange {
   readonly partition: Partition;
   readonly leaderEpoch: number;
-  /** True if the leader has said that the offset is in remote storage only. */
+  /** True if the leader has reported that the fetch offset exists only in remote storage. */
   readonly isMoved?: boolean;
 }
 
@@ -81,12 +81,9 @@ export interface LeaderBounds {
 
 /** How often to recheck a log that is being written or synced. An idle fetcher is usually woken earlier, when the write completes. */
 const WRITE_CHECK_MS = 20;
-/**
- * How long the next request waits for the records of a response to be written. A request without their partition may stay at the leader for
- * `WRITE_CHECK_MS`, while producers with acks=all wait for this replica. Most writes in the background take less than a millisecond.
- */
+/** How long the next fetch request waits for the records of the previous response to be written. If it did not wait, the request would omit their partition and could stay at the leader for `WRITE_CHECK_MS`, while producers with acks=all wait for this replica. Most background writes take less than a millisecond. */
 const WRITE_WAIT_MS = 5;
-/** The delay after the first error of a stale leader; it doubles with each consecutive one. */
+/** The delay after the first error from a leader with stale metadata. The delay doubles with each consecutive error. */
 const FIRST_DELAY_MS = 10;
 const MAX_SKIP_ATTEMPTS = 5;
 const DENIAL_INTERVAL_MS = 10_000;
@@ -96,7 +93,7 @@ const MISSING_RIGHT =
 export class ReplicaFetcher {
   readonly #options: ReplicaFetcherOptions;
   readonly #session = new FetchSessionHandler();
-  /** In the order in which they are fetched; a partition that returned data moves to the end. */
+  /** The followed partitions, in the order in which they are fetched. A partition that has returned data moves to the end. */
   readonly #followed = new Map<string, FollowedPartition>();
   #nextDenialMs = Number.NEGATIVE_INFINITY;
   #requested: ReadonlyMap<string, FetchPosition> = new Map();
@@ -111,7 +108,7 @@ export class ReplicaFetcher {
     return this.#followed.size;
   }
 
-  /** Starts to follow a partition in the leader epoch of its metadata, unless it already does. */
+  /** Starts to follow a partition in the leader epoch that its metadata names. Does nothing if the fetcher already follows it in that epoch. */
   add(partition: Partition): void {
     const key = keyOf(partition.topicId, partition.index);
     const { leaderEpoch, log } = partition;
@@ -135,13 +132,13 @@ export class ReplicaFetcher {
     this.#prepare(key, followed);
   }
 
-  /** Without epochs, only records below the high watermark are known to match the leader's. The others are removed once they are written. */
+  /** Prepares a log for fetching. If the log has no leader epochs, only its records below the high watermark are known to match the leader's. The records above the high watermark are truncated once their pending writes have completed. */
   #prepare(key: string, followed: FollowedPartition): void {
     const { log } = followed.partition;
     if (log.isBeingWritten) return;
     followed.isPrepared = true;
     this.#guarded(key, followed, () => {
-      // A tiered log without epochs crashed while it was being initialized from remote storage, so that is repeated.
+      // If a tiered log has no leader epochs, the broker crashed while it was initializing the log from remote storage. The initialization is then repeated.
       const startsRemotely = log.localStartOffset > log.logStartOffset && log.localStartOffset === log.stagedEndOffset;
       if (log.latestEpoch === null) this.#truncate(followed, startsRemotely ? log.logStartOffset : log.highWatermark);
       followed.lastFetchedEpoch = log.latestEpoch ?? -1;
@@ -236,7 +233,7 @@ export class ReplicaFetcher {
     return outOfRange;
   }
 
-  /** Returns whether an empty follower should try to skip the tiered records. It must ask on its own, because a leader that still has its first record on disk returns no error. */
+  /** Returns whether an empty follower should try to skip the tiered records. The follower must ask the leader on its own initiative, because a leader that still has its first record on disk returns no error. */
   #triesToSkip(
     { partition: { log }, fetchOffset, skipAttempts }: FollowedPartition,
     data: FetchResponsePartitionData,
@@ -255,7 +252,7 @@ export class ReplicaFetcher {
     };
   }
 
-  /** Moves the fetch offset into the leader's bounds, or handles the error of the request for them. */
+  /** Moves the fetch offset into the bounds of the leader's log. If the request for the bounds has failed, handles its error instead. */
   onLeaderBounds({ partition, leaderEpoch }: OutOfRange, bounds: LeaderBounds | ErrorCode, nowMs: number): void {
     const key = keyOf(partition.topicId, partition.index);
     const followed = this.#followed.get(key);
@@ -265,7 +262,7 @@ export class ReplicaFetcher {
       return;
     }
     const { log } = partition;
-    // The log has grown since the request, so the bounds may no longer apply. The next fetch decides.
+    // The log has grown since the leader's bounds were requested, so they may no longer apply. The next fetch shows whether the offset is still out of range.
     if (log.isBeingWritten) return;
     followed.skipAttempts = 0;
     this.#guarded(key, followed, () => {
@@ -294,7 +291,7 @@ export class ReplicaFetcher {
     };
   }
 
-  /** Returns the partition if its fetch offset and leader epoch are still those of the request. */
+  /** Returns the followed partition if its fetch offset and leader epoch have not changed since the fetch request was sent. */
   #current(key: string, nowMs: number): FollowedPartition | undefined {
     const followed = this.#followed.get(key);
     const requested = this.#requested.get(key);
@@ -306,7 +303,7 @@ export class ReplicaFetcher {
     return undefined;
   }
 
-  /** Truncates or appends. Returns whether the leader's offsets apply. */
+  /** Truncates the log or appends the fetched records, as the response requires. Returns whether the follower should adopt the leader's offsets from the response. */
   #apply(key: string, followed: FollowedPartition, data: FetchResponsePartitionData, nowMs: number): boolean {
     const { partition } = followed;
     const { epoch, endOffset } = data.divergingEpoch;
@@ -334,10 +331,7 @@ export class ReplicaFetcher {
     return true;
   }
 
-  /**
-   * Committed records are quarantined before they are truncated, unless the topic accepts their loss. The partition waits
-   * meanwhile, and then gets the same response again.
-   */
+  /** Returns whether the log may be truncated to `offset` now. Committed records are quarantined before they are truncated, unless the topic accepts their loss. The partition waits until the quarantine is done, and its next fetch then gets the same response again. */
   #mayTruncate(followed: FollowedPartition, offset: number, nowMs: number): boolean {
     const { log } = followed.partition;
     if (log.config.uncleanLeaderElectionEnable || log.prepareTruncation(offset)) return true;
@@ -372,7 +366,7 @@ export class ReplicaFetcher {
   #onError(key: string, followed: FollowedPartition, errorCode: ErrorCode, nowMs: number): void {
     const { topic, index: partition } = followed.partition;
     this.#logRejection({ topic, partition, error: errorName(errorCode) }, errorCode, nowMs);
-    // The leader has a newer epoch. The metadata will report it.
+    // The leader has a newer epoch. Stop following the partition until the metadata reports that epoch.
     if (errorCode === ErrorCode.FENCED_LEADER_EPOCH) this.#followed.delete(key);
     else if (STALE_LEADER_ERRORS.has(errorCode)) {
       const maxMs = this.#options.backoffMs();
@@ -407,7 +401,7 @@ export class ReplicaFetcher {
   }
 }
 
-/** Whether a partition must not be fetched until its pending writes complete. The response may require a truncation, and records that are not yet written or synced (flush.messages) must not be reported as replicated. */
+/** Whether a partition must not be fetched until its pending writes complete. There are two reasons: the next response may require a truncation, and the fetch would report records as replicated that are not yet written or synced (flush.messages). */
 function isUnwritten({ partition: { log }, fetchOffset }: FollowedPartition): boolean {
   return log.isBeingWritten || log.logEndOffset < fetchOffset;
 }

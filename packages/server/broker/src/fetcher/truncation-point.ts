@@ -20,8 +20,8 @@ interface TruncatedLog {
 }
 
 /**
- * Returns the offset from which `log` may differ from the leader's log, in which the epoch `leader.epoch` ends at `leader.endOffset`.
- * If the follower does not know that epoch, only its later epochs are truncated, and the next fetch shows whether that is enough.
+ * Returns the offset from which `log` may differ from the leader's log. In the leader's log, the epoch `leader.epoch` ends at `leader.endOffset`.
+ * If the follower does not have that epoch, only the follower's later epochs are truncated. The next fetch then shows whether more must be truncated.
  */
 export function truncationPoint(log: TruncatedLog, leader: EpochEndOffset): number {
   const own = log.endOffsetForEpoch(leader.epoch);

@@ -81,7 +81,7 @@ class ProduceCall {
     this.#appends = new ProduceAppends(deps, context, request);
   }
 
-  /** Most requests are appended at once. The others wait for something, and hold the lock of their connection meanwhile. */
+  /** Most requests are appended immediately. A request that must wait, for example for the verification of its transaction, holds its connection's lock meanwhile, so that later requests cannot overtake it. */
   run(): ProduceResponse | null | Promise<ProduceResponse | null> {
     if (this.#deps.inspector.hasThreads) this.#inspected = this.#appends.inspectAhead();
     if (hasTransactionalBatch(this.#request.topicData)) return this.#runLocked(() => this.#beginVerified());
@@ -100,14 +100,14 @@ class ProduceCall {
       const errorCode = begin === undefined ? ErrorCode.NONE : await begin();
       if (errorCode !== ErrorCode.NONE) return failedResponse(this.#request, errorCode);
       await this.#appends.finish();
-      // Not awaited: the lock is released when the batches are staged, not when they are replicated.
+      // The acknowledgement is not awaited here, so that the connection's lock is released when the batches are staged, not when they are replicated.
       return this.#acknowledge();
     } finally {
       release();
     }
   }
 
-  /** Waits for all decisions of a remote authorizer before the first append. Running the handler again could append twice, or after a later request. */
+  /** Waits for all decisions of a remote authorizer before the first append. The handler must not be run again for a pending decision, because it could then append a batch twice, or after the batches of a later request. */
   #whenTopicsDecided(): Promise<void> | undefined {
     if (!this.#context.isRemotelyAuthorized) return undefined;
     const usesIds = this.#context.apiVersion >= TOPIC_IDS_VERSION;
@@ -124,7 +124,7 @@ class ProduceCall {
     return ErrorCode.NONE;
   }
 
-  /** Verifies the transaction first. The logs need the result to append its batches. */
+  /** Verifies the transaction with its coordinator, and then starts the appends. The logs accept transactional batches only with the result of the verification. */
   async #beginVerified(): Promise<ErrorCode> {
     const context = this.#context;
     const { transactionalId } = this.#request;
@@ -141,7 +141,7 @@ class ProduceCall {
     return ErrorCode.NONE;
   }
 
-  /** Returns the transactional batches that pass all checks before the verification. */
+  /** Returns the transactional batches that must be verified: those that pass all checks that come before the verification. */
   #transactionalBatches(): TransactionalBatch[] {
     const { apiVersion } = this.#context;
     const usesIds = apiVersion >= TOPIC_IDS_VERSION;

@@ -77,7 +77,7 @@ const RACK_VERSION = 11;
 const PARTITIONS_PER_SLICE = 500;
 /** The maximum number of partitions with records in one response. Appending more would block the follower's event loop for too long. */
 const MAX_PARTITIONS_WITH_RECORDS = 500;
-/** Small reads at the start of a response are copied into memory, up to about this size. The rest is sent from the files, so a slow client costs no memory. */
+/** Small reads at the start of a response are copied into memory, up to about this total size. The remaining records are sent directly from the segment files, so a slow client costs no memory. */
 const MAX_COPIED_BYTES = 128 * 1024;
 /** One fetch reads at most about this much from remote storage, so that several fetches fit into the memory budget for remote reads. */
 const MAX_REMOTE_BYTES = 16 << 20;
@@ -123,7 +123,7 @@ class FetchCall implements FetchWatcher {
   #watched: Partition[] = [];
   #parked: ParkedOperation | undefined;
   #remoteWait: RemoteWait | undefined;
-  /** True if the request must complete as soon as it is parked, because the results read before that are outdated. */
+  /** True if the request must complete as soon as it is parked, because the results that it read before being parked are already outdated. */
   #mustComplete = false;
   #response: PromiseWithResolvers<FetchResponse> | undefined;
 
@@ -147,7 +147,7 @@ class FetchCall implements FetchWatcher {
   }
 
   run(): FetchResponse | Promise<FetchResponse> {
-    // The fetch session has already been updated, so the handler must not be run again for a pending authorization.
+    // Wait for the authorization decisions here. The fetch session has already been updated, so the handler must not be run again for a pending decision.
     const decided = this.#context.isRemotelyAuthorized ? this.#whenDecided() : undefined;
     return decided === undefined ? this.#run() : decided.then(() => this.#run());
   }
@@ -165,7 +165,7 @@ class FetchCall implements FetchWatcher {
     return this.#park(results);
   }
 
-  /** As `#run`, but yields to the event loop while it reads. Partitions are watched first, because they can change during the read. */
+  /** Like `#run`, but yields to the event loop while it reads. It watches the partitions before it reads them, because they can change during the read. */
   async #runInSlices(): Promise<FetchResponse> {
     this.#watch();
     try {
@@ -218,7 +218,7 @@ class FetchCall implements FetchWatcher {
       if (results[index++]?.remote !== undefined) this.#deps.replicas.get(topic!, partition)?.watchers.remove(this);
   }
 
-  /** Releases the results; they are read again when the request completes. */
+  /** Parks the request and releases `results`. The partitions are read again when the request completes. */
   #park(results: readonly PartitionReadResult[]): Promise<FetchResponse> {
     for (const result of results) releaseRecords(result);
     this.#response = Promise.withResolvers();
@@ -310,7 +310,7 @@ class FetchCall implements FetchWatcher {
     return this.#isThrottled(partition) ? withoutRecords(result) : result;
   }
 
-  /** KIP-73: a throttled follower that is out of sync gets no records while the rate is exceeded. */
+  /** Returns whether the follower must get no records of this partition (KIP-73): its replica is throttled and out of sync, and the replication quota is exceeded. */
   #isThrottled(partition: Partition): boolean {
     if (!this.#isFollower || partition.leadership?.isr.includes(this.#replicaId) === true) return false;
     const { quota, clock } = this.#deps;
@@ -373,7 +373,7 @@ class FetchCall implements FetchWatcher {
     return this.#deps.quotas.onFetching(this.#context, builder.encodedSize);
   }
 
-  /** Counts the bytes sent to clients as traffic, and those sent to throttled followers against the replication quota. */
+  /** Counts bytes that are sent to clients as the partition's traffic. Counts bytes that are sent to throttled followers against the replication quota. */
   #count({ topic, partition }: FetchPartition, result: PartitionReadResult): void {
     const size = sizeOf(result);
     if (size === 0 || topic === null) return;

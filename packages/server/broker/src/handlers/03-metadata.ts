@@ -114,7 +114,7 @@ function describeTopics(
   return knownLast(topics.reverse()).reverse();
 }
 
-/** Moves topics without an error to the end, where Kafka puts them if they are requested by ID. Keeps the order otherwise. */
+/** Moves topics without an error to the end of the list, where JVM Kafka puts them when topics are requested by ID. The order is otherwise unchanged. */
 function knownLast(topics: MetadataResponseTopic[]): MetadataResponseTopic[] {
   const isKnown = ({ errorCode }: MetadataResponseTopic): boolean => errorCode === ErrorCode.NONE;
   return [...topics.filter((topic) => !isKnown(topic)), ...topics.filter(isKnown)];
@@ -128,7 +128,7 @@ function describeById(metadata: MetadataCache, context: RequestContext, topicId:
   return newMetadataResponseTopic({ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, name: null, topicId });
 }
 
-/** `missing`: receives the name of a topic to create; null if topics must not be created. */
+/** Describes the topic with this name. `missing` receives the name if the topic must be created; it is null if the request must not create topics. */
 function describeByName(
   metadata: MetadataCache,
   context: RequestContext,

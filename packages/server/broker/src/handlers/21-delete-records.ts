@@ -78,7 +78,7 @@ export function deleteRecordsHandler({
   };
 }
 
-/** Removes duplicate partitions, so that each has one result. As in Kafka, the last offset applies. */
+/** Removes duplicate partitions, so that each partition has one result. As in JVM Kafka, the last offset that the request gives for a partition applies. */
 function withEachOnce(topics: readonly DeleteRecordsTopic[]): DeleteRecordsTopic[] {
   const merged = new Map<string, Map<number, DeleteRecordsPartition>>();
   for (const { name, partitions } of topics) {
@@ -89,7 +89,7 @@ function withEachOnce(topics: readonly DeleteRecordsTopic[]): DeleteRecordsTopic
   return [...merged].map(([name, partitions]) => ({ name, partitions: [...partitions.values()] }));
 }
 
-/** A deletion in this broker's log; other replicas may still have to follow. */
+/** A deletion of records that this broker has applied to its log. The other replicas may not have applied it yet. */
 interface Deletion {
   readonly partition: Partition;
   readonly offset: number;
@@ -125,7 +125,7 @@ function deleteBefore(
   return result;
 }
 
-/** Waits until the other replicas have followed all deletions, or until the timeout. */
+/** Waits until the other replicas have applied all deletions, or until the timeout. */
 function whenAllDeleted(pending: readonly Deletion[], timeoutMs: number, purgatory: Purgatory): Promise<void> {
   if (pending.length === 0) return Promise.resolve();
   return new Promise((resolve) => {

@@ -99,7 +99,7 @@ export function describeConfigsHandler(deps: DescribeConfigsDependencies): Handl
 /** Loads the configuration documentation on first use: it takes memory, and few clients request it. */
 const loadDocumentation = async () => (await import('@skarab/config/documentation')).documentationOf;
 
-/** Describes resources in time slices, since thousands of topics take long. */
+/** Describes resources in time slices, because describing thousands of topics at once would block the event loop. */
 function* describeAll(
   resources: readonly DescribeConfigsResource[],
   describe: (resource: DescribeConfigsResource) => DescribeConfigsResult,

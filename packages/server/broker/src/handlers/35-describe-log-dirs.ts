@@ -1,8 +1,7 @@
 /**
  * DescribeLogDirs (35), versions 1-5: returns the replicas in each log directory, with their size and lag (KIP-113).
  *
- * v2 flexible; v3 top-level error; v4 KIP-827 total and usable bytes; v5 KIP-1066 cordoned directories. A rebalancer can also ask for the counters of
- * the load, in a tagged field of Skarab's own.
+ * v2 flexible; v3 top-level error; v4 KIP-827 total and usable bytes; v5 KIP-1066 cordoned directories. A rebalancer can also request the broker's load counters, in a tagged field that only Skarab knows.
  */
 import { getOrInsert } from '@skarab/base';
 import type { LogManager, PartitionLog } from '@skarab/log';
@@ -91,7 +90,7 @@ function loadOf(log: PartitionLog, replicas: ReplicaSet): Partial<DescribeLogDir
   return { unknownTaggedFields: writeCounters(PARTITION_COUNTERS, { bytesIn, bytesOut, appends, records }) };
 }
 
-/** Returns by how many offsets a future log lags behind the current one, or a current log behind its high watermark; -1 if unknown. */
+/** Returns the lag of a log in offsets, or -1 if it is unknown. A future log is compared with the current log, and a current log is compared with its high watermark. */
 function lagOf(log: PartitionLog, replicas: ReplicaSet): number {
   const { topic, partition } = log.topicPartition;
   const current = replicas.get(topic, partition)?.log;

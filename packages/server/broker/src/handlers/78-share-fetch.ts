@@ -95,7 +95,7 @@ function failed(errorCode: ErrorCode): ShareFetchResponse {
   return newShareFetchResponse({ errorCode });
 }
 
-/** Responds to a member above the limit of sessions only after `maxWaitMs`, so that it does not retry all the time. */
+/** Rejects a fetch whose share session is not accepted. If the broker has reached its session limit, the response is delayed by `maxWaitMs`, so that the member does not retry constantly. */
 function rejectSession(
   { purgatory }: ShareConsumers,
   error: ErrorCode,
@@ -249,7 +249,7 @@ function partitionData(
   });
 }
 
-/** Starts with a different partition in each epoch, so that none starves. */
+/** Rotates the partitions, so that each session epoch starts with a different partition and no partition starves. */
 function rotated(partitions: readonly TopicIdPartition[], epoch: number): readonly TopicIdPartition[] {
   if (partitions.length < 2 || epoch < 1) return partitions;
   const at = epoch % partitions.length;

@@ -25,7 +25,7 @@ import type { StreamsTopicCreation } from '../metadata/streams-topic-creation.ts
 import { topologyTopics } from './topology-topics.ts';
 
 const MISSING_INTERNAL_TOPICS = 3;
-/** The response names the errors of this many topics. */
+/** The maximum number of topics whose creation errors a response names. */
 const MAX_SHOWN_ERRORS = 3;
 
 interface StreamsGroupHeartbeatDependencies {

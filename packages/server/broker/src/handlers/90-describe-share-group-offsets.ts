@@ -90,7 +90,7 @@ async function describeSome(
   context: RequestContext,
   { groupId, topics }: RequestedGroup,
 ): Promise<DescribedGroup> {
-  // The share coordinator stores nothing for an empty group ID, and Kafka has no better error for it.
+  // The share coordinator stores nothing for an empty group ID. JVM Kafka has no more specific error code for this case.
   if (groupId === '' && topics?.length !== 0) throw new ApiError(ErrorCode.UNKNOWN_SERVER_ERROR);
   const known: RequestedTopic[] = [];
   const unknown = [];

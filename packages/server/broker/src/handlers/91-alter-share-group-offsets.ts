@@ -82,7 +82,7 @@ function withMessages(topic: TopicResponse): TopicResponse {
   return { ...topic, partitions };
 }
 
-/** Initializes the states at the share coordinator. The group records them only if all of them are initialized. */
+/** Initializes the share partition states at the share coordinator. The group records the states as initialized only if all initializations succeed. */
 async function initialize(
   { groups, persister }: AlterShareOffsetsDependencies,
   { topics, states }: AlteredOffsets,

@@ -20,7 +20,7 @@ interface GroupDescription<Group extends DescribedGroup> {
   readonly topicsMessage: string;
 }
 
-/** Describes the groups for which the client has DESCRIBE on the group and on all of its topics. The others have an error. */
+/** Describes each group for which the client has DESCRIBE on the group and on all of its topics. The other groups get an authorization error. */
 export async function describeAuthorizedGroups<Group extends DescribedGroup>(
   context: RequestContext,
   request: { readonly groupIds: readonly string[]; readonly includeAuthorizedOperations: boolean },

@@ -48,11 +48,11 @@ const EXPLANATIONS = new Map<number, string>([
 const RETRY_MS = 50;
 /** Heartbeat interval while the broker waits to be unfenced or to shut down. */
 const URGENT_INTERVAL_MS = 10;
-/** Replaces `URGENT_INTERVAL_MS` after a failed heartbeat. */
+/** The heartbeat interval that is used instead of `URGENT_INTERVAL_MS` after a heartbeat has failed. */
 const URGENT_RETRY_MS = 100;
 /** Interval of the quorum checks during a controlled shutdown. */
 const QUORUM_CHECK_INTERVAL_MS = 250;
-/** How long the quorum must be unavailable before a controlled shutdown gives up. It is longer than a restart of the voters. */
+/** How long the quorum must be unavailable before a controlled shutdown gives up. It is longer than the voters need to restart. */
 const QUORUM_LOST_MS = 1500;
 
 export class BrokerLifecycle {
@@ -128,10 +128,7 @@ export class BrokerLifecycle {
     });
   }
 
-  /**
-   * Sends a heartbeat immediately if the broker is running. Must be called when another controller becomes active and when the heartbeat connection
-   * is lost, because the controller then suspects that the broker has failed.
-   */
+  /** Sends a heartbeat immediately if the broker is running. Must be called when another controller becomes active and when the heartbeat connection is lost. In both cases, the controller suspects that the broker has failed until a heartbeat arrives. */
   sendHeartbeat(): void {
     if (this.#state === 'running') this.#sendNow();
   }
@@ -163,7 +160,7 @@ export class BrokerLifecycle {
     this.#enter('stopped');
   }
 
-  /** Resolves once no quorum has been possible and no controller has responded for a while, or when this broker has stopped. */
+  /** Resolves once too few voters have been running, and no controller has responded, for `QUORUM_LOST_MS`. Also resolves when this broker has stopped. */
   async #whenQuorumIsLost(): Promise<void> {
     const { clock, isQuorumPossible, logger } = this.#options;
     let lastPossibleMs = clock.monotonicMs();

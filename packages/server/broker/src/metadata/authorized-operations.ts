@@ -6,7 +6,7 @@
 import { type AclOperation, aclNames, type ResourceType } from '@skarab/security';
 import type { RequestContext } from '../dispatch/request-context.ts';
 
-/** Value of the field if the client did not request it. */
+/** The value of an authorized-operations field if the client did not request the authorized operations. */
 export const OPERATIONS_NOT_REQUESTED = -0x80000000;
 
 const SUPPORTED: Partial<Record<ResourceType, readonly AclOperation[]>> = {

@@ -3,7 +3,7 @@ import type { BrokerConfig } from '@skarab/config';
 import type { AutoTopicSettings } from './auto-topic-creation.ts';
 import { internalTopicSettings } from './internal-topic-settings.ts';
 
-/** Numbers missing from the configuration file are -1: the controller chooses them. */
+/** If the configuration file does not set the partition count or the replication factor, the value is -1, which lets the controller choose. */
 export function autoTopicSettings(config: BrokerConfig): AutoTopicSettings {
   const given = (name: string, value: number): number => (config.originals.has(name) ? value : -1);
   return {

@@ -1,7 +1,7 @@
 /**
  * Applies the dynamic configurations in committed metadata to a node.
  *
- * Only nodes without the broker role install the publisher; `BrokerMetadataPublisher` does the same for the others.
+ * Only nodes without the broker role install this publisher. On brokers, `BrokerMetadataPublisher` applies the configurations.
  * Source: kafka.server.metadata.DynamicConfigPublisher.
  */
 import type { Logger } from '@skarab/base';
@@ -26,7 +26,7 @@ export class DynamicConfigPublisher implements MetadataPublisher {
   }
 }
 
-/** Applies the configurations of all nodes (`name` is empty) or of this one. Those of other nodes have no effect. */
+/** Applies the default configurations of all nodes (`name` is empty) or the configurations of this node. The configurations of other nodes are ignored. */
 export function applyBrokerConfigs(
   config: DynamicBrokerConfig,
   image: MetadataImage,

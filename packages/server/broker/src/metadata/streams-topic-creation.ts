@@ -1,7 +1,7 @@
 /**
- * Creates the internal topics of streams groups: repartition and changelog topics that a heartbeat found missing.
+ * Creates the internal topics of streams groups: the repartition and changelog topics that a heartbeat has found missing.
  *
- * Members get their response immediately and heartbeat again. A failed creation is reported to them until the error expires; only then it is retried.
+ * Members get their response immediately and send another heartbeat. If a creation fails, its error is reported to the members until the error expires. Only then is the creation retried.
  * Source: kafka.server.DefaultAutoTopicCreationManager (createStreamsInternalTopics, getStreamsInternalTopicCreationErrors), ExpiringErrorCache.
  */
 import type { Clock, Logger } from '@skarab/base';
@@ -10,7 +10,7 @@ import { type CreatableTopic, ErrorCode, errorName, newCreateTopicsRequest } fro
 import type { SendCreateTopics } from './auto-topic-creation.ts';
 
 const TIMEOUT_MS = 30_000;
-/** The oldest errors are evicted above this number. */
+/** The maximum number of cached creation errors. Above it, the oldest errors are evicted. */
 const MAX_ERRORS = 1000;
 
 interface CreationError {

@@ -38,7 +38,7 @@ export class ConsumerLag {
     this.#options = options;
   }
 
-  /** Updates the ends of the partitions. Those at brokers that do not respond in time keep their last value. */
+  /** Updates the end offsets of the partitions. A partition whose leader does not respond in time keeps its previous end offset. */
   async refresh(): Promise<void> {
     const { committedOffsets, endOffset, clock } = this.#options;
     const ends = new Map<string, End>();
@@ -61,7 +61,7 @@ export class ConsumerLag {
     await withDeadline(clock, MAX_WAIT_MS, Promise.all(lookups), () => {});
   }
 
-  /** Yields the positions in partitions whose end is known. */
+  /** Yields the positions of all groups, but only in partitions whose end offset is known. */
   *positions(): Generator<GroupPosition> {
     const nowMs = this.#options.clock.monotonicMs();
     for (const committed of this.#options.committedOffsets()) {

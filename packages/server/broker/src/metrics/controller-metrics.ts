@@ -103,7 +103,7 @@ export class ControllerMetrics implements MetadataPublisher {
   }
 }
 
-/** Counts the partitions of each image only once. */
+/** Returns a function that counts the partitions of the current metadata image. The counts are cached until the image changes. */
 function countedOnce(image: () => MetadataImage): () => PartitionCounts {
   let counted: MetadataImage | undefined;
   let counts: PartitionCounts = { all: 0, offline: 0, imbalanced: 0, onOneHost: 0 };

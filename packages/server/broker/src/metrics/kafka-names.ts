@@ -1,8 +1,7 @@
 /**
- * The names that the JMX exporter gives to Kafka's metrics with the public configurations of Strimzi and Confluent, and those of Strimzi's metrics
- * reporter, so that dashboards made for any of them find their data. Strimzi's name for the JMX exporter is the first.
+ * The metric names that existing dashboards expect. They are the names that the JMX exporter produces with the public configurations of Strimzi and Confluent, and the names of Strimzi's metrics reporter. In each list of names, the one from Strimzi's JMX exporter configuration comes first.
  *
- * Most names are the same in both: `kafka.server:type=ReplicaManager,name=LeaderCount` is `kafka_server_replicamanager_leadercount`.
+ * Most names are the same for Strimzi and Confluent: `kafka.server:type=ReplicaManager,name=LeaderCount` is `kafka_server_replicamanager_leadercount`.
  */
 import type { MetricName } from '@skarab/telemetry';
 

@@ -1,11 +1,11 @@
 /**
  * Records the end offset of a partition over time, to estimate the age of a consumer's next record.
  *
- * Keeps at most ten samples, because there may be thousands of partitions. At that limit, every second sample is dropped, so the oldest are the farthest apart. Offsets between two samples are interpolated, and earlier ones are extrapolated at the average rate. Shape: state, times as arguments.
+ * Keeps at most ten samples, because there may be thousands of partitions. At that limit, every second sample is dropped, so the oldest samples are the farthest apart. The time of an offset between two samples is interpolated, and the time of an offset before the first sample is extrapolated at the average rate. Shape: state, times as arguments.
  */
 const MAX_SAMPLES = 10;
 
-/** The end was at `offset` from `firstMs` until at least `lastMs`. */
+/** The partition's end offset was `offset` from `firstMs` until at least `lastMs`. */
 interface Sample {
   readonly offset: number;
   readonly firstMs: number;
@@ -28,7 +28,7 @@ export class OffsetHistory {
     this.#samples.push({ offset, firstMs: ms, lastMs: ms });
   }
 
-  /** Returns for how long a record at `offset` has waited, in milliseconds; 0 if there is none yet. */
+  /** Returns how long the record at `offset` has been in the log, in milliseconds; 0 if no record has that offset yet. */
   ageOf(offset: number, nowMs: number): number {
     const samples = this.#samples;
     const index = samples.findIndex((sample) => sample.offset > offset);

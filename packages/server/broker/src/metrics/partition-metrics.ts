@@ -1,8 +1,7 @@
 /**
  * Offsets, sizes and replicas of each partition.
  *
- * Kafka's names: kafka.log:type=Log and kafka.cluster:type=Partition. Dashboards for consumer groups use the names of the Kafka exporter instead
- * (`kafka_topic_…`), which looks at the whole cluster. Here the leader of a partition serves them, so each partition appears once.
+ * Kafka's names: kafka.log:type=Log and kafka.cluster:type=Partition. Dashboards for consumer groups use the metric names of the Kafka exporter instead (`kafka_topic_…`). That exporter reports on the whole cluster. Here only the leader of a partition reports these metrics, so each partition still appears once.
  */
 import type { CollectedSeries, MetricName, MetricsRegistry } from '@skarab/telemetry';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';

@@ -12,7 +12,7 @@ import type { ReplicationQuotas } from '../replica/replication-quota.ts';
 import { meterName } from './kafka-names.ts';
 import { isUnderReplicated, sparesOf } from './partition-metrics.ts';
 
-/** Strimzi's configuration of the JMX exporter keeps the case of label names, Confluent's does not. */
+/** The label is set in both spellings, because Strimzi's JMX exporter configuration keeps the case of label names, while Confluent's converts them to lower case. */
 const FETCHER = { clientId: 'Replica', clientid: 'Replica' };
 
 export function addReplicaMetrics(

@@ -4,7 +4,7 @@
  * ```
  *  metadata and logs ─► replicas, lifecycle ─► coordinators ─► APIs, listeners
  * ```
- * So no component refers to one that does not exist yet. A component that needs another one belongs in the same or a later stage.
+ * So no component refers to a component that does not exist yet. A new component belongs in the same stage as its dependencies, or in a later stage.
  */
 
 import type { Uuid } from '@skarab/base';
@@ -134,7 +134,7 @@ function withListeners(options: BrokerOptions, components: CoordinatorDependenci
   return { ...components, ...apis, listeners };
 }
 
-/** Imported on demand, so that a broker without tiered storage does not pay for it. */
+/** Opens tiered storage if it is enabled. Its code is imported on demand, so that a broker without tiered storage does not load it. */
 async function openTiering(options: BrokerTieringOptions): Promise<BrokerTiering | undefined> {
   if (!options.config.current.get('remote.log.storage.system.enable')) return undefined;
   return (await import('../tiering/broker-tiering.ts')).BrokerTiering.open(options);

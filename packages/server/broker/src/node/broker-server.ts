@@ -19,7 +19,7 @@ import { type BrokerComponents, createBrokerComponents } from './broker-componen
 import type { BrokerOptions } from './broker-stages.ts';
 import type { NodeListeners } from './node-listeners.ts';
 
-/** Time for pending requests when the broker stops. */
+/** How long pending requests may take to finish when the broker stops. */
 const DRAIN_MS = 500;
 
 export class BrokerServer {
@@ -62,7 +62,7 @@ export class BrokerServer {
     return this.#components.replication.manager.missing;
   }
 
-  /** The reason why clients are not served now; undefined if they are. */
+  /** The reason why this broker does not serve clients now; undefined if it serves them. */
   get reasonNotReady(): string | undefined {
     const state = this.#components.lifecycle.state;
     return state === 'running' ? undefined : `the broker is ${state}`;
@@ -171,11 +171,11 @@ export class BrokerServer {
         ),
       );
     }
-    // Losing the last log directory is fatal. If that was the metadata log directory, `openBrokerLogs` has already reported it.
+    // Losing the last log directory is fatal. If the failed directory was the metadata log directory, `openBrokerLogs` has already reported the fatal error.
     if (this.logs.onlineDirectories().length === 0 && directory !== config.current.metadataLogDir) onFatal(error);
   }
 
-  /** Applies changed dynamic configurations of the broker. They are also the defaults of its topics. */
+  /** Applies changed dynamic configurations of the broker. They also affect the topics, because broker configurations are the defaults of topic configurations. */
   #onConfigChanged(changed: ReadonlySet<string>): void {
     for (const topic of this.replicas.topics()) this.#components.replication.manager.onTopicConfigChanged(topic);
     this.#components.replication.onConfigChanged(changed);
@@ -194,7 +194,7 @@ export class BrokerServer {
     return this.#components.publisher.whenPublished(offset);
   }
 
-  /** Resolves once the metadata that clients see shows this broker as unfenced. It may lag behind the heartbeat response. */
+  /** Resolves once the metadata that clients see shows this broker as unfenced. That metadata may lag behind the heartbeat response that unfenced the broker. */
   async #whenUnfenced(): Promise<void> {
     const { nodeId } = this.#options.config.current;
     while (this.#components.metadata.image.cluster.brokers.get(nodeId)?.fenced !== false) {

@@ -45,7 +45,7 @@ export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'd
   readonly onFatal: (error: unknown) => void;
   readonly intercept?: RequestInterceptor;
   /**
-   * Responds to requests for missing topics only once these have been created, for tests. Kafka responds with an error, and clients retry.
+   * For tests: a request for missing topics gets its response only once the topics have been created. Normally, as in JVM Kafka, the response has an error and clients retry.
    * Default: false.
    */
   readonly topicsOnDemand?: boolean;

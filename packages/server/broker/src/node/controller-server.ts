@@ -30,7 +30,7 @@ export class ControllerServer {
   readonly #options: NodeEnvironment;
   readonly #framePool = openFramePool(FRAME_POOL_BYTES);
   readonly #listeners: NodeListeners;
-  /** Both are set by `open`; no connection is served before. */
+  /** This field and the next one are set by `open`. No connection is served before that. */
   #image: () => MetadataImage = () => EMPTY_IMAGE;
   #dispatcher: Dispatcher | undefined;
 
@@ -108,7 +108,7 @@ export class ControllerServer {
   }
 }
 
-/** Returns undefined before the metadata is loaded; the listeners open earlier. */
+/** Returns the ACLs, or undefined until the metadata is loaded. The controller's listeners open before that. */
 function aclsOf({ provenance, acls }: MetadataImage): AclsImage | undefined {
   return provenance.lastContainedOffset < 0 ? undefined : acls;
 }

@@ -38,7 +38,7 @@ import { MIN_CORES_FOR_THREADS, NodeThreads } from './node-threads.ts';
 export interface KafkaNodeOptions {
   readonly config: BrokerConfig;
   readonly logger: Logger;
-  /** Resolves variables in dynamic configurations. Those in `config` must be resolved already. */
+  /** Resolves config provider variables in dynamic configurations. Variables in `config` must already be resolved. */
   readonly configProviders?: ConfigProviderFactory;
   /** Java's system properties that take effect here, such as `java.security.auth.login.config`. */
   readonly systemProperties?: ReadonlyMap<string, string>;
@@ -72,13 +72,13 @@ export interface KafkaNodeOptions {
   /** Injects faults, for tests. */
   readonly intercept?: RequestInterceptor;
   /**
-   * Responds to requests for missing topics only once these have been created, for tests. Kafka responds with an error, and clients retry.
+   * For tests: a request for missing topics gets its response only once the topics have been created. Normally, as in JVM Kafka, the response has an error and clients retry.
    * Default: false.
    */
   readonly topicsOnDemand?: boolean;
 }
 
-/** Time for a scrape in flight when the node stops. */
+/** How long a metrics scrape in flight may continue when the node stops. */
 const OBSERVABILITY_GRACE_MS = 500;
 const LOCK_FILE = '.lock';
 
@@ -162,7 +162,7 @@ export class KafkaNode {
     return this.broker?.listeners.port(listener) ?? -1;
   }
 
-  /** Reads the keys and certificates of all listeners again. New connections use them; those that cannot be used are logged. */
+  /** Reads the keys and certificates of all listeners again. New connections use the new ones. Keys or certificates that cannot be used are logged. */
   reloadCertificates(): void {
     this.#tls.reload();
   }
@@ -215,7 +215,7 @@ async function startComponents(
   const quorum = await joinQuorum(environment, lifecycle);
   let broker: BrokerServer | undefined;
   if (processRoles.has('broker')) {
-    // Release the lock, because the broker locks all its log directories itself.
+    // Release the lock on the metadata log directory if it is also a log directory, because the broker locks all its log directories itself.
     if (logDirs.includes(metadataLogDir)) releaseMetadata();
     broker = await startBroker(environment, quorum, lifecycle, options);
   }

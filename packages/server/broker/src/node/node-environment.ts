@@ -23,7 +23,7 @@ export interface NodeEnvironment extends NodeIdentity {
   readonly tls: NodeTls;
   /** The worker threads for TLS and compression; undefined on a machine with few cores. */
   readonly threads?: NodeThreads | undefined;
-  /** Creates the listeners; those of TCP unless given. */
+  /** Creates the listeners. Default: TCP listeners. */
   readonly listen?: (options: ListenerOptions) => ServerListener;
   readonly metrics: MetricsRegistry;
   readonly clock: Clock;

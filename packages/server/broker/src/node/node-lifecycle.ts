@@ -43,7 +43,7 @@ export class NodeLifecycle {
     });
   }
 
-  /** Adds a step that `stop` runs before all earlier ones. */
+  /** Adds a shutdown step. `stop` runs the steps in reverse order, so this step runs before all steps that were added earlier. */
   onStop(step: () => Promise<void> | void): void {
     this.#stopSteps.push(step);
   }
@@ -87,7 +87,7 @@ export class NodeLifecycle {
     }
   }
 
-  /** Keeps the process from exiting while `action` runs. Only the system clock needs that, because other clocks do not depend on the event loop. */
+  /** Keeps the process from exiting while `action` runs. This is only needed with the system clock, because other clocks do not depend on the event loop. */
   #keepingAlive<Result>(action: () => Promise<Result>): Promise<Result> {
     return this.#clock === systemClock ? keepingAlive(action) : action();
   }

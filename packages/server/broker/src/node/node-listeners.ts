@@ -53,7 +53,7 @@ interface NodeListenersOptions {
   readonly logger: Logger;
 }
 
-/** Time for pending requests of a listener that is removed from the configuration. */
+/** How long pending requests may take to finish when their listener is removed from the configuration. */
 const REMOVAL_GRACE_MS = 500;
 /** The IDs of the security protocols, as used in broker and controller registrations. */
 const PROTOCOL_IDS: Readonly<Record<SecurityProtocol, number>> = {
@@ -249,16 +249,13 @@ export class NodeListeners {
     return new ConnectionRate(limitPerSecond, quotaWindowsOf(this.#options.config()));
   }
 
-  /** Whether only brokers use the listener. Client connections must not use up its limits. */
+  /** Whether only brokers use the listener. Client connections on other listeners must not use up the connection limits of such a listener. */
   #isProtected(listener: string): boolean {
     const { config, endpoints } = this.#options;
     return endpoints().length > 1 && config().listeners.interBroker.name === listener;
   }
 
-  /**
-   * Returns the connection rate limits of a listener: its own and the common one, from which the inter-broker listener is exempt. Connections that
-   * are refused because of an IP address quota count towards neither.
-   */
+  /** Returns the connection rate limits of a listener: the listener's own limit and the broker-wide limit. The inter-broker listener is exempt from the broker-wide limit. Connections that are refused because of an IP address quota count towards neither limit. */
   #connectionLimits(listener: string): Pick<ListenerOptions, 'connectionDelayMs' | 'ipThrottleMs'> {
     const { config, image } = this.#options;
     const own = this.#connectionRate(() => config().forListener(listener).get('max.connection.creation.rate'));

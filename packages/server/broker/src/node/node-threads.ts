@@ -1,7 +1,7 @@
 /**
  * The worker threads that offload TLS and compression from a broker's event loop: `num.network.threads` and `num.io.threads`.
  *
- * Kafka's sample properties files set them to 3 and 8 regardless of the machine. So they are upper limits here, and a machine with few cores has no threads at all.
+ * Kafka's sample properties files set these two options to 3 and 8 regardless of the machine. So Skarab treats the options as upper limits, and a machine with few cores gets no worker threads at all.
  */
 import type { Clock, Logger, StateError } from '@skarab/base';
 import type { DynamicBrokerConfig } from '@skarab/config';

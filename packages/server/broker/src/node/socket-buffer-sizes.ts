@@ -1,7 +1,7 @@
 /**
  * The configured sizes of socket buffers.
  *
- * Kafka's defaults count as not set, although most files repeat them: the kernel then adapts each buffer, which is faster than 100 KiB.
+ * A size that equals Kafka's default is treated as not set, even though most properties files repeat the defaults. The kernel then tunes each buffer, which is faster than a fixed size of 100 KiB.
  */
 import type { Logger } from '@skarab/base';
 import { type BrokerConfig, brokerConfigDef } from '@skarab/config';
@@ -13,7 +13,7 @@ const NAMES = [
   'replica.socket.receive.buffer.bytes',
 ] as const;
 
-/** Returns undefined if the kernel decides. */
+/** Returns the configured size of a socket buffer, or undefined if the kernel should tune the size. */
 export function socketBufferBytes(config: BrokerConfig, name: (typeof NAMES)[number]): number | undefined {
   const bytes = config.get(name);
   return bytes <= 0 || bytes === brokerConfigDef.default(name) ? undefined : bytes;

@@ -1,6 +1,6 @@
 /**
- * Measures how long the event loop was blocked by its own work: the delay of a tick, but at most the CPU time that the loop's thread used in it.
- * A busy machine also delays ticks, by not scheduling the thread. That is not counted.
+ * Measures how long the event loop was blocked by its own work. The blocking time is the delay of a timer tick, but at most the CPU time that the loop's thread has used since the previous tick.
+ * A busy machine also delays ticks, by not scheduling the thread. Such delays are not counted.
  */
 export class EventLoopBlocking {
   readonly #tickMs: number;

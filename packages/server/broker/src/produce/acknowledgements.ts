@@ -8,7 +8,7 @@ import type { ParkedOperation, Purgatory } from '../replica/purgatory.ts';
 interface Wait {
   readonly result: PartitionProduceResponse;
   isPending: boolean;
-  /** Removes the waiter from the partition. */
+  /** Cancels the wait by removing its callback from the partition. */
   cancel: (() => void) | undefined;
 }
 
@@ -41,7 +41,7 @@ export class Acknowledgements {
     });
   }
 
-  /** Call this after the last `add`, unless `isComplete`. With acks=all, batches that are not replicated after `timeoutMs` fail. */
+  /** Calls `onComplete` once all batches have a result. Call this method after the last `add`, unless `isComplete` is already true. With acks=all, batches that are not replicated after `timeoutMs` fail. */
   whenComplete(purgatory: Purgatory, timeoutMs: number, onComplete: () => void): void {
     this.#onComplete = onComplete;
     if (this.#acks === -1) this.#parked = purgatory.park(timeoutMs, () => this.#onTimeout());

@@ -61,7 +61,7 @@ export class ProduceAppends {
   readonly #deps: AppendDependencies;
   readonly #context: RequestContext;
   readonly #request: ProduceRequest;
-  /** Used once the response has more than one topic. */
+  /** The topic entries of the response, by topic. The map is created only once the response has more than one topic. */
   #resultsByTopic: Map<string, TopicProduceResponse> | undefined;
   /** Results of the verification of transactional batches, by partition. */
   #verdicts: ReadonlyMap<string, ProduceVerdict> | undefined;
@@ -78,12 +78,12 @@ export class ProduceAppends {
     this.acknowledgements = new Acknowledgements(request.acks);
   }
 
-  /** True if `begin` has left batches for `finish`. */
+  /** True if `begin` has delayed some batches, which `finish` must append. */
   get hasDelayed(): boolean {
     return this.#delayed.length > 0;
   }
 
-  /** Sends the compressed batches that the client may append to worker threads for validation. Returns undefined if no thread has taken one. Otherwise `begin` must wait for the promise. */
+  /** Sends the compressed batches that the client is allowed to append to worker threads for validation. Returns undefined if no thread has taken a batch. Otherwise the caller must await the returned promise before it calls `begin`. */
   inspectAhead(): Promise<unknown> | undefined {
     const { replicas, inspector } = this.#deps;
     const context = this.#context;
@@ -104,7 +104,7 @@ export class ProduceAppends {
     return running.length > 0 ? Promise.all(running) : undefined;
   }
 
-  /** Appends the batches that need no inspection, until it must yield to the event loop. */
+  /** Appends the batches that need no inspection, until the time slice is used up. The remaining batches are left for `finish`. */
   begin(verdicts?: ReadonlyMap<string, ProduceVerdict>): void {
     const { topicData } = this.#request;
     this.#verdicts = verdicts;
@@ -166,7 +166,7 @@ export class ProduceAppends {
     if (isDelayed || partition !== undefined) this.#delayed.push({ topic, result, records, partition });
   }
 
-  /** Appends a batch or fails it. Returns the partition, without doing either, if its log must inspect the batch first. */
+  /** Appends a batch, or sets an error in its result. If the partition's log must inspect the batch first, does neither and returns the partition. */
   #appendPartition(
     { name: topic, topicId }: RequestedTopic,
     result: PartitionProduceResponse,
@@ -181,7 +181,7 @@ export class ProduceAppends {
     }
     const malformed = validateProduceBatches(records, this.#context.apiVersion);
     if (malformed !== null) {
-      // As in Kafka, only unreadable batches have a message.
+      // As in JVM Kafka, the result has an error message only if the batch is unreadable.
       fail(result, malformed.error, malformed.error === ErrorCode.CORRUPT_MESSAGE ? malformed.message : null);
       return undefined;
     }
@@ -203,7 +203,7 @@ export class ProduceAppends {
       fail(result, ErrorCode.NOT_LEADER_OR_FOLLOWER);
       return undefined;
     }
-    // The topic was deleted and recreated, and this request still has the other topic ID.
+    // The topic was deleted and recreated, and the request's topic ID differs from that of the local replica.
     if (topicId !== ZERO_UUID && partition.topicId !== topicId) {
       fail(result, ErrorCode.UNKNOWN_TOPIC_ID);
       return undefined;
@@ -214,7 +214,7 @@ export class ProduceAppends {
     if (appended === null) return partition;
     result.logStartOffset = BigInt(WITHOUT_LOG_START.has(appended.errorCode) ? -1 : appended.logStartOffset);
     if ('errorMessage' in appended) {
-      // As in Kafka, only errors of single records have a message.
+      // As in JVM Kafka, the result has an error message only if single records caused the error.
       fail(result, appended.errorCode, appended.recordErrors.length > 0 ? appended.errorMessage : null);
       result.recordErrors = appended.recordErrors.map(({ batchIndex, message }) => ({
         batchIndex,

@@ -27,7 +27,7 @@ export class QuorumProbe {
     this.#options = options;
   }
 
-  /** Resolves with false if the voters that don't refuse connections are no majority. Takes at most half a second. */
+  /** Resolves with false if so many voters refuse connections that the remaining voters are not a majority. Takes at most half a second. */
   async isQuorumPossible(): Promise<boolean> {
     const { nodeId, voterCount, addresses, dialer, clock } = this.#options;
     const others = addresses().filter((voter) => voter.nodeId !== nodeId);

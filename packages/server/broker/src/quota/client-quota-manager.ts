@@ -10,7 +10,7 @@ import { Summary } from '@skarab/telemetry';
 import { RateTable } from './rate-table.ts';
 
 interface ClientQuotaManagerOptions {
-  /** The quota's name, for example `producer_byte_rate`. Units: per second. */
+  /** The quota's name, for example `producer_byte_rate`. Quota values are rates per second. */
   readonly key: string;
   /** `quota.window.num` and `quota.window.size.seconds`. */
   readonly windows: RateWindows;

@@ -49,7 +49,7 @@ export class ClientQuotas {
     return this.#produce.charge(image(), clientOf(context), context.frameBytes, clock.monotonicMs());
   }
 
-  /** Charges fetched records before they are sent. If the throttle time is not 0 the charge is reversed: the caller must not send them. */
+  /** Charges fetched records before they are sent, and returns the throttle time. If the throttle time is not 0, the charge is reversed, and the caller must not send the records. */
   onFetching(context: RequestContext, bytes: number): number {
     const client = clientOf(context);
     const image = this.#deps.image();
@@ -70,7 +70,7 @@ export class ClientQuotas {
     return this.#fetch.maxBurst(this.#deps.image(), clientOf(context));
   }
 
-  /** Charges the time for which a request blocked the event loop. Returns the throttle time. The quota is a percentage of the node's one thread. */
+  /** Charges the time for which a request blocked the event loop, and returns the throttle time. The request quota is a percentage of the time of the node's single event loop thread. */
   onHandled(context: RequestContext, busyMs: number): number {
     const { image, clock } = this.#deps;
     return this.#request.charge(image(), clientOf(context), busyMs / 10, clock.monotonicMs());

@@ -1,6 +1,6 @@
 const MIN_PURGE_SIZE = 64;
 
-/** Rates by key. Idle ones are deleted whenever their number has doubled since the last purge. */
+/** Rates by key. Idle rates are purged whenever the table has doubled in size since the last purge. */
 export class RateTable<Rate extends { isIdle(nowMs: number): boolean }> {
   readonly #create: (key: string) => Rate;
   readonly #rates = new Map<string, Rate>();

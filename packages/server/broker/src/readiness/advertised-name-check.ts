@@ -1,8 +1,8 @@
 /**
  * Decides whether other nodes and clients can be expected to reach a started node under its advertised host names.
  *
- * A restarted pod has a new address, while DNS caches keep the old one, or "no such name", for 30 s. A node cannot see the caches of others, and its own lookups may not even reach DNS: a pod has its own name in /etc/hosts. So a node stores what its names resolved to. If that has changed after a restart, it waits until the caches have expired.
- * Shape: host without timers. Each call of `reasonToWait` starts a round of lookups, unless one is in flight.
+ * A restarted pod has a new address, while DNS caches keep the old address, or the answer "no such name", for 30 s. A node cannot see the caches of other machines, and its own lookups may not even reach DNS, because a pod has its own name in /etc/hosts. So a node stores the addresses that its names resolved to. If the addresses have changed after a restart, the node waits until the caches have expired.
+ * Shape: host without timers. Each call of `reasonToWait` starts a round of lookups, unless a round is already in flight.
  */
 import { Buffer } from 'node:buffer';
 import { isIP } from 'node:net';
@@ -50,7 +50,7 @@ export class AdvertisedNameCheck {
   readonly #options: AdvertisedNameCheckOptions;
   readonly #names: readonly string[];
   readonly #startedAtMs: number;
-  /** The resolution of each name when this node last became ready, and according to the latest lookup. */
+  /** The resolution of each name when this node last became ready. The next field holds the resolution according to the latest lookup. */
   readonly #before: ReadonlyMap<string, string>;
   readonly #now = new Map<string, string>();
   #isLookingUp = false;
@@ -64,7 +64,7 @@ export class AdvertisedNameCheck {
     this.#before = this.#isSettled ? new Map() : this.#read();
   }
 
-  /** Returns why others may not find this node yet. After it has returned undefined once, it always does. */
+  /** Returns why other nodes and clients may not find this node yet. Once it has returned undefined, it always returns undefined. */
   reasonToWait(): string | undefined {
     if (this.#isSettled) return undefined;
     const reason = this.#firstReason();
@@ -92,7 +92,7 @@ export class AdvertisedNameCheck {
     return `the name ${name} has the new address ${resolution}; waiting for DNS caches until ${CACHES_EXPIRED_MS / 1000} s after the start`;
   }
 
-  /** Looks up one name at a time, because each lookup occupies a thread of the pool. */
+  /** Looks up one name at a time, because each lookup occupies a thread of Node's thread pool. */
   async #lookUp(): Promise<void> {
     if (this.#isLookingUp) return;
     this.#isLookingUp = true;

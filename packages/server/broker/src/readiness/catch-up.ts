@@ -13,19 +13,19 @@ export interface LocalReplica {
   readonly log: { readonly logEndOffset: number };
 }
 
-/** Replicas that receive nothing for this long are stuck, and must not keep clients from the broker's other partitions. */
+/** A replica that receives no records for this long counts as stuck. Readiness does not wait for stuck replicas, because that would keep clients away from the broker's other partitions. */
 const STUCK_MS = 60_000;
 
 export class CatchUp {
   readonly #nodeId: number;
-  /** The sum of the log end offsets of the lagging replicas, and since when it has been the same. */
+  /** The sum of the log end offsets of the lagging replicas, and the time since which the sum has not changed. */
   #progress: { readonly offsets: number; readonly sinceMs: number } | undefined;
 
   constructor(nodeId: number) {
     this.#nodeId = nodeId;
   }
 
-  /** Returns which replicas the broker waits for; undefined if all are in sync or the others are stuck. */
+  /** Returns a message that names the replicas that the broker waits for; undefined if every replica is either in sync or stuck. */
   reasonToWait(replicas: Iterable<LocalReplica>, nowMs: number): string | undefined {
     const lagging = [...replicas].filter((replica) => this.#isLagging(replica));
     const [first] = lagging;
@@ -37,7 +37,7 @@ export class CatchUp {
     return `the broker is catching up: it is not yet in the ISR of ${first.topic}-${first.index}${others}`;
   }
 
-  /** Whether readiness waits for a replica. One without a leader cannot catch up, and no write depends on one that a reassignment is still adding. */
+  /** Whether readiness must wait for a replica. It does not wait for a replica without a leader, which cannot catch up, or for a replica that a reassignment is still adding, on which no write depends. */
   #isLagging({ isOffline, registration: { leader, isr, addingReplicas } }: LocalReplica): boolean {
     return !isOffline && leader >= 0 && !isr.includes(this.#nodeId) && !addingReplicas.includes(this.#nodeId);
   }

@@ -47,7 +47,7 @@ export class AlterPartitionManager {
     this.#options = options;
   }
 
-  /** Queues a proposal. The result is OPERATION_NOT_ATTEMPTED when the partition has one pending already. */
+  /** Queues a proposal. The result is OPERATION_NOT_ATTEMPTED if the partition already has a pending proposal. */
   submit(proposal: IsrProposal, onResult: (result: IsrProposalResult) => void): void {
     const key = keyOf(proposal.topicId, proposal.partition);
     if (this.#pending.has(key)) {
@@ -136,7 +136,7 @@ export class AlterPartitionManager {
       const key = keyOf(proposal.topicId, proposal.partition);
       const result = results.get(key);
       if (result === undefined) continue;
-      // Removed before the callback, which may submit the next proposal of the partition.
+      // Remove the proposal before calling its callback, because the callback may submit the partition's next proposal.
       this.#pending.delete(key);
       onResult(result);
     }

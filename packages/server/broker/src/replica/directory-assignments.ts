@@ -47,10 +47,7 @@ export class DirectoryAssignments {
     this.#options = options;
   }
 
-  /**
-   * Reports that a replica is, or will be, in a directory. Calls `onAssigned` once the controller has accepted it, but never if another directory
-   * is assigned first.
-   */
+  /** Reports that a replica is, or will be, in a directory. Calls `onAssigned` once the controller has accepted the assignment. If the replica is assigned to another directory before that, `onAssigned` is never called. */
   assign(partition: AssignedPartition, directoryId: Uuid, onAssigned?: () => void): void {
     this.#queued.set(keyOf(partition), { partition, directoryId, onAssigned });
     this.#sendAfter(0);

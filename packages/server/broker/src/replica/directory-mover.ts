@@ -33,18 +33,18 @@ interface Move {
   readonly future: PartitionLog;
   /** Whether the new directory has been reported to, and accepted by, the controller. */
   assignment: 'none' | 'reported' | 'accepted';
-  /** True once the bulk of the copy is durable. */
+  /** True once most of the future log has been flushed to disk. */
   isSettled: boolean;
-  /** Doubles while the copy does not gain on its log, as when each write to its disk takes long. */
+  /** The number of bytes that are copied per step. It doubles while the future log does not gain on the current log, for example because each write to the new disk takes long. */
   chunkBytes: number;
-  /** How many offsets the copy was behind before the last chunk. */
+  /** By how many offsets the future log was behind the current log before the last chunk was copied. */
   lag: number;
 }
 
 const CHUNK_BYTES = 1 << 20;
-/** The largest chunk. It is half of the write backlog at which a disk's producers get errors. */
+/** The largest chunk that is copied in one step. It is half of the write backlog at which producers that write to the same disk get errors. */
 const MAX_CHUNK_BYTES = 8 << 20;
-/** Interval of checks whether the controller has accepted the new directory. */
+/** How often a move checks whether the controller has accepted the new directory. */
 const ASSIGNMENT_WAIT_MS = 10;
 
 export class DirectoryMover {
@@ -169,7 +169,7 @@ export class DirectoryMover {
     }
     if (!this.#isCurrent(move)) return false;
     await this.#track(logs.moves.catchUp(topicPartition));
-    // Continue even if the mover was stopped meanwhile, because `maybeReplace` ends the pause of the log.
+    // Continue even if the mover was stopped meanwhile. The current log has been paused so that the future log can catch up, and `maybeReplace` resumes it.
     if (logs.getFuture(topicPartition) !== future || partition.isOffline) return false;
     const log = logs.moves.maybeReplace(topicPartition);
     if (log === null) return false;
@@ -181,10 +181,7 @@ export class DirectoryMover {
     return true;
   }
 
-  /**
-   * Reports the new directory before the replica is in it. Otherwise the controller could not relate a failure of that directory to this
-   * replica.
-   */
+  /** Reports the new directory to the controller before the replica has moved there. Otherwise, if the new directory failed right after the move, the controller would not know that this replica is affected. */
   #assign(move: Move): void {
     if (move.assignment !== 'none') return;
     const { logs, assign } = this.#options;
@@ -193,7 +190,7 @@ export class DirectoryMover {
     if (directoryId !== null) assign(move.partition, directoryId, () => (move.assignment = 'accepted'));
   }
 
-  /** Reports the current directory again, because the replica stays in it. */
+  /** Reports the replica's current directory to the controller again, because the move has ended without moving the replica. */
   #revertAssignment({ partition, assignment }: Move): void {
     const { logs, assign } = this.#options;
     const directoryId = logs.directoryId(partition.log.logDir);
@@ -208,7 +205,7 @@ export class DirectoryMover {
   }
 }
 
-/** Whether a move must wait for a running one: both are between the same directories, or of the same replica. A cancelled move must revert its directory assignment before the next one reports another. */
+/** Whether a move must wait for a running move. It must wait if both moves are between the same two directories, or if both move the same replica: a cancelled move must revert its directory assignment before the next move reports a new one. */
 function mustWaitFor({ partition, future }: Move, running: Move): boolean {
   if (partition.topic === running.partition.topic && partition.index === running.partition.index) return true;
   return future.logDir === running.future.logDir && partition.log.logDir === running.partition.log.logDir;

@@ -1,8 +1,7 @@
 /**
- * The log start offset of a follower that survives a crash.
+ * Tracks the durable log start offset of a follower: the start offset that its log would still have after a crash.
  *
- * Followers report it to their leader, which completes a DeleteRecords request once all replicas have reported the new log start offset. If a
- * follower reported an offset that is not durable yet, the deleted records could reappear after it crashes and becomes the leader.
+ * Followers report this offset to their leader, which completes a DeleteRecords request once all replicas have reported the new log start offset. If a follower reported an offset that is not durable yet, the deleted records could reappear after the follower crashes and becomes the leader.
  */
 export class DurableLogStart {
   readonly #persist: () => Promise<void>;
@@ -15,7 +14,7 @@ export class DurableLogStart {
     this.#persist = persist;
   }
 
-  /** Returns the durable log start offset of a log that starts at `logStartOffset` now. Starts persisting the current one if they differ. */
+  /** Returns the durable log start offset. `logStartOffset` is the log's current start offset; if it is not durable yet, this method starts persisting it. */
   offsetFor(logStartOffset: number): number {
     if (logStartOffset !== this.#offset && !this.#isPersisting) void this.#persistOffset(logStartOffset);
     return Math.min(logStartOffset, this.#offset);

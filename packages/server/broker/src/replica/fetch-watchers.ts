@@ -1,12 +1,12 @@
 /**
- * Delayed fetches that wait for more data of one partition: followers for written records, consumers for replicated ones.
+ * The delayed fetches that wait for more data of one partition. Followers wait for written records, and consumers wait for replicated records.
  *
  * Counts the bytes that are written but not yet replicated, so that each watcher learns how many more bytes it can read.
  */
 
 /** A delayed fetch of a consumer or follower. */
 export interface FetchWatcher {
-  /** Called when `bytes` more can be read from this partition: 0 after a change other than an append, Infinity if the number is unknown. */
+  /** Called when `bytes` more bytes can be read from this partition. `bytes` is 0 after a change other than an append, and Infinity if the number of bytes is unknown. */
   onReadable(bytes: number): void;
   /** Called when the partition can no longer be read, or its leader changed: the fetch must complete now. */
   onInvalidated(): void;
@@ -73,13 +73,13 @@ export class FetchWatchers {
     notify(this.#ofReplicated, Number.POSITIVE_INFINITY);
   }
 
-  /** Has all watchers check the partition again. */
+  /** Makes all watchers check the partition again. */
   recheck(): void {
     notify(this.#ofWritten, 0);
     notify(this.#ofReplicated, 0);
   }
 
-  /** Has all watchers complete now: the partition can no longer be read, or its leader changed. */
+  /** Makes all watchers complete their fetches now, because the partition can no longer be read or its leader has changed. */
   invalidate(): void {
     this.#unreplicated.length = 0;
     for (const watcher of [...this.#ofWritten, ...this.#ofReplicated]) watcher.onInvalidated();
@@ -87,6 +87,6 @@ export class FetchWatchers {
 }
 
 function notify(watchers: ReadonlySet<FetchWatcher>, bytes: number): void {
-  // Copied, because a watcher may remove itself in the callback.
+  // Iterate over a copy of the set, because a watcher may remove itself in the callback.
   if (watchers.size > 0) for (const watcher of [...watchers]) watcher.onReadable(bytes);
 }

@@ -1,9 +1,7 @@
 /**
  * The state of one follower as its leader sees it: its log end offset, and when it was last caught up.
  *
- * A follower is in sync if it had all of the leader's records at some time within the last `replica.lag.time.max.ms`. A fetch from the leader's
- * current log end proves this for the time of that fetch. A fetch from the log end at the previous fetch proves it for the time of the previous
- * fetch.
+ * A follower is in sync if it had all of the leader's records at some time within the last `replica.lag.time.max.ms`. If the follower fetches from the leader's current log end offset, it is caught up now. If it fetches from the log end offset that the leader had at the previous fetch, it was caught up at the time of the previous fetch.
  * Shape: plain state, times as arguments. Source: org.apache.kafka.server.replica.Replica.
  */
 
@@ -65,10 +63,7 @@ export class FollowerState {
     this.#brokerEpoch = brokerEpoch;
   }
 
-  /**
-   * Called when a leader epoch begins. A new leader resets the state; the same leader in a new epoch keeps the offsets. In both cases, a follower in
-   * the ISR has `replica.lag.time.max.ms` from now to catch up.
-   */
+  /** Called when a leader epoch begins. A new leader resets the follower's state, while a leader that continues in a new epoch keeps the follower's offsets. In both cases, a follower in the ISR has `replica.lag.time.max.ms` from now to catch up. */
   onLeaderEpoch(nowMs: number, leaderEndOffset: number, isNewLeader: boolean, isInSync: boolean): void {
     if (isNewLeader) {
       this.#logEndOffset = UNKNOWN_OFFSET;

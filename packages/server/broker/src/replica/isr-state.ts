@@ -12,7 +12,7 @@ import type { ErrorCode } from '@skarab/protocol';
 /** One replica of a proposed ISR. */
 export interface IsrMember {
   readonly brokerId: number;
-  /** -1 if unknown; then the controller does not check it. */
+  /** The epoch of the replica's broker, or -1 if it is unknown. The controller does not check an epoch of -1. */
   readonly brokerEpoch: number;
 }
 
@@ -23,7 +23,7 @@ export interface IsrProposal {
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
   readonly isr: readonly IsrMember[];
-  /** Asks for a new leader epoch of at least this value, and changes nothing else. */
+  /** If set, the proposal asks for a new leader epoch of at least this value, and does not change the ISR. */
   readonly minLeaderEpoch?: number;
 }
 

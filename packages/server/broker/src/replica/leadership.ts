@@ -33,7 +33,7 @@ interface LedPartition {
   readonly partitionEpoch: number;
 }
 
-/** The state of a proposal after its result: a superseded one changes nothing, a failed one is dropped. */
+/** What became of a proposal after the controller's result. A superseded proposal changes nothing, and a failed proposal is dropped. */
 type ProposalOutcome = 'superseded' | 'committed' | 'failed' | 'retry';
 
 /** Errors after which the committed ISR is certainly unchanged. */
@@ -95,10 +95,7 @@ export class Leadership {
     return this.#followers.get(brokerId);
   }
 
-  /**
-   * Applies a registration. `epochStartOffset` is used only if a leader epoch begins: the leader's log end offset. `isNewLeader` is true if another
-   * broker was the leader before.
-   */
+  /** Applies a partition registration. `epochStartOffset` is the leader's log end offset, and is used only if a new leader epoch begins. `isNewLeader` is true if another broker was the leader before. */
   apply(partition: LedPartition, epochStartOffset: number, isNewLeader: boolean): void {
     const { nodeId } = this.#environment;
     for (const brokerId of partition.replicas) {
@@ -153,7 +150,7 @@ export class Leadership {
     const { isr, pending } = this.#isr;
     if (pending !== undefined || isr.includes(follower.brokerId)) return undefined;
     const isInSync = follower.logEndOffset >= highWatermark && follower.logEndOffset >= this.#epochStartOffset;
-    // The follower must first delete the records that the leader has deleted, or they would reappear if it became the leader. It reports its new start offset in its next fetch.
+    // The follower must first delete the records that the leader has deleted, or those records would reappear if the follower became the leader. The follower reports its new log start offset in its next fetch.
     if (follower.logStartOffset < logStartOffset) return undefined;
     if (!isInSync || !this.#isEligible(follower)) return undefined;
     const proposal = this.#proposal([...isr, follower.brokerId]);

@@ -1,7 +1,4 @@
-/**
- * The low watermark of a partition, which is the lowest log start offset of its replicas on unfenced brokers, and the DeleteRecords requests that
- * wait for it. Their offsets are not in ascending order, unlike those of `OffsetWaiters`.
- */
+/** The low watermark of a partition, and the DeleteRecords requests that wait for it. The low watermark is the lowest log start offset of the replicas on unfenced brokers. `OffsetWaiters` cannot hold these requests, because their offsets do not arrive in ascending order. */
 import type { PartitionLog } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';
 import type { Leadership } from './leadership.ts';

@@ -1,7 +1,7 @@
 /**
  * Detects replicas whose log is missing or truncated, so that a broker does not mistake the remainder for the whole log.
  *
- * Suppose that a broker has `orders-0` on its second disk, and starts while that disk is not mounted. A start script formats the mount point, or the operator removes it from `log.dirs`. The metadata still names the ID of the old directory. If another replica has the records, an empty log is right: it catches up. Otherwise it would become the leader at offset 0, and assign the offsets of the missing records again.
+ * Suppose that a broker has `orders-0` on its second disk, and starts while that disk is not mounted. A start script formats the mount point, or the operator removes it from `log.dirs`. The metadata still names the ID of the old directory. If another replica has the records, the broker can safely create an empty log, which catches up. If no other replica has them, the empty log would become the leader at offset 0, and assign the offsets of the missing records again.
  */
 import type { Uuid } from '@skarab/base';
 import type { LogManager } from '@skarab/log';
@@ -21,7 +21,7 @@ export function assignedDirectory({ directories, replicas }: PartitionRegistrati
   return id === undefined || isReservedDirectory(id) ? undefined : id;
 }
 
-/** True if the broker has no log, or one with a gap, for a replica that the controller could elect without a loss of records. */
+/** True if the controller considers one of this broker's replicas complete and could elect it, although the replica's log is missing or has a gap. */
 export function lacksCommittedLog({ byId }: TopicsImage, logs: Logs, nodeId: number): boolean {
   for (const { name: topic, partitions } of byId.values()) {
     for (const [partition, { isr, elr }] of partitions.entries()) {
@@ -37,7 +37,7 @@ export interface ShortenedReplica {
   readonly topic: string;
   readonly topicId: Uuid;
   readonly partition: number;
-  /** The offset after the records that it had. */
+  /** The offset after the last committed record that the replica had before the shutdown. */
   readonly committedOffset: number;
   /** Null if the whole log is missing. */
   readonly logEndOffset: number | null;
@@ -64,14 +64,14 @@ function isLastCopy({ isr, elr }: PartitionRegistration, nodeId: number): boolea
   return [...isr, ...elr].every((id) => id === nodeId);
 }
 
-/** True if a replica has lost records, and would be elected although other replicas may have more of them. The loss was detected at this start or reported by an earlier one. False for a sole replica, which has no other replica to wait for. */
+/** True if a replica has lost records, and would be elected although other replicas may have more records. The loss was either detected at this start of the broker or reported at an earlier start. False for a partition's only replica, which has no other replica to wait for. */
 export function isDamagedLastCopy(replica: LocalReplica, logs: Logs, nodeId: number, isShortened: boolean): boolean {
   const { replicas, directories } = replica.registration;
   if (replicas.length === 1 || !isLastCopy(replica.registration, nodeId)) return false;
   return isShortened || (directories[replicas.indexOf(nodeId)] === LOST_DIRECTORY && logs.get(replica) === undefined);
 }
 
-/** True if the log of a replica has a gap that another replica or remote storage may fill. Fetching does not repair it. */
+/** True if the log of a replica has a gap that another replica or remote storage may fill. Normal fetching from the leader does not repair such a gap. */
 export function hasGapThatOthersMayFill(replica: LocalReplica, logs: Logs): boolean {
   const log = logs.get(replica);
   if (log?.hasMissingRecords !== true) return false;
@@ -84,7 +84,7 @@ export function isLastCopyOnMissingDisk(replica: LocalReplica, logs: Logs, nodeI
   const assigned = assignedDirectory(registration, nodeId);
   if (assigned === undefined || logs.directories.find(assigned) !== undefined || logs.get(replica) !== undefined)
     return false;
-  // The assigned directory may be offline rather than missing. No empty log is created in that case anyway.
+  // If any log directory is offline, it may be the replica's assigned directory, which is then not missing. The broker creates no empty log in that case anyway.
   if (logs.directories.firstOffline() !== undefined) return false;
   return isLastCopy(registration, nodeId);
 }

@@ -42,7 +42,7 @@ export function rejectedAppend(errorCode: ErrorCode, errorMessage: string | null
   return { errorCode, errorMessage, recordErrors: [], logStartOffset: -1 };
 }
 
-/** The result if this broker is not the leader, or if the ISR is too small for `acks`; undefined if the batch may be appended. */
+/** Returns the error result if this broker is not the leader, or if the ISR is too small for `acks`. Returns undefined if the batch may be appended. */
 export function checkAppend(
   leadership: Leadership | undefined,
   acks: number,

@@ -1,5 +1,5 @@
 /**
- * Reads from the log of a partition, after checking that the logs of reader and partition don't diverge.
+ * Reads from the log of a partition, after checking that the reader's log has not diverged from it.
  *
  * Source: kafka.cluster.Partition.readRecords; KIP-595 (diverging epochs).
  */

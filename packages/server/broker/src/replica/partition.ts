@@ -93,7 +93,7 @@ export class Partition {
     return this.#log;
   }
 
-  /** The log start offset that a follower reports to its leader: one that survives a crash. */
+  /** The log start offset that a follower reports to its leader. It is durable, so the log does not start earlier after a crash. */
   get durableLogStartOffset(): number {
     return this.#durableLogStart.offsetFor(this.log.logStartOffset);
   }
@@ -115,10 +115,7 @@ export class Partition {
     return this.#isOffline;
   }
 
-  /**
-   * True for the leader of a tiered partition that may have lost its directory, or got it back with old data. It serves
-   * nothing until tiered storage has called `resumeAfter`.
-   */
+  /** True for the leader of a tiered partition whose log directory may have been lost, or restored with old data. The leader serves no requests until tiered storage has called `resumeAfter`. */
   get isAwaitingHistory(): boolean {
     if (this.#history === 'known' || this.#leadership === undefined || !this.log.config.isTiered) return false;
     return this.remote !== undefined && (this.#history !== 'unknown' || this.log.stagedEndOffset === 0);
@@ -157,8 +154,8 @@ export class Partition {
   }
 
   /**
-   * Applies a registration from the metadata. If this broker was elected, starts a leader epoch in the log.
-   * Returns false for a registration older than the ISR that the controller has committed in response to a proposal.
+   * Applies a partition registration from the metadata. If this broker was elected, starts a leader epoch in the log.
+   * Returns false if the registration is outdated, because the controller's response to an ISR proposal has already delivered a newer ISR.
    */
   applyRegistration(registration: PartitionRegistration): boolean {
     if (registration.partitionEpoch < (this.#leadership?.partitionEpoch ?? this.#registration.partitionEpoch))
@@ -266,12 +263,12 @@ export class Partition {
   onWritten(): void {
     const { log } = this;
     const { size } = log;
-    // If records have been deleted since, the number of new bytes is unknown and watchers read the log again.
+    // If records have been deleted since the last append, the growth of the log does not show the number of new bytes. Watchers then read the log again.
     const bytes = size > this.#lastSize ? size - this.#lastSize : Number.POSITIVE_INFINITY;
     this.#lastSize = size;
     this.#written.reach(log.logEndOffset, ErrorCode.NONE);
     if (this.#leadership === undefined) {
-      // Apply the leader's high watermark again. With flush.messages it arrives before the records are flushed, and the leader may not resend it.
+      // Apply the leader's high watermark again. With flush.messages, the high watermark can arrive before this follower has flushed the records below it, and the leader may not send it again.
       if (log.highWatermark < this.#leaderHighWatermark)
         this.onLeaderOffsets(this.#leaderHighWatermark, log.logStartOffset);
       return;
@@ -300,7 +297,7 @@ export class Partition {
     this.#onReplicationChanged();
   }
 
-  /** Called after a move to another log directory, which holds the same records in `log`. */
+  /** Called after the replica has moved to another log directory. `log` is the log in the new directory, and holds the same records. */
   replaceLog(log: PartitionLog): void {
     assert(log.logEndOffset === this.#log.logEndOffset, 'a moved replica has all records');
     this.#log = log;
@@ -340,7 +337,7 @@ export class Partition {
     if (reader === undefined) return this.#readLog(request);
     const follower = this.#leadership?.follower(reader.replicaId);
     if (follower === undefined) {
-      // The replica was added or removed in metadata that one of the brokers has not applied yet. UNKNOWN_LEADER_EPOCH makes the follower retry.
+      // The leader does not know this follower: its replica was added or removed in metadata that one of the two brokers has not applied yet. UNKNOWN_LEADER_EPOCH makes the follower retry.
       const hasEpoch = request.currentLeaderEpoch >= 0;
       return failedRead(hasEpoch ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
@@ -399,9 +396,9 @@ export class Partition {
   #lead(isElected: boolean): void {
     const isNewLeader = this.#leadership === undefined;
     this.#leadership ??= new Leadership(this.topicId, this.index, this.#environment);
-    // The disk of a sole replica may have been restored with old data, and only the object store can show that.
+    // The disk of a partition's only replica may have been restored with old data. Only a comparison with the object store can detect that.
     if (this.#history === 'unknown' && this.#registration.replicas.length === 1) this.#history = 'doubted';
-    // The log is complete in epoch 0, which has no earlier leader, or if it has an epoch entry and so has not lost its directory.
+    // The log is known to be complete in two cases: in leader epoch 0, which had no earlier leader, and if the log has a leader epoch entry, which shows that its directory was not lost.
     const hasKeptLog = this.#history !== 'doubted' && this.log.latestEpoch !== null;
     if (this.leaderEpoch === 0 || hasKeptLog || !this.isAwaitingHistory) this.#history = 'known';
     const startsEpoch = isElected && !this.isAwaitingHistory;
@@ -417,7 +414,7 @@ export class Partition {
     const proposal = leadership.proposeExpansion(follower, this.log);
     if (proposal !== undefined) this.#propose(proposal);
     if (hasProgressed) this.#onReplicationChanged();
-    // When tiering is disabled, each replica moves its log start offset to its first local record. The leader adopts a follower's higher one, so that they agree before the next election.
+    // When tiering is disabled, each replica moves its log start offset to its first local record. If a follower's log start offset is then higher than the leader's, the leader adopts it, so that the replicas agree before the next election.
     const { log } = this;
     if (log.config.deletesRemote && fetch.logStartOffset > log.logStartOffset)
       this.deleteRecordsBefore(Math.min(fetch.logStartOffset, log.tier.disabledRemoteEnd));

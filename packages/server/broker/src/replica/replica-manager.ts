@@ -128,13 +128,13 @@ export class ReplicaManager {
       for (const partition of deletes) steps.push(() => this.#remove(partition));
       for (const replica of [...leaders, ...followers]) steps.push(() => this.#apply(replica));
     }
-    // Recheck all partitions when brokers change. With many partitions, the update that fences a broker may come after those that remove it from the ISRs.
+    // Recheck all partitions when brokers change. With many partitions, the metadata update that fences a broker may come after the updates that remove the broker from the ISRs.
     if (cluster !== null)
       for (const partition of this.#options.replicas.all()) steps.push(() => partition.onBrokersChanged());
     return steps;
   }
 
-  /** Runs steps in slices, then calls `done`: synchronously if one slice suffices. */
+  /** Runs the steps in time slices, then calls `done`. If all steps fit into one slice, `done` is called synchronously. */
   run(steps: readonly (() => void)[], done: () => void): void {
     const { clock } = this.#options;
     const start = clock.monotonicMs();
@@ -257,7 +257,7 @@ export class ReplicaManager {
     this.#fetch(partition, true);
   }
 
-  /** Returns true if a replica must stay offline, because what is left of its log would replace the committed records. */
+  /** Returns true if a replica must stay offline because its log has lost records. If it became the leader, its incomplete log would replace the committed records on other replicas. */
   #waitsForRecords(replica: LocalReplica): boolean {
     const { logs, nodeId, isReplacement, environment, configFor, onDirectoryChosen, logger } = this.#options;
     const { topic, topicId, partition } = replica;
@@ -267,7 +267,7 @@ export class ReplicaManager {
       hasGap || isDamagedLastCopy(replica, logs, nodeId, this.#shortened.has(`${topicId}:${partition}`));
     if (!isDamaged && !isLastCopyOnMissingDisk(replica, logs, nodeId)) return false;
 
-    // If another replica is alive, an unclean election should choose that one, because it still has its log.
+    // If another replica is alive, an unclean election should choose that replica, because it still has its log.
     const hasOtherLiveReplica = replica.registration.replicas.some(
       (id) => id !== nodeId && environment.aliveBrokerEpoch(id) !== undefined,
     );
@@ -290,10 +290,7 @@ export class ReplicaManager {
     return wasMissing;
   }
 
-  /**
-   * Returns whether the replica certainly has no log in an offline directory, so that an empty log may be created. The metadata may not have the
-   * directory of a recently created log yet.
-   */
+  /** Returns whether the replica certainly has no log in an offline directory, so that an empty log may be created. The metadata alone cannot always tell, because it may not name the directory of a recently created log yet. */
   #isCertainlyNew({ topic, partition, registration }: LocalReplica, assigned: string): boolean {
     const { logs, nodeId } = this.#options;
     if (logs.getFuture({ topic, partition }) !== undefined) return false;

@@ -22,7 +22,7 @@ export type ReplicaSelector = (
   followers: readonly ReplicaView[],
 ) => ReplicaView | undefined;
 
-/** Selects the leader if it is in the consumer's rack, else the most up-to-date follower there, else the leader. */
+/** Selects the leader if it is in the consumer's rack. Otherwise selects the most up-to-date follower in that rack, or the leader if the rack has no follower. */
 export const selectRackAware: ReplicaSelector = (rack, leader, followers) => {
   if (rack === '' || leader.rack === rack) return undefined;
   const inRack = followers.filter((replica) => replica.rack === rack);
@@ -60,7 +60,7 @@ export function preferredReadReplica(
   for (const { brokerId, logEndOffset, logStartOffset, lastCaughtUpMs } of leadership.followers) {
     const followerRack = rackOf(brokerId);
     const hasOffset = logEndOffset >= fetchOffset && logStartOffset <= fetchOffset;
-    // Only ISR members qualify, because an out-of-sync follower may fall further behind, and its consumers with it.
+    // Only ISR members qualify, because an out-of-sync follower may fall further behind, and its consumers would fall behind with it.
     if (followerRack === undefined || !hasOffset || !leadership.isr.includes(brokerId)) continue;
     followers.push({ brokerId, rack: followerRack, logEndOffset, lagMs: nowMs() - lastCaughtUpMs });
   }

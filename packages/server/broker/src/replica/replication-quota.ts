@@ -35,7 +35,7 @@ export class ReplicationQuota {
     this.#bytesPerSecond = bytesPerSecond;
   }
 
-  /** Sets the throttled replicas of a topic. Those of other brokers are ignored. */
+  /** Sets the throttled replicas of a topic. Entries for replicas on other brokers are ignored. */
   setThrottled(topic: string, replicas: ThrottledReplicas): void {
     if (replicas === '*') this.#throttled.set(topic, '*');
     else {

@@ -69,7 +69,7 @@ export class ListenerTls implements TlsUse {
   }
 }
 
-/** On listeners with SASL, clients authenticate with a certificate as well only if the listener's own configuration says so. */
+/** Returns whether clients must present a certificate. On a listener with SASL, a certificate is only requested if the listener's own, prefixed configuration asks for one. */
 function clientAuthOf({ listener, securityProtocol }: Endpoint, config: BrokerConfig): ClientAuth {
   const configs = config.forListener(listener);
   const isOwn = config.originals.has(`${configs.prefix}ssl.client.auth`);

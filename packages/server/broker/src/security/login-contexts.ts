@@ -42,7 +42,7 @@ export class LoginContexts {
     throw new ConfigError(option, null, text, text);
   }
 
-  /** Returns the module of a mechanism. A context in a file may have modules of several. Errors: those of `modulesOf`, or `ConfigError` for an unknown module. */
+  /** Returns the JAAS login module of a mechanism. A context in a JAAS file may have the modules of several mechanisms. Errors: those of `modulesOf`, or `ConfigError` for an unknown module. */
   moduleOf(config: BrokerConfig, listener: string, mechanism: string): LoginModule | undefined {
     const modules = this.modulesOf(config, listener, mechanism);
     const unknown = modules.find((module) => !isKnownModule(module));

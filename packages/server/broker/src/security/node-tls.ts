@@ -1,9 +1,7 @@
 /**
- * All uses of TLS by a node: its listeners, and its connections to other nodes. Changed configurations and certificates apply to new connections;
- * open ones continue.
+ * All uses of TLS by a node: its listeners, and its connections to other nodes. Changed configurations and certificates apply to new connections, while open connections continue unchanged.
  *
- * Certificates are read again when an `ssl.*` configuration changes, and when a store's file does. Kafka notices the latter only when the broker's
- * configuration is altered.
+ * Certificates are read again when an `ssl.*` configuration changes, and when a keystore or truststore file changes. JVM Kafka notices a changed file only when the broker's configuration is altered.
  */
 
 import { type Clock, ConfigError, getOrInsert, type Logger, type Timer } from '@skarab/base';
@@ -38,9 +36,9 @@ export class NodeTls {
   readonly #files = new StoreFiles();
   /** The remaining steps of a `reload` in progress. */
   #reloading: Generator<void> | undefined;
-  /** The state of each file before it was first loaded. Loading it later for another listener must not hide a change from the earlier ones. */
+  /** The state of each store file before it was first loaded. The state is not updated when another listener loads the same file later, because that would hide a change from the listeners that loaded the file earlier. */
   readonly #loadedFiles = new Map<string, string>();
-  /** State of changed files at the last check. They are loaded once they no longer change, because they may be written in several steps. */
+  /** The state of the changed store files at the last check. The files are loaded only once they have stopped changing, because they may be written in several steps. */
   #changedFiles = '';
   #nextExpiryCheckMs = 0;
   #timer: Timer | undefined;
@@ -55,10 +53,7 @@ export class NodeTls {
     });
   }
 
-  /**
-   * Returns the transport of a listener of this node; undefined if it has no TLS. Calls `onAuthenticated` after handshakes, except successful ones that
-   * SASL follows. Errors: ConfigError.
-   */
+  /** Returns the transport of one of this node's listeners; undefined if the listener has no TLS. Calls `onAuthenticated` after each handshake, except after a successful handshake that is followed by SASL authentication. Errors: ConfigError. */
   transportOf(endpoint: Endpoint, onAuthenticated: OnAuthenticated): TransportFactory | undefined {
     if (!isSecured(endpoint.securityProtocol)) return undefined;
     const { config, threads, clock } = this.#options;
@@ -72,7 +67,7 @@ export class NodeTls {
     return listener.transport;
   }
 
-  /** Call this when a listener with a transport of `transportOf` was removed. */
+  /** Call this method after removing a listener whose transport came from `transportOf`. */
   release(listener: string): void {
     const index = this.#uses.findIndex((use) => use instanceof ListenerTls && use.listener === listener);
     if (index >= 0) this.#uses.splice(index, 1);
@@ -92,7 +87,7 @@ export class NodeTls {
     return tls.dialer;
   }
 
-  /** Reads all keys and certificates again, in the next turns of the event loop. Where that fails, the previous ones remain in use. */
+  /** Reads all keys and certificates again, in the next turns of the event loop. If some cannot be read, the previous keys and certificates remain in use for that listener. */
   reload(): void {
     this.#loadedFiles.clear();
     for (const { listener } of this.#uses) this.#noteFilesOf(listener);
@@ -115,7 +110,7 @@ export class NodeTls {
         try {
           load(config.current.forListener(use.listener), this.#files.read);
         } catch {
-          // The error is ignored here, because `prepare` below fails with the same one.
+          // The error is ignored here, because `prepare` below fails with the same error.
         }
         yield;
       }
@@ -153,7 +148,7 @@ export class NodeTls {
     });
   }
 
-  /** Warns once a day. */
+  /** Warns once a day about certificates that expire soon. */
   #checkExpiry(): void {
     const { clock, logger } = this.#options;
     const nowMs = clock.nowMs();

@@ -4,7 +4,7 @@ import type { BrokerConfig } from '@skarab/config';
 /** A listener, or the outgoing connections to a listener, configured by that listener's `ssl.*` settings. */
 export interface TlsUse {
   readonly listener: string;
-  /** When the first certificate that this node presents expires; undefined if another use has the same ones. */
+  /** The earliest expiry time of the certificates that this node presents; undefined if another `TlsUse` presents the same certificates. */
   readonly validUntilMs?: number;
   /** Reads keys and certificates. Returns a function that applies them to new connections. Errors: ConfigError if they cannot be used. */
   prepare(next: BrokerConfig): () => void;

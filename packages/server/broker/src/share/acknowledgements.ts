@@ -54,7 +54,7 @@ export async function acknowledgeAll(
     else if (batches.length === 0) empty.push({ at, errorCode, errorMessage: null });
     else pending.push(acknowledge(manager, context, at, batches));
   }
-  // If nothing is acknowledged, Kafka omits the partitions without acknowledgements.
+  // If the request acknowledges nothing, JVM Kafka omits the partitions without acknowledgements from the response.
   if (pending.length === 0) return failed;
   return [...(await Promise.all(pending)), ...failed, ...empty];
 }

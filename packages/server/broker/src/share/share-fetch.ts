@@ -167,7 +167,7 @@ export class ShareFetch implements FetchWatcher {
   #acquire({ at, host, fetchOffset, errorCode, bytes, abortedTransactions }: Read, maxRecords: number) {
     const nothing = { at, errorCode, records: EMPTY_BYTES, acquired: [] };
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      // Records were deleted. The member gets the ones after the new log start offset at its next fetch.
+      // The requested records were deleted. At its next fetch, the member gets the records from the new log start offset on.
       host.apply((shares) => shares.onLogStart(host.replica.log.logStartOffset));
       return { result: { ...nothing, errorCode: ErrorCode.NONE }, count: 0 };
     }

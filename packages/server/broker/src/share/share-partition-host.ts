@@ -111,7 +111,7 @@ export class SharePartitionHost {
     this.#waiters.delete(waiter);
   }
 
-  /** Calls the waiters, deferred because a waiter may call `wake` again. */
+  /** Calls the waiters. The calls are deferred, because a waiter may call `wake` again. */
   wake(): void {
     if (this.#isWaking || this.#waiters.size === 0) return;
     this.#isWaking = true;

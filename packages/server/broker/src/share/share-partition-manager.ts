@@ -76,7 +76,7 @@ export class SharePartitionManager {
     return host;
   }
 
-  /** Acknowledges records of one partition; resolves with null once that is persisted, else with the problem. */
+  /** Acknowledges records of one partition. Resolves with null once the acknowledgement is persisted, or with the problem if it fails. */
   acknowledge(
     groupId: string,
     memberId: string,

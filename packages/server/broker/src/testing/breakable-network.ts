@@ -1,7 +1,7 @@
 /**
  * The network between the nodes of an in-process cluster. Links between nodes can be cut, and nodes can be paused.
  *
- * A cut link drops all bytes and connection attempts silently, like a real network failure. After `heal`, connections that have lost bytes are reset.
+ * A cut link silently drops all bytes and connection attempts, like a real network failure. After `heal`, connections that have lost bytes are reset.
  * A paused node receives its pending events when it resumes.
  */
 import { Buffer } from 'node:buffer';

@@ -125,7 +125,7 @@ export class ClusterBroker {
     await server.start();
   }
 
-  /** Runs a controlled and clean shutdown. A suspended broker is resumed first, because it could not shut down. */
+  /** Runs a controlled and clean shutdown. A paused broker is resumed first, because it cannot shut down while it is paused. */
   async stop(): Promise<void> {
     const { server } = this;
     if (this.#isPaused) this.resume();

@@ -24,7 +24,7 @@ export class ControllerLink {
   readonly controller: ControllerApi;
   #state: 'up' | 'cut' | 'dead' = 'up';
   readonly #latency: Latency | undefined;
-  /** Keeps metadata in order; undefined without a latency. */
+  /** Delays metadata updates by the latency while keeping their order; undefined if the link has no latency. */
   readonly #metadata: DelayLine | undefined;
   /** Metadata that arrived while the link was cut. */
   #held: (() => void)[] = [];

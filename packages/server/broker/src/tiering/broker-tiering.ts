@@ -142,12 +142,12 @@ export class BrokerTiering {
     await this.store.close();
   }
 
-  /** Checks the store in the background. A node starts even if the store is unavailable, because it can serve its local records meanwhile. */
+  /** Checks the object store in the background. A node starts even if the store is unavailable, because the node can serve its local records meanwhile. */
   async #checkStore(): Promise<void> {
     const { signal } = this.#stopping;
     const { config, clock, logger } = this.#options;
     const { nodeId } = config.current;
-    // Every start uses the same probe object, and so deletes one that a crash has left behind.
+    // Every start of this node uses the same name for its probe object, so the check also deletes a probe object that a crash has left behind.
     const name = `${this.#options.clusterId}-${nodeId}`;
     let hasReported = false;
     for (let failures = 0; !signal.aborted; failures++) {
@@ -166,7 +166,7 @@ export class BrokerTiering {
     }
   }
 
-  /** Creates the metadata topic whenever it is missing, because the disks would fill up without it. */
+  /** Creates `__remote_log_metadata` whenever it is missing. Without that topic no segment can be offloaded, and the disks would fill up. */
   #checkTopic(): void {
     const { metadata, logger } = this.#options;
     const { name, numPartitions } = this.#settings.topic;
@@ -239,7 +239,7 @@ export class BrokerTiering {
   }
 }
 
-/** Applies `remote.log.index.file.cache.ttl.ms`. Kafka's setting is meant for a disk cache and this cache is in memory, so it can only lower the store's own limit. */
+/** Applies `remote.log.index.file.cache.ttl.ms`. In JVM Kafka the setting applies to a cache on disk. Here the index cache is in memory, so the setting can only shorten the retention time in the store's own settings. */
 function withIndexRetention(settings: StoreSettings, config: BrokerConfig): StoreSettings {
   const { caches } = settings;
   const ttlMs = config.get('remote.log.index.file.cache.ttl.ms');

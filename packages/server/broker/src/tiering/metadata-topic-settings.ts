@@ -18,7 +18,7 @@ export interface MetadataTopicSettings {
   readonly appendTimeoutMs: number;
   /** The first delay after a failure to create the topic. */
   readonly retryIntervalMs: number;
-  /** The given settings that have no effect: their full names, each with the name that was probably meant if there is one. */
+  /** The configured settings that have no effect. Each entry has the setting's full name and, if there is one, the name that was probably meant. */
   readonly unused: readonly string[];
 }
 
@@ -31,14 +31,14 @@ export function metadataTopicSettings(config: BrokerConfig): MetadataTopicSettin
     ...KEEP_ALL,
     'remote.storage.enable': 'false',
     'min.insync.replicas': String(minIsr),
-    // Replicas delete local segments based on these records, so neither a power loss nor an election may lose them.
+    // Replicas delete local segments based on the records in this topic, so neither a power loss nor an election may lose those records.
     'flush.messages': '1',
     ...NO_UNCLEAN_ELECTION,
   };
   const topic = newCreatableTopic({
     name: REMOTE_LOG_METADATA_TOPIC,
     numPartitions: partitionCount,
-    // Default to the replication factor of the offsets topic. Both default to 3 in Kafka, and a smaller cluster has already lowered that one.
+    // Default to the replication factor of the offsets topic. Both replication factors default to 3 in JVM Kafka, and a cluster with fewer brokers has already lowered that of the offsets topic.
     replicationFactor: replicationFactor ?? config.get('offsets.topic.replication.factor'),
     configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
   });

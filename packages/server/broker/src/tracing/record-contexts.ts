@@ -18,7 +18,7 @@ export interface RecordContext {
 
 const PARENT = 'traceparent';
 const STATE = 'tracestate';
-/** How the header begins: the length of its name as a varint, and the name. Node searches for up to 7 bytes ten times faster than for more. */
+/** The first bytes of a `traceparent` header: the length of its name as a varint, and the start of the name. The pattern is cut short, because Node finds a pattern of up to 7 bytes ten times faster than a longer one. */
 const PARENT_START = Buffer.from([2 * PARENT.length, ...Buffer.from(PARENT)]).subarray(0, 7);
 /** Version, trace ID, span ID, flags. Later versions may have more fields. */
 const FORMAT = /^(?!ff)[0-9a-f]{2}-(?!0{32})([0-9a-f]{32})-(?!0{16})([0-9a-f]{16})-([0-9a-f]{2})(?:-|$)/;
@@ -27,7 +27,7 @@ const SAMPLED = 1;
 const LAST_FLAGS_DIGIT = 54;
 const NONE = Number.POSITIVE_INFINITY;
 
-/** Returns the contexts of the first `max` records that have a sampled one. Malformed records end the search. */
+/** Returns the trace contexts of the first `max` records that have a sampled context. A malformed record ends the search. */
 export function recordContexts(bytes: Uint8Array, max: number): RecordContext[] {
   const found: RecordContext[] = [];
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -130,7 +130,7 @@ function tracedFetch(handler: AnyApiHandler, deps: TracingDependencies): AnyApiH
     const result = handler.handle(context, request);
     return whenFinished(result, (response) => {
       const endMs = now();
-      // If the fetch was parked, the span starts at its end, because waiting for records is not part of their trace.
+      // If the fetch was parked, the span starts when the fetch ends, because the time spent waiting for records is not part of the records' trace.
       addFetches(deps, context, response as FetchResponse, result instanceof Promise ? endMs : startMs, endMs);
     });
   };
