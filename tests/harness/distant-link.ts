@@ -1,4 +1,4 @@
-/** A link with a delay, in front of a listener that is bound to 127.0.0.1 and advertises 127.0.0.2 with the same port. */
+/** Simulates a network link with latency, in front of a listener that is bound to 127.0.0.1 and advertises 127.0.0.2 with the same port. */
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 
@@ -9,7 +9,7 @@ export interface DistantLink extends Disposable {
   writeCount(): number;
 }
 
-/** The link limits no bandwidth, and the size of a socket's buffer makes no difference on it. */
+/** The link has no bandwidth limit, and socket buffer sizes have no effect on it. */
 export async function startDistantLink(port: number, roundTripMs: number): Promise<DistantLink> {
   const sockets = new Set<Socket>();
   let writeCount = 0;

@@ -53,10 +53,7 @@ export function readSteps(path: string): Step[] {
   return steps;
 }
 
-/**
- * Stand-ins that keep the machines apart. `ps` lists only the processes of its machine, or `kafka-server-stop.sh` would
- * stop the nodes of other tests. `scp FILE… HOST:PATH` copies into the home directory of that machine.
- */
+/** Replacement commands that isolate the simulated machines. `ps` lists only the processes of its machine, or `kafka-server-stop.sh` would stop the nodes of other tests. `scp FILE… HOST:PATH` copies into the home directory of that machine. */
 const STAND_INS = {
   ps: 'exec /bin/ps ww -s "$(cat "$HOME/.sessions")" -o pid=,args=',
   scp: `for target; do :; done; exec cp "\${@:1:$#-1}" "$HOME/../\${target/://}"`,
@@ -121,7 +118,7 @@ export class Machine {
     const saveState = `{ export -p; printf 'cd %q' "$PWD"; } > ~/.state`;
     writeFileSync(script, `source ~/.state; set -aeo pipefail\n${this.#substitute(commands)}\n${saveState}\n`);
 
-    // A pipe would stay open for as long as a daemon runs.
+    // Write to a file, because a pipe would stay open for as long as a daemon runs.
     const log = openSync(`${script}.log`, 'w');
     const env = { ...process.env, HOME: this.home };
     const shell = spawn('bash', [script], { cwd: this.home, env, detached: true, stdio: ['ignore', log, log] });

@@ -24,10 +24,9 @@ function howToRenew(t: TestContext): string {
 }
 
 /**
- * Returns what `ask` has returned when it last ran with JVM Kafka, as JSON would return it. A test has one recording.
+ * Returns the result of `ask` from its last run with JVM Kafka, after a round trip through JSON. A test has one recording.
  *
- * `inputs` is everything that the result depends on: values, functions, which count with their text, and URLs of files, which count with their
- * content. Errors: rejects if the recording is missing or was made with other inputs.
+ * `inputs` is everything that the result depends on: values, functions (by their source text) and file URLs (by their content). Errors: rejects if the recording is missing or was made with other inputs.
  */
 export async function recordedFromJvm<Result>(
   t: TestContext,
@@ -69,7 +68,7 @@ async function installedJvm(): Promise<KafkaJvm> {
   return (await requireKafkaJvm({ skip: (reason) => assert.fail(reason) }))!;
 }
 
-/** The format of code does not count. */
+/** Converts an input to a string for the fingerprint. Code formatting is ignored. */
 function textOf(input: unknown): string {
   if (input instanceof URL) return readFileSync(input, 'utf8').replace(/\s/g, '');
   return typeof input === 'function' ? String(input).replace(/[\s,]/g, '') : JSON.stringify(input);

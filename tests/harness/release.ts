@@ -1,4 +1,4 @@
-/** Parts of a release for tests. Each is built once for a state of the sources, and shared between test processes. */
+/** Builds release artifacts for tests. Each is built once for a state of the sources, and shared between test processes. */
 import { createHash } from 'node:crypto';
 import { existsSync, globSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,10 +1,10 @@
-/** The kinds of run, and limits on time that an overloaded machine cannot break. */
+/** The kinds of test run, and time limits that an overloaded machine cannot break. */
 import assert from 'node:assert/strict';
 
 /** True in `npm run test:full` and with `--full`: tests run all their cases, and also run on JVM Kafka. */
 export const isFullRun = process.env['SKARAB_TEST_FULL'] === '1';
 
-/** True with `--timed`, which has the machine for itself. Only then do limits on wall time count. */
+/** True with `--timed`, which assumes an otherwise idle machine. Only then are limits on wall time enforced. */
 export const isTimedRun = process.env['SKARAB_TEST_TIMED'] === '1';
 
 /** The `timeout` of a test whose work is bounded, but long. With Infinity, it would inherit the runner's ten minutes. */

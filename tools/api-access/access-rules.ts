@@ -1,8 +1,7 @@
 /**
- * The ACLs that each API needs, and a request that shows it.
+ * The ACLs that each API needs, and a request that demonstrates it.
  *
- * The tests send these requests to Skarab and to JVM Kafka, and `npm run docs` renders the rules, so that the documentation cannot be wrong.
- * Allowed requests must not disturb the requests after them: they are rejected, only validated, or name resources that do not exist.
+ * The tests send these requests to Skarab and to JVM Kafka, and `npm run docs` renders the rules, so that the documentation cannot be wrong. Allowed requests must not disturb the requests after them: they are rejected, only validated, or name resources that do not exist.
  */
 import { ApiKey } from '@skarab/protocol';
 import { type BatchOptions, buildBatch } from '@skarab/records';
@@ -11,7 +10,7 @@ import type { AclOperation, ResourceType } from '@skarab/security';
 export type Acl = `${AclOperation} ${ResourceType}`;
 export type ListenerKind = 'broker' | 'controller';
 
-/** What a request can depend on. */
+/** The values from which the fields of a test request can be built. */
 export interface RequestPlace {
   readonly listener: ListenerKind;
   /** ID of the topic `t`. */
@@ -22,7 +21,7 @@ export interface RequestPlace {
 
 export interface AccessRule {
   readonly apiKey: number;
-  /** Alternatives, each with all ACLs that it needs; empty if the API needs none. */
+  /** The alternative sets of ACLs, any one of which permits the request. It is empty if the API needs none. */
   readonly needs: readonly (readonly Acl[])[];
   /** The requests that the rule is about, if not all of the API. */
   readonly when?: string;

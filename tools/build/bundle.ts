@@ -46,7 +46,7 @@ async function build(name: string, entry: string, directory: string): Promise<Bu
     treeshake: true,
     // An import that stays unresolved would fail only when it is used.
     onLog: (level, log, report) => report(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log),
-    // What the oldest supported Node understands.
+    // The newest syntax that the oldest supported Node.js understands.
     transform: { target: 'es2024' },
   });
   const output = await bundle.write({
@@ -54,14 +54,14 @@ async function build(name: string, entry: string, directory: string): Promise<Bu
     format: 'esm',
     entryFileNames: '[name].mjs',
     chunkFileNames: ({ name }) => `${name.startsWith('shared~') ? 'shared' : '[name]'}-[hash].mjs`,
-    // V8 keeps each file's text in memory, with two bytes for every character if a single one needs them.
+    // Emit ASCII, because V8 keeps each file's source in memory, with two bytes per character if any character needs them.
     charset: 'ascii',
     minify: { compress: true, mangle: false },
     comments: false,
-    // Hundreds of small chunks would take time to find, and make V8 optimize that search, which costs 5 MiB.
+    // Merge small chunks. Resolving hundreds of them takes time, and makes V8 optimize the resolver, which costs 5 MiB.
     codeSplitting: {
       groups: [
-        // Every command loads this chunk, and few need JSON or Java's dates, patterns, hashes and numbers.
+        // Keep these modules out of the chunk that every command loads: few commands need JSON or Java's dates, patterns, hashes and numbers.
         {
           name: 'base',
           test: /packages[\\/]shared[\\/]base[\\/](?!src[\\/](json|java[\\/](dates|regex|hash-|number-)))/,

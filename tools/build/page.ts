@@ -1,5 +1,5 @@
 /**
- * Builds the page of the console into one module, which its server imports with the first visitor. So the page becomes a chunk of every bundle.
+ * Builds the console's web page into one module, which its server imports on the first request. So the page becomes a chunk of every bundle.
  *
  * Usage: node tools/build/page.ts
  */
@@ -42,14 +42,14 @@ export async function buildPage(): Promise<RolldownOutput> {
   const files: Record<string, string> = {};
   let html = read(join(SOURCES, 'index.html'));
   for (const [name, text] of Object.entries(assets)) {
-    // A name changes with the content, so browsers may keep a file for ever.
+    // The file name contains a hash of the content, so browsers may cache the file forever.
     const path = `assets/${createHash('sha256').update(text).digest('hex').slice(0, 12)}-${name}`;
     html = html.replace(`"${name}"`, `"${path}"`);
     files[path] = text;
   }
   files['index.html'] = html;
   const packed = Object.entries(files).map(([path, text]) => [path, gzipSync(text, { level: 9 }).toString('base64')]);
-  // Tests build side by side, and none may read half a file.
+  // Write to a temporary file first, because tests build concurrently, and none may read a half-written file.
   const draft = `${TARGET}.${process.pid}`;
   mkdirSync(dirname(TARGET), { recursive: true });
   writeFileSync(draft, JSON.stringify(Object.fromEntries(packed)));

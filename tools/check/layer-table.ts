@@ -1,8 +1,7 @@
 /**
  * Every package's layer and package group. `layers.ts` checks the imports of the repository against this table.
  *
- * A package imports only from lower layers. The package groups of the server and the clients never import each other: they meet on the wire. Services
- * stand on the clients, so that they work with any Kafka. Programs may use everything.
+ * A package imports only from lower layers. The server and the clients never import each other: they communicate only through the Kafka protocol. Services depend on the clients, so that they work with any Kafka. Programs may use everything.
  */
 
 export interface Layer {
@@ -13,7 +12,7 @@ export interface Layer {
   readonly nodeModules?: readonly string[];
 }
 
-/** By directory below packages/, which is `GROUP/NAME`. */
+/** The layer of each package, keyed by its directory below packages/, which is `GROUP/NAME`. */
 export const layers: Readonly<Record<string, Layer>> = {
   'shared/base': { layer: 0 },
   'shared/protocol': { layer: 1, pure: true },

@@ -4,7 +4,7 @@
 import { lineOf } from './source-text.ts';
 import type { Finding, Workspace } from './workspace.ts';
 
-/** Split, so that this file does not contain them. */
+/** The host names are split into parts, so that this file does not contain them. */
 const hosts = [
   ['registry', 'npmjs', 'org'],
   ['registry', 'yarnpkg', 'com'],

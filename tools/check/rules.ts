@@ -106,7 +106,7 @@ function isExported(manifest: Manifest, subpath: string): boolean {
   return `.${subpath}` in exports;
 }
 
-/** What only tests import is a development dependency. knip finds the dependencies that nothing imports. */
+/** A package that only tests import must be a development dependency. knip finds the dependencies that nothing imports. */
 export const checkTestDependencies: Rule = (workspace) =>
   workspace.packages.flatMap(({ directory, manifest }) => {
     const files = typeScriptFiles(workspace, true).filter((file) => packageDirectoryOf(file.path) === directory);
@@ -140,7 +140,7 @@ export const checkLayers: Rule = (workspace) => {
   return [...workspace.packages.flatMap(ofManifest), ...typeScriptFiles(workspace, true).flatMap(ofFile)];
 };
 
-/** A spread object literal only keeps the formatter from giving each field its own line. */
+/** Rejects a spread object literal, whose only effect is to keep the formatter from giving each field its own line. */
 export const checkSpreadLiterals: Rule = (workspace) =>
   typeScriptFiles(workspace).flatMap(({ path, text }) =>
     [...blankLiterals(text).matchAll(/\.\.\.\{/g)].map(({ index }) =>

@@ -1,4 +1,4 @@
-/** Keeps out of tests what makes their verdict depend on chance or on the speed of the machine. */
+/** Rejects code in tests that makes their result depend on chance or on the speed of the machine. */
 import { blankLiterals, lineOf } from './source-text.ts';
 import { type Finding, isTest, typeScriptFiles, type Workspace } from './workspace.ts';
 
@@ -13,11 +13,11 @@ const PAUSE = /await (?:sleep|quietPeriod|simulateDelay|Promise\.race\(.*\bsleep
 
 /** The shapes of a loop that waits for a state. A loop that paces a load has none of them. */
 const POLLING_LOOPS = [
-  // Its body is only a pause.
+  // A loop whose body is only a pause.
   String.raw`\b(?:while|for) \(.*\)\s+${PAUSE}`,
-  // Its condition asks something, and its body soon pauses.
+  // A loop that awaits in its condition, and pauses within its first lines.
   String.raw`\bwhile \(.*\bawait\b.*\{\n(?:.*\n){0,4}? *${PAUSE}`,
-  // It sleeps in its head, has a deadline, or is a function like ours.
+  // A loop that sleeps in its header or has a deadline, or a private copy of our polling functions.
   String.raw`\bfor \(.*; await sleep\(`,
   String.raw`\bnow\(\) [<>]=? deadline`,
   String.raw`\b(?:function|const) (?:eventually|until|waitFor)(?:[(<]| = async)`,
@@ -42,7 +42,7 @@ const PATTERNS: readonly Pattern[] = [
   },
 ];
 
-/** Tools are not tests, examples and users of the published packages stand alone, and benchmarks have no verdict. */
+/** Tools are not tests. Examples and tests of the published packages cannot import the harness, and benchmarks neither pass nor fail. */
 const EXEMPT =
   /^(?:tools|examples)\/|\/speed\/|^tests\/(?:harness\/eventually|system\/published\/(?:kafkajs|libraries))\.ts$/;
 

@@ -11,7 +11,7 @@ const RESOURCES: Readonly<Record<ResourceType, string>> = {
   USER: 'the owner',
 };
 
-/** Returns a text such as `from consumers: READ on the topic; from followers: CLUSTER_ACTION on the cluster`. */
+/** Returns a string such as `from consumers: READ on the topic; from followers: CLUSTER_ACTION on the cluster`. */
 export function describeAcls(apiKey: number, listener: ListenerKind): string {
   const rules = accessRules.filter((rule) => rule.apiKey === apiKey && (rule.on ?? listener) === listener);
   return rules.map(describeRule).join('; ');

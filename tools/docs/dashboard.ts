@@ -11,7 +11,7 @@ interface Panel {
   readonly unit?: Unit;
   /** Expressions by legend. */
   readonly series: Readonly<Record<string, string>>;
-  /** A number that turns red from this value on; a chart if undefined. */
+  /** If set, the panel is a single number that turns red from this value on. Otherwise it is a chart. */
   readonly redFrom?: number;
 }
 

@@ -17,7 +17,7 @@ const root = join(import.meta.dirname, '..', '..');
 const nodes = join(root, 'packages/server/broker/src/node');
 const check = process.argv.includes('--check');
 
-/** Its examples are files that tests run. */
+/** Renders a document whose code examples must all come from files that tests run. */
 const renderRunCode = (old: string): string => withoutOtherCode(renderCode(root, old));
 
 const pages = { ...(await settingsPages(root)), ...(await pluginPages(root)), ...operatorPages() };

@@ -50,7 +50,7 @@ function continues(first: string, previous: string, line: string, width: number)
   if (lead.trim() !== '' ? !(lead.trim() === '>' && lead === leadOf(first)) : lead.length > leadOf(first).length)
     return false;
 
-  // A sentence that ends early in its line was ended there on purpose.
+  // If a sentence ends although the next word would have fit, the line break is intentional.
   return !/[.:]$/.test(previous) || previous.length + 1 + (wordsIn(line)[0]?.length ?? 0) > width;
 }
 

@@ -11,7 +11,7 @@
  */
 
 export interface Rule {
-  /** Description. */
+  /** The description of the rule. */
   readonly rule: string;
   readonly file: string;
   /** The test file that must detect the broken rule. */

@@ -10,7 +10,7 @@ const ERRORS = `{
   isRebalancing: ({ type }) => ['REBALANCE_IN_PROGRESS', 'NOT_COORDINATOR_FOR_GROUP', 'ILLEGAL_GENERATION'].includes(type),
 }`;
 
-/** Datadog wraps the exports of this file and of the two that it loads. New Relic looks for a class with this name and a constructor in its text. */
+/** Datadog's tracer wraps the exports of this file and of the two that it loads. New Relic's looks for a class with this name and with a constructor in its source. */
 const CLIENT = `class Client extends library.Kafka {
   constructor(config) {
     super(config);
@@ -43,7 +43,7 @@ export function withKafkajsLayout(manifest: object, names: readonly string[], ta
   }
   mkdirSync(join(target, 'types'));
   writeFileSync(join(target, 'types/index.d.ts'), "export * from '../index';\n");
-  // Without `exports`, Node takes the names for imports from the last line, which never runs.
+  // Without `exports`, Node.js detects the named exports from the last line, which never runs.
   const index = `'use strict';
 
 module.exports = { ...require('./library.js'), Kafka: require('./src') };

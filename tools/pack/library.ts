@@ -14,9 +14,9 @@ import { nodeGuard } from './node-guard.ts';
 import { dependenciesOf, externalImportsOf, PUBLISHED } from './published.ts';
 import { directoryOf, manifestOf, root } from './workspaces.ts';
 
-/** Old, so that unsupported versions of Node can parse the bundle and reach its guard (see node-guard.ts). */
+/** An old syntax level, so that unsupported versions of Node.js can parse the bundle and reach its guard (see node-guard.ts). */
 const SYNTAX = 'es2022';
-/** `load-bundle.cjs` looks for it, because a bundler may have moved that file beside a `bundle.js` of an application. */
+/** `load-bundle.cjs` checks for this mark, because a bundler may have moved the loader next to an application's own `bundle.js`. */
 const BUNDLE_MARK = '"use strict";"skarab";';
 
 /** Writes `index.js`, which loads `bundle.js`, and `index.mjs`, `module/` and the declarations to the directory `target`. Returns the manifest. */
@@ -43,7 +43,7 @@ async function writeCode(name: string, target: string): Promise<readonly string[
   });
   // Names of functions and classes are kept, so that stacks stay readable.
   const keepNames = { function: true, class: true };
-  // For an error that nobody catches, Node prints the line that has thrown it. Without white space, that would be hundreds of kilobytes.
+  // Keep the white space: for an uncaught error, Node.js prints the source line, which would otherwise be hundreds of kilobytes long.
   const codegen = { removeWhitespace: false };
   const { output } = await bundle.generate({
     format: 'cjs',
@@ -71,10 +71,7 @@ async function writeCode(name: string, target: string): Promise<readonly string[
   return exports;
 }
 
-/**
- * Keeps imports outside the bundle, and loads each when its importer first runs. Otherwise the bundle would begin with all of them, also with those of
- * features that are loaded on demand.
- */
+/** Keeps imports outside the bundle, and loads each when its importer first runs. Otherwise the bundle would load all of them at startup, even those of features that are loaded on demand. */
 function lateRequires(isExternal: (specifier: string) => boolean): Plugin {
   const prefix = '\0require:';
   return {
@@ -100,7 +97,7 @@ function withoutRequire(code: string): string {
   );
 }
 
-/** Escapes all other characters: V8 needs twice the memory for a source file that contains one beyond Latin-1. */
+/** Escapes all non-ASCII characters, because V8 needs twice the memory for a source file that contains one beyond Latin-1. */
 function inAscii(code: string): string {
   return code.replaceAll(/[^\n -~\t]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

@@ -6,7 +6,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync }
 import { dirname, join, relative } from 'node:path/posix';
 import { relinked } from './links.ts';
 
-/** The index leads to every manual, also to those of other packages. */
+/** The files that are copied. The index of docs/ is excluded, because it links to the manuals of all packages. */
 const SHIPPED = /^(?:docs\/(?!README\.md$)|examples\/)/;
 
 /** `readme` is a path from `root`. It is copied without its part for contributors, which begins with the list of files. */

@@ -9,15 +9,15 @@ import { type Manifest, manifestOf } from './workspaces.ts';
 interface Peculiarities {
   /** The page that becomes its README, if its own README is only for contributors. */
   readonly manual?: string;
-  /** It also contains the published libraries, because it uses more of them than they export. */
+  /** The package bundles the published libraries too, because it uses more of them than they export. */
   readonly containsAll?: true;
-  /** It also has ECMAScript modules, from which the bundler of an application drops what is unused. */
+  /** The package also has ECMAScript modules, so that an application's bundler can drop unused code. */
   readonly hasModules?: true;
-  /** Its variables get short names. That halves the time to parse the bundle, but the names appear in the texts of TypeErrors. */
+  /** The bundle's variable names are minified. That halves the time to parse it, but the short names appear in the messages of TypeErrors. */
   readonly hasShortNames?: true;
   /** Further entry points. They lead to the same bundle, whose main entry must export all that they do. */
   readonly aliases?: readonly string[];
-  /** It has the files of kafkajs; see kafkajs-layout.ts. */
+  /** The package has the file layout of kafkajs; see kafkajs-layout.ts. */
   readonly replacesKafkajs?: true;
 }
 
@@ -29,7 +29,7 @@ export const PUBLISHED: Readonly<Record<string, Peculiarities>> = {
   '@skarab/kafkajs': { containsAll: true, replacesKafkajs: true },
   '@skarab/serde': { hasModules: true },
   '@skarab/streams': { manual: 'docs/streams/README.md', aliases: ['./testing'] },
-  // It contains a whole broker, and every test file loads it.
+  // This package is minified, because it contains a whole broker and every test file loads it.
   '@skarab/testing': { manual: 'docs/testing/README.md', hasShortNames: true },
   '@skarab/schema-registry': { manual: 'docs/schema-registry/README.md' },
   '@skarab/gateway': { manual: 'docs/gateway/running.md' },
@@ -41,10 +41,7 @@ export const LIBRARIES = Object.keys(PUBLISHED).filter((name) => name !== PROGRA
 /** jose exists only as an ECMAScript module. Jest cannot `require` it, and Node prints a warning if the bundle uses `import()`. */
 export const BUNDLED_DEPENDENCIES = ['jose'];
 
-/**
- * The SDKs of object stores take about 100 MB as packages, so npm installs them with none of ours. The program has the few megabytes that it needs of
- * them in chunks of its bundle. A library loads them from the user's project, and says which to install if they are missing.
- */
+/** The object store SDKs take about 100 MB as packages, so none of our packages depends on them. The program bundles the few megabytes that it needs. A library loads them from the user's project, and says which to install if they are missing. */
 const STORE_SDKS = ['@aws-sdk/client-s3', '@azure/identity', '@azure/storage-blob', '@googleapis/storage'];
 
 /** Returns the packages that npm must install with a published package, and their versions. These include its peers. */

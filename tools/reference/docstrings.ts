@@ -18,7 +18,7 @@ const FLUENT_CLASSES: Readonly<Record<string, readonly string[]>> = {
   '@skarab/streams': ['Topology', 'Stream', 'Table', 'GroupedStream', 'GroupedTable', 'Cogroup'],
 };
 
-/** Returns one sentence for each fault. */
+/** Returns one sentence for each missing docstring or example. */
 export function missingDocstrings(library: string, api: readonly Declaration[]): string[] {
   const undocumented = api.flatMap((declaration) => [
     ...(declaration.isExported && declaration.docstring === '' ? [declaration.name] : []),

@@ -57,7 +57,7 @@ export function publicApiOf(text: string): Declaration[] {
     const body = bodyOf(node);
     const signature = inOneLine(source({ start: node.start, end: body?.start ?? node.end })).replace(/^declare /, '');
     const members = body === undefined ? [] : 'members' in body ? body.members : body.body;
-    // What a function takes and returns is not a part of it, and `keyof` takes only the names of members.
+    // Skip the parameter and return types of functions, which are not members, and `keyof`, which takes only the names of members.
     const parts =
       node.type === 'TSDeclareFunction'
         ? []

@@ -20,7 +20,7 @@ export type Entry = {
   | { readonly directory: true }
 );
 
-/** The time of all entries. Some tools take the time 0 for a fault. */
+/** The modification time of all entries. It is not 0, which some tools treat as an error. */
 export const ENTRY_TIME = new Date('2026-01-01T00:00:00Z');
 const BLOCK_BYTES = 512;
 

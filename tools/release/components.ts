@@ -20,7 +20,7 @@ export async function componentsOf({ addonPackage }: Target): Promise<Component[
   const components = [...directories].sort().map((directory) => {
     return { ...lockedAt(directory), name: directory.split('node_modules/').at(-1)!, directory };
   });
-  // The package of a platform has only the binary.
+  // Take the licence from the main package, because the platform package has only the binary.
   const directory = 'node_modules/@node-rs/crc32';
   components.push({ ...lockedAt(`node_modules/${addonPackage}`), name: addonPackage, directory });
   const byId = new Map(components.map((component) => [`${component.name}@${component.version}`, component]));

@@ -28,7 +28,7 @@ const copied = (path: string, mode = 0o644, name = basename(path)): Entry => ({
 const filled = (name: string, values: Readonly<Record<string, string | number>>): string =>
   readFileSync(join(SOURCES, name), 'utf8').replaceAll(/@([A-Z]+)@/g, (_, key: string) => String(values[key]));
 
-/** The header of gzip names the operating system of the build. */
+/** Sets the gzip header's operating system to Unix, so that the bytes do not depend on the build machine. */
 const gzipped = (text: string): Buffer => gzipSync(text, { level: 9 }).fill(3, 9, 10);
 
 async function filesOf(target: Target, executable: string, version: string): Promise<Entry[]> {

@@ -18,7 +18,7 @@ export interface Downloads {
   readonly sbom: string;
   readonly notices: string;
   readonly tarball: string;
-  /** For Linux only. */
+  /** The deb package, for Linux only. */
   readonly deb?: string;
 }
 

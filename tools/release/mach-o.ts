@@ -1,7 +1,7 @@
 /**
  * Gives a macOS executable an ad-hoc signature: the checksums of its pages, without a certificate. Pure.
  *
- * Embedding files removes Node's signature, and Apple's processors run no unsigned code. Apple's `codesign` exists only on macOS.
+ * Embedding files removes Node's signature, and Apple silicon runs no unsigned code. Apple's `codesign` exists only on macOS.
  * Source: the structures in osfmk/kern/cs_blobs.h and mach-o/loader.h of Apple's XNU.
  */
 import { hash } from 'node:crypto';
@@ -13,7 +13,7 @@ const LC_CODE_SIGNATURE = 0x1d;
 const COMMAND_BYTES = 16;
 const PAGE_SHIFT = 12;
 const PAGE_BYTES = 1 << PAGE_SHIFT;
-/** The pages of memory on Apple's processors. */
+/** The memory page size on Apple silicon. */
 const SEGMENT_ALIGNMENT = 16_384;
 const HASH_BYTES = 32;
 /** A super blob with one entry, and a code directory of version 0x20400. */

@@ -1,4 +1,4 @@
-/** The software bill of materials of an executable, in CycloneDX 1.6. It has neither a time nor a serial number, so that builds are equal. */
+/** The software bill of materials of an executable, in CycloneDX 1.6. It has neither a time nor a serial number, so that builds are reproducible. */
 import { execFileSync } from 'node:child_process';
 import { PROGRAM } from '../pack/published.ts';
 import { manifestOf } from '../pack/workspaces.ts';
@@ -31,7 +31,7 @@ const NOT_LIBRARIES = ['node', 'modules', 'napi', 'cldr', 'tz', 'unicode'];
 function npmComponent({ name, version, integrity, license }: Omit<Component, 'directory'>): SbomComponent {
   const purl = `pkg:npm/${name.replace('@', '%40')}@${version}`;
   const content = Buffer.from(integrity.replace('sha512-', ''), 'base64').toString('hex');
-  // Old packages name a family, such as BSD, which is no identifier of SPDX.
+  // Old packages name a licence family, such as BSD, which is not an SPDX identifier.
   const licenses =
     license === undefined ? [] : [/^BSD$/.test(license) ? { license: { name: license } } : { expression: license }];
   return { type: 'library', 'bom-ref': purl, name, version, purl, licenses, hashes: [{ alg: 'SHA-512', content }] };

@@ -1,7 +1,7 @@
 /** The platforms for which a release has an executable. */
 
 export interface Target {
-  /** Such as `linux-x64`: Node's names of platform and processor. */
+  /** Node's names for the platform and the CPU architecture, such as `linux-x64`. */
   readonly name: string;
   readonly platform: 'linux' | 'darwin' | 'win32';
   readonly arch: 'x64' | 'arm64';

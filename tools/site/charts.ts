@@ -36,7 +36,7 @@ export function withCharts(markdown: string): string {
     const drawn = firstColumn < 1 ? [] : rows.map((cells) => rowOf(names!, cells, firstColumn));
     if (drawn.every((row) => row === '')) return table;
     const caption = names![0]!.includes(',') ? `<b>${escaped(names![0]!)}</b>` : '';
-    // A row without bars must stay in sight.
+    // Keep the table unfolded if one of its rows has no bars.
     const details = `<details${drawn.includes('') ? ' open' : ''}><summary>All results, as a table</summary>`;
     return `<div class="chart">${caption}${drawn.join('')}</div>\n\n${details}\n\n${table}\n</details>\n`;
   });

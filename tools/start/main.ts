@@ -20,7 +20,7 @@ if (isStale('dist/skarab.mjs', ['packages/*/*/src/**/*.ts', PAGE_SOURCES])) {
     await (await import('../build/page.ts')).buildPage();
 }
 
-// These save several megabytes with glibc; bin/skarab explains why.
+// These variables save several megabytes with glibc; bin/skarab explains why.
 process.env['MALLOC_ARENA_MAX'] ??= '1';
 process.env['MALLOC_TRIM_THRESHOLD_'] ??= '65536';
 await import(pathToFileURL(join(root, launcher)).href);

@@ -7,7 +7,7 @@ import type { AnyFaults } from './any-faults.ts';
 export type Message = Pick<StoredMessage, 'partition' | 'offset' | 'key' | 'value' | 'headers'>;
 export type Values = string | readonly string[];
 
-/** The part of `TestBroker` and `TestCluster` that clients can do too. */
+/** The operations of `TestBroker` and `TestCluster` that ordinary clients can perform too. */
 export interface AnyKafka {
   readonly bootstrapServers: string;
   createTopic(topic: TestTopic): Promise<void>;
@@ -28,7 +28,7 @@ export interface FaultyBroker extends AnyBroker, AnyFaults {
   dropConnections(): void;
 }
 
-/** All are bound to 127.0.0.1. */
+/** The additional listeners of the broker. All are bound to 127.0.0.1. */
 export const LISTENERS = {
   LOGIN: { advertisedHost: '127.0.0.1' },
   SECURE: { advertisedHost: '127.0.0.1' },
@@ -41,7 +41,7 @@ export function boundAddress(broker: AnyBroker, listener: keyof typeof LISTENERS
   return broker.addressOf(listener).replace(/^.*:/, '127.0.0.1:');
 }
 
-/** Returns the configuration of a broker, and the certificate of the authority that its listener SECURE needs. */
+/** Returns the configuration of a broker, and the CA certificate that clients of its listener SECURE must trust. */
 export function newBrokerConfig(): { config: Record<string, string>; ca: string } {
   const ca = new CertificateAuthority('test CA');
   const { cert, key } = ca.issue('broker', ['127.0.0.1']);

@@ -3,7 +3,7 @@ import type { ClusterTestTopic, PartitionState } from '@skarab/testing';
 import type { AnyKafka } from './any-broker.ts';
 import type { AnyFaults } from './any-faults.ts';
 
-/** A part of `TestCluster`. A test must start the brokers again that it has ended. */
+/** A subset of `TestCluster`. A test must restart the brokers that it has stopped. */
 export interface AnyCluster extends AnyKafka, AnyFaults {
   createTopic(topic: ClusterTestTopic): Promise<void>;
   partitionState(topic: string, partition: number): PartitionState | Promise<PartitionState>;
@@ -13,7 +13,7 @@ export interface AnyCluster extends AnyKafka, AnyFaults {
   start(brokerId: number): Promise<void>;
 }
 
-/** Of the brokers 1, 2 and 3. */
+/** The racks of the brokers 1, 2 and 3. */
 export const RACKS = ['a', 'b', 'c'];
 
 export const CLUSTER_CONFIG = {

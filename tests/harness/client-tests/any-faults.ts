@@ -1,4 +1,4 @@
-/** The faults that tests can inject with Skarab and with JVM Kafka: a part of those of @skarab/testing. */
+/** The faults that tests can inject with both Skarab and JVM Kafka: a subset of those of @skarab/testing. */
 import type { ApiName, ErrorName, FaultOptions, NetworkFault } from '@skarab/testing';
 
 export type RequestChoice<Api extends ApiName> = Pick<FaultOptions<Api>, 'clientId' | 'brokerId' | 'when' | 'times'>;
@@ -28,7 +28,7 @@ export interface AnyFaults {
   readonly network: Outages;
 }
 
-/** Chooses the next request, and all that follow it within this time. */
+/** Returns fault options that select the next request, and all that follow it within this time. */
 export function lasting(durationMs: number): { readonly times: number; readonly when: () => boolean } {
   let endMs: number | undefined;
   const when = (): boolean => {

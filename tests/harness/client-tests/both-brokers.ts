@@ -10,13 +10,13 @@ import { FaultyJvmBroker, type JvmAccess, JvmBroker } from './jvm-broker.ts';
 
 /** The environment variable with the `JvmAccess` of the shared broker, as JSON. */
 export const JVM_VARIABLE = 'SKARAB_TEST_JVM_BROKER';
-/** The ends of the names of the tests in that run. */
+/** The suffixes of the test names in the run on JVM Kafka. */
 export const JVM_SUFFIXES = { together: ', on the JVM’s broker', alone: ', alone on the JVM’s broker' };
 
 const variable = process.env[JVM_VARIABLE];
 const shared = variable === undefined ? undefined : (JSON.parse(variable) as JvmAccess);
 
-/** Returns a time limit that the broker must keep, or that must pass, in a test. The factor is for busy machines, so a long run has none. JVM Kafka gets more: it is another process, and starts cold. */
+/** Scales a time limit of a test. The limit is longer on machines that may be busy, which excludes timed runs. JVM Kafka gets the longest, because it is another process and starts cold. */
 export const limitMs = (ms: number): number => ms * (shared !== undefined ? 10 : isTimedRun ? 1 : 3);
 
 /** `ca` is the certificate that clients of the listener SECURE trust. */
@@ -33,7 +33,7 @@ export function testWithFaults(name: string, body: Body<FaultyBroker>): void {
   else testBehindProxy(name + JVM_SUFFIXES.together, body, shared);
 }
 
-/** As `testWithFaults`, for a test that changes the whole cluster. These run last, one at a time, and find what earlier ones have changed. */
+/** Like `testWithFaults`, for a test that changes the whole cluster. Such tests run last, one at a time, and see the changes of earlier ones. */
 export function testAlone(name: string, body: Body<FaultyBroker>): void {
   if (shared === undefined) testOnSkarab(name, body);
   else testBehindProxy(name + JVM_SUFFIXES.alone, body, shared);

@@ -1,4 +1,4 @@
-/** One JVM Kafka as `AnyBroker`, and behind a proxy as `FaultyBroker`. */
+/** Adapts one JVM Kafka broker to `AnyBroker`, and to `FaultyBroker` by putting a proxy in front of it. */
 import { Kafka } from '@skarab/client';
 import type { BrokerProcess, KafkaJvm } from '../kafka-jvm/jvm.ts';
 import { type AnyBroker, type FaultyBroker, LISTENERS, newBrokerConfig } from './any-broker.ts';

@@ -1,4 +1,4 @@
-/** Three brokers and a controller of JVM Kafka, and with a proxy as `AnyCluster`. */
+/** Runs three JVM Kafka brokers and a controller, and adapts them to `AnyCluster` with a proxy. */
 import assert from 'node:assert/strict';
 import { Kafka } from '@skarab/client';
 import { ApiKey, ErrorCode, type InitProducerIdResponse, newInitProducerIdRequest } from '@skarab/protocol';
@@ -16,7 +16,7 @@ import { FaultProxy } from './proxy/fault-proxy.ts';
 
 const CONTROLLER_ID = 9;
 
-/** Resolves once the coordinator of groups has loaded: its topic cannot be created while a broker is down. */
+/** Resolves once the group coordinator has loaded, because its topic cannot be created while a broker is down. */
 export async function startJvmCluster(
   distribution: KafkaJvm,
   onEnd: (stop: () => Promise<void>) => void,
@@ -45,7 +45,7 @@ export async function startJvmCluster(
   return processes;
 }
 
-/** A broker refuses producers until it has a block of IDs, for longer than kafkajs retries. */
+/** Waits until the broker has a block of producer IDs. Until then it rejects producers, for longer than kafkajs retries. */
 async function untilProducerIds({ port }: NodeProcess): Promise<void> {
   using client = await RawClient.connect(port!);
   const request = newInitProducerIdRequest({ transactionalId: null });

@@ -1,4 +1,4 @@
-/** JVM Kafka as `AnyKafka`: what @skarab/testing does from the inside, this does with clients. */
+/** Adapts JVM Kafka to `AnyKafka`. It uses clients for what @skarab/testing does inside the broker. */
 import assert from 'node:assert/strict';
 import { Kafka, text } from '@skarab/client';
 import type { ClusterTestTopic } from '@skarab/testing';
@@ -70,7 +70,7 @@ export abstract class JvmKafka implements AnyKafka {
     });
   }
 
-  /** By partition, without open transactions. */
+  /** Returns the last stable offset of each partition. */
   async #ends(topic: string): Promise<number[]> {
     await using admin = this.#kafka.admin();
     const { partitions } = await admin.describeTopics(topic);

@@ -5,12 +5,12 @@ const REFUSALS = ['StateError', 'KafkaJSError', 'KafkaJSNonRetriableError'];
 /** The calls that may wait for a handler. */
 const WAITING = ['close', 'connect', 'disconnect', 'run', 'stop'];
 
-/** A call, and its outcome in each state: `ok`, or `no` for a refusal in words. */
+/** For each call, the function that makes it and its outcome in each state: `ok`, or `no` if it is rejected with an explanatory error. */
 export type Calls<Handle> = Record<string, readonly [call: (handle: Handle) => unknown, outcomes: string]>;
 
 interface Prepared<Handle> {
   readonly handle: Handle;
-  /** Lets a consumer go on that waits for its handler. */
+  /** Unblocks a consumer that is waiting for its handler. */
   readonly release?: (() => void) | undefined;
   readonly end: () => Promise<unknown>;
 }

@@ -1,4 +1,4 @@
-/** Changes of topics that have reached the broker when they resolve. */
+/** Functions that change topics, and resolve only once the broker has applied the change. */
 import assert from 'node:assert/strict';
 import { Kafka } from '@skarab/client';
 import { eventually } from '../eventually.ts';

@@ -11,7 +11,7 @@ import { NODE_ID_STEP } from '@skarab/config';
 import { type Distribution, KafkaJvm, runProgram, writeProperties } from '../kafka-jvm/jvm.ts';
 import { keepOutput } from '../logs.ts';
 
-/** The properties of a node that restarts don't change. */
+/** The properties of a node that stay the same across restarts. */
 export interface NodeIdentity {
   readonly id: number;
   readonly distribution: Distribution;
@@ -190,7 +190,7 @@ export class NodeProcess {
     this.#signalAll('SIGCONT');
   }
 
-  /** A host has a process for each node. Only Linux lists them. */
+  /** Signals the process and its children, because a host has a process for each node. Only Linux can list the children. */
   #signalAll(signal: NodeJS.Signals): void {
     const { pid } = this;
     this.#child?.kill(signal);

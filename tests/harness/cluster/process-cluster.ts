@@ -25,7 +25,7 @@ export interface NodePlan {
 
 export interface ClusterPlan {
   readonly nodes: readonly NodePlan[];
-  /** Gives the nodes threads, and their brokers TLS. `RawClient` then uses TLS by itself. Default: false. */
+  /** Runs the nodes with worker threads, and their brokers with TLS. `RawClient` then uses TLS automatically. Default: false. */
   readonly hasThreads?: boolean | undefined;
   readonly quorum?: 'static' | 'dynamic';
   /** Options of `kafka-storage format` for all nodes, such as --release-version. */

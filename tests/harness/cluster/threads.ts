@@ -1,4 +1,4 @@
-/** Nodes with threads on any machine: they pretend to have eight cores, and their brokers use TLS with clients and with each other. */
+/** Makes nodes use worker threads on any machine: they pretend to have eight cores, and their brokers use TLS with clients and with each other. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { CertificateAuthority } from '@skarab/network/testing';
 import type { NodeProcess } from './node-process.ts';

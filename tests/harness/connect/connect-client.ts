@@ -9,7 +9,7 @@ export interface RestResponse {
   readonly body: any;
 }
 
-/** The JVM responds with 500 if its leader has just left, and to some requests before a rebalance. */
+/** Matches the errors with which a JVM worker responds 500 without applying the request: its leader has just left, or a rebalance is about to start. */
 const NOT_CARRIED_OUT = /forward REST request: .*Connection refused|a rebalance is expected/;
 
 export class ConnectClient {

@@ -36,7 +36,7 @@ export function workerProperties(bootstrapServers: string, group = 'connect'): R
     'offset.storage.partitions': '2',
     'status.storage.partitions': '2',
     'offset.flush.interval.ms': '500',
-    // The JVM ignores it.
+    // JVM workers ignore this property.
     'file.connectors.directory': tmpdir(),
     'plugin.discovery': 'service_load',
   };

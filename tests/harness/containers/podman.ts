@@ -12,7 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../eventually.ts';
 import { type RunOptions, runProgram, type ToolResult } from '../kafka-jvm/program.ts';
 
-/** These only end a test that hangs. */
+/** This timeout only ends a test that hangs. */
 const TIMEOUT_MS = 300_000;
 const HEALTH_INTERVAL_MS = 1000;
 
@@ -66,7 +66,7 @@ export class Podman implements AsyncDisposable {
     return outputOf(await this.attempt(...args));
   }
 
-  /** Runs a program of this machine where the published ports are, and where DOCKER_HOST names this podman. */
+  /** Runs a program of this machine with access to the published ports, and with DOCKER_HOST set to this podman. */
   onHost(program: string, args: readonly string[], options: RunOptions = {}): Promise<ToolResult> {
     const pid = readFileSync(join(this.#directory, 'unshare.pid'), 'utf8').trim();
     const env = { DOCKER_HOST: this.url, ...options.env };

@@ -15,7 +15,7 @@ import { until } from '../eventually.ts';
 import { runProgram, type ToolResult } from '../kafka-jvm/jvm.ts';
 
 const LOCAL_CLUSTER = join(import.meta.dirname, 'local-cluster');
-/** It only ends a test that hangs. */
+/** This timeout only ends a test that hangs. */
 export const PATIENCE_SECONDS = 600;
 
 type Run = (command: readonly string[], input?: string) => Promise<ToolResult>;
@@ -26,7 +26,7 @@ function outputOf({ code, stdout, stderr }: ToolResult, command: readonly string
   return stdout;
 }
 
-/** A namespace of its own, which enforces the Pod Security level `restricted`. */
+/** A namespace for one test, which enforces the Pod Security level `restricted`. */
 export class Kubernetes {
   readonly image = process.env['SKARAB_TEST_IMAGE'] ?? IMAGE_NAMES.default;
   readonly namespace = `test-${randomBytes(4).toString('hex')}`;
@@ -128,7 +128,7 @@ function runner(prefix: readonly string[], env: Readonly<Record<string, string>>
   };
 }
 
-/** Returns a function that runs commands with kubectl and helm on their PATH. `tools` is `kubernetes` of the foreign software. */
+/** Returns a function that runs commands with kubectl and helm on their PATH. `tools` is the field `kubernetes` of the installed third-party software. */
 export const withKubernetesTools = (tools: string): Run =>
   runner([], { PATH: `${process.env['PATH']}${delimiter}${join(tools, 'bin')}` });
 
@@ -145,7 +145,7 @@ async function useGiven(tools: string): Promise<Run> {
 }
 
 async function startLocal(t: TestContext, tools: string, nodeCount: number): Promise<{ run: Run; local: Local }> {
-  // Containers cannot have their layers on every kind of /tmp.
+  // Use /var/tmp, because some file systems for /tmp cannot hold container layers.
   const env = { KUBE_TOOLS: tools, KUBE_STATE: `/var/tmp/skarab-kubernetes-${randomBytes(4).toString('hex')}` };
   const down = (): void => void spawnSync(LOCAL_CLUSTER, ['down'], { env: { ...process.env, ...env } });
   t.after(down);

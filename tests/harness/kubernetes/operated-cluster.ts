@@ -1,4 +1,4 @@
-/** A cluster that the operator runs in a real Kubernetes, with the rights of its chart, and a client with mutual TLS that writes to it. */
+/** A cluster that the operator runs on a real Kubernetes, with the RBAC rules of its chart, and an mTLS client that writes to it. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { systemClock, systemRandom } from '@skarab/base';
@@ -27,7 +27,7 @@ export const KAFKA_SPEC = {
     authorization: { type: 'simple', superUsers: ['CN=tester'] },
     config: { 'default.replication.factor': 3, 'min.insync.replicas': 2, 'offsets.topic.num.partitions': 3 },
   },
-  // The volumes are directories of a disk that other files may fill.
+  // The volumes are directories on a shared disk, which other files may fill.
   cruiseControl: {
     config: { 'disk.capacity.threshold': 1 },
     autoRebalance: [{ mode: 'add-brokers' }, { mode: 'remove-brokers' }],
@@ -40,7 +40,7 @@ export interface Load {
   readonly pauseMs: number;
 }
 
-/** The Kafka is called `shop`. */
+/** The Kafka resource is called `shop`. */
 export class OperatedCluster {
   readonly kubernetes: Kubernetes;
   readonly helm: Helm;
@@ -52,7 +52,7 @@ export class OperatedCluster {
     this.helm = helm;
   }
 
-  /** Installs the operator, by default on three machines. Returns undefined if the test is skipped. */
+  /** Installs the operator, by default on three Kubernetes nodes. Returns undefined if the test is skipped. */
   static async start(t: TestContext, machines = 3): Promise<OperatedCluster | undefined> {
     const kubernetes = await Kubernetes.start(t, machines);
     if (kubernetes === undefined) return undefined;
@@ -105,7 +105,7 @@ export class OperatedCluster {
     return output.split(' ').filter((value) => value !== '');
   }
 
-  /** Waits until `isDone` holds, and after that the Kafka is ready with its newest spec. */
+  /** Waits until `isDone` holds, and then until the Kafka resource is ready with its latest spec. */
   untilReady(isDone: () => Promise<boolean> = async () => true, name = 'shop'): Promise<void> {
     return this.kubernetes.untilNo(async () => {
       const hasChanged = await isDone();
@@ -119,7 +119,7 @@ export class OperatedCluster {
     return Buffer.from(await this.read(`secret/${name}`, `.data.${key.replaceAll('.', '\\.')}`), 'base64').toString();
   }
 
-  /** Gives the client a certificate, and the cluster CA as it is now. The client never learns of a later one by itself. */
+  /** Gives the client a certificate and the current cluster CA. The client never learns of a later CA by itself. */
   async logIn(): Promise<void> {
     const signer = parseSigner(
       await this.secret('shop-clients-ca', 'ca.key'),
@@ -161,7 +161,7 @@ export class OperatedCluster {
     const acknowledged = events.filter(({ name }) => name === 'producer_send_success');
     this.#acknowledged.push(...acknowledged.map(({ value }) => value));
     const delays = acknowledged.map(({ timestamp, value }) => timestamp - Number(value.split('.')[1]) * INTERVAL_MS);
-    // The first writes also wait for the connection.
+    // Skip the first writes, which also wait for the connection.
     const pauseMs = Math.max(...delays.slice(WARM_UP)) - Math.min(...delays);
     return {
       failures: events.filter(({ name }) => name === 'producer_send_error').map(({ message }) => message),
@@ -179,7 +179,7 @@ export class OperatedCluster {
     });
   }
 
-  /** Asks Kubernetes to evict a pod, and resolves with its refusal, or with ''. */
+  /** Asks Kubernetes to evict a pod. Resolves with the reason if the eviction is denied, and otherwise with ''. */
   async evict(name: string): Promise<string> {
     const path = `/api/v1/namespaces/${this.kubernetes.namespace}/pods/${name}/eviction`;
     const eviction = JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } });

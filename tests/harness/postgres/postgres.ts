@@ -12,7 +12,7 @@ import { requireThirdParty } from '../../interop/harness.ts';
 import { until } from '../eventually.ts';
 import { freePort } from '../ports.ts';
 
-/** The version of Debian 12, and the newest one. */
+/** The PostgreSQL versions to test: that of Debian 12, and the newest one. */
 export const POSTGRES_VERSIONS = ['15', 'newest'] as const;
 
 export interface PostgresOptions {
@@ -28,7 +28,7 @@ export interface PostgresOptions {
 
 const NOBODY = 65534;
 const isRoot = process.getuid?.() === 0;
-/** PostgreSQL refuses to run as root. As nobody it keeps its access to files, because its programs may lie in root's home directory. */
+/** PostgreSQL refuses to run as root. This runs it as `nobody` but keeps root's file access, because its programs may be in root's home directory. */
 const AS_NOBODY = [
   'setpriv',
   `--reuid=${NOBODY}`,
@@ -137,7 +137,7 @@ export class Postgres implements AsyncDisposable {
     return client;
   }
 
-  /** Runs statements in a new session, and returns the rows of the last. Several statements in one text form one transaction. */
+  /** Runs statements in a new session, and returns the rows of the last. Several statements in one string form one transaction. */
   // biome-ignore lint/suspicious/noExplicitAny: tests read rows of every shape.
   async query(sql: string | readonly string[], database = 'postgres'): Promise<any[]> {
     const client = await this.connect(database);

@@ -45,7 +45,7 @@ export interface TimedResponse {
   /** Time from the request to the response. */
   readonly tookMs: number;
   readonly bytes: number;
-  /** By topic. */
+  /** The error code of each topic. */
   readonly errorCodes: readonly number[];
 }
 
@@ -67,7 +67,7 @@ export class QuotaClient {
   /** Sets a quota; null removes it. */
   async setQuota(entity: Readonly<Record<string, string | null>>, key: string, value: number | null): Promise<void> {
     await this.#alterQuota(entity, key, value);
-    // A broker may describe a change just before it enforces it, but it applies changes one after the other.
+    // A broker may report a change just before it enforces it. It applies changes in order, so wait until it reports a second, marker change.
     await this.#alterQuota({ 'client-id': 'marker' }, 'producer_byte_rate', ++this.#markers);
   }
 

@@ -35,7 +35,7 @@ interface Waiting {
 const LENGTH_BYTES = 4;
 const DEFAULT_TIMEOUT_MS = 15_000;
 
-/** The ports at which `RawClient` uses TLS, without checking the certificate. Whoever starts such a listener adds its port. */
+/** The ports at which `RawClient` uses TLS, without checking the certificate. Code that starts such a listener must add its port. */
 export const securePorts = new Set<number>();
 let sharedContext: SecureContext | undefined;
 
@@ -73,7 +73,7 @@ export class RawClient {
       });
     });
     socket.on('data', (chunk: Buffer) => this.#onData(chunk));
-    // 'close' follows, which rejects all pending requests.
+    // Ignore the error: a 'close' event follows, which rejects all pending requests.
     socket.on('error', () => {});
   }
 

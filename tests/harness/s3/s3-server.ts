@@ -1,4 +1,4 @@
-/** Runs SeaweedFS as a server of S3 on loopback. It checks signatures and conditional writes. The exit of the parent process kills it. */
+/** Runs SeaweedFS as an S3 server on loopback. It checks signatures and conditional writes. The exit of the parent process kills it. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -41,7 +41,7 @@ export async function startS3Server(weed: string): Promise<S3Server> {
     ...['-master.telemetry=false', '-master.peers=none', '-master.volumeSizeLimitMB=1024', '-volume.max=64'],
     ...['-filer.localSocket=filer.sock', '-s3.localSocket=s3.sock'],
   ];
-  // By default it creates seven volumes after the first object, and takes no other for 13 seconds.
+  // By default, SeaweedFS creates seven volumes after the first object, and accepts no further object for 13 seconds.
   const env = { ...process.env, WEED_MASTER_VOLUME_GROWTH_COPY_1: '1' };
   const child = spawn(weed, ['server', ...options], { cwd: directory, env, stdio: ['ignore', 'ignore', 'pipe'] });
   const kill = (): void => void child.kill('SIGKILL');

@@ -1,4 +1,4 @@
-/** Waits for an application by the offsets of its group, whichever library it uses. */
+/** Waits for a streams application by watching the offsets of its group, whichever library it uses. */
 import type { Admin, TopicPartition } from '@skarab/client';
 import { until } from '../eventually.ts';
 
@@ -27,7 +27,7 @@ export async function untilDrained(
     const ends = await admin.listOffsets(partitions);
     behind = ends.filter(({ topic, partition, offset }) => {
       const found = committed.find((one) => one.topic === topic && one.partition === partition)?.offset ?? 0;
-      // Java's library does not always pass the marker at the end of an internal topic.
+      // Kafka Streams does not always commit past the transaction marker at the end of an internal topic.
       return found < offset - (inputs.includes(topic) ? 0 : 1);
     });
     return behind.length === 0;

@@ -1,4 +1,4 @@
-/** Members of streams applications as processes, with our library or with Java's. */
+/** Runs members of streams applications as processes, with our library or with Kafka Streams. */
 import { join } from 'node:path';
 import { LineProcess } from '@skarab/bench';
 import { build } from 'rolldown';

@@ -1,7 +1,7 @@
 /**
- * A bucket of S3 in memory, as slow as a distant one: each request has a delay and a limit on its rate. It can also fail on purpose.
+ * An in-memory S3 bucket that is as slow as a remote one: each request has a latency and a bandwidth limit. It can also fail on purpose.
  *
- * It costs little processor time, because it checks neither signatures nor checksums.
+ * It costs little CPU time, because it checks neither signatures nor checksums.
  */
 import { Buffer } from 'node:buffer';
 import { once } from 'node:events';

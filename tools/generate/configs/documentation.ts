@@ -99,7 +99,7 @@ export function configurationDocument(snapshot: ConfigSnapshot): string {
   ].join('\n');
 }
 
-/** Returns the topic's or group's configuration whose default a broker configuration is; '' if there is none. */
+/** Returns the topic or group configuration that takes its default from this broker configuration; '' if there is none. */
 function inheritorOf(broker: string, { topicSynonyms, groupSynonyms }: ConfigSnapshot): string {
   const topic = Object.entries(topicSynonyms).find(([, synonyms]) => synonyms.some((one) => one.name === broker));
   const group = Object.entries(groupSynonyms).find(([, synonym]) => synonym === broker);

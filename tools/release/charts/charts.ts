@@ -55,7 +55,7 @@ function entriesOf({ name, description, annotations, values, files }: Chart, ver
   const templates = globSync([`deploy/helm/common/${common}`, `deploy/helm/${annotations.kind}/*`], { cwd: root });
   const identity = { apiVersion: 'v2', name, description, version, appVersion: version };
   const texts = {
-    // The action `sleep` of the pods needs this version.
+    // The pods' `sleep` lifecycle action needs this Kubernetes version.
     'Chart.yaml': JSON.stringify({ ...identity, kubeVersion: '>=1.30.0-0', annotations }, null, 2),
     'values.yaml': valuesLines(values).join('\n'),
     'values.schema.json': JSON.stringify({ $schema: 'http://json-schema.org/draft-07/schema#', ...values }),

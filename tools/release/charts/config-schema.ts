@@ -8,7 +8,7 @@ const SCALAR: Schema = { type: ['string', 'number', 'boolean', 'null'] };
 const MAX_EXACT = Number.MAX_SAFE_INTEGER;
 const MAXIMUMS: Readonly<Record<string, number>> = { SHORT: 0x7fff, INT: 0x7fffffff, LONG: MAX_EXACT };
 
-/** A text must match `pattern`, or refer to a configuration provider. */
+/** A string value must match `pattern`, or refer to a config provider. */
 const typed = (types: readonly string[], pattern: string): Schema => ({
   type: [...types, 'string', 'null'],
   pattern: `^(${pattern})$|\\$\\{`,
@@ -36,7 +36,7 @@ function ofConfigKey({ type, validator }: ConfigKey): Schema {
   return { ...(type === 'DOUBLE' ? typed(['number'], '[-+.0-9eE]+') : typed(['integer'], '-?[0-9]+')), ...range };
 }
 
-/** A setting has only a sentence about its values, and a function that checks them. */
+/** Derives a schema from a setting, which has only a description of its values and a function that checks them. */
 function ofSetting({ values, exactValues = values, accepts, parse }: Setting<unknown>): Schema {
   if (values === 'true or false') return FLAG;
   const range = /^an integer (?:from|of at least) (-?\d+) (?:to|and at most) (\d+)$/.exec(exactValues);

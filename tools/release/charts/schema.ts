@@ -16,7 +16,7 @@ export const oneOf = (...choices: readonly unknown[]): Schema => ({ enum: choice
 export const listOf = (items: Schema): Schema => ({ type: 'array', items });
 export const mapOf = (values: Schema): Schema => ({ type: 'object', additionalProperties: values });
 
-/** An object that Kubernetes checks itself. */
+/** An object that is passed through to Kubernetes, which validates it. */
 export const passedOn = (...required: readonly string[]): Schema => ({ type: 'object', required });
 
 /** An object with no other than these fields. Those with a default are required, because Helm removes a value that is set to null. */

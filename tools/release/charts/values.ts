@@ -100,7 +100,7 @@ const POD_VALUES: Fields = {
     '',
     'The name of the objects. By default, it follows from that of the release.',
   ),
-  // Helm passes these to a chart that is a part of another one.
+  // Helm passes the global values to every subchart.
   global: passedOn(),
   enabled: flag,
 };
@@ -134,7 +134,7 @@ export function clusterValues(): Schema {
 
 /** What differs from a service's own defaults in Kubernetes. */
 const SERVICE_CONFIGS: Readonly<Record<string, object>> = {
-  // A pod never returns at its former address, so its tasks need not wait for it.
+  // A restarted pod has a new address, so its tasks need not wait for it to return.
   connect: { 'scheduled.rebalance.max.delay.ms': 0 },
 };
 
@@ -147,7 +147,7 @@ export function serviceValues({ name }: ServiceDefinition, { catalogue }: Servic
       'skarab:9092',
       'Some brokers of any Kafka cluster, as HOST:PORT, separated by commas.',
     ),
-    // Only one pod knows a task of the rebalancer, or a login at the console.
+    // Rebalancer tasks and console sessions live in one pod's memory, so these services default to one replica.
     replicas: value(integer(0), name === 'rebalancer' || name === 'console' ? 1 : 2, 'The number of pods.'),
     config: value(config, SERVICE_CONFIGS[name] ?? {}, `The properties of \`skarab ${name}\`.`),
     https: value(flag, false, 'Whether the service listens with TLS. That needs ssl.keystore.* in config.'),

@@ -47,7 +47,7 @@ function sbomOf({ name, manifest, packages, components }: Subject): object {
   };
 }
 
-/** Returns nothing for sources without a repository. */
+/** Returns the commit of the sources, or an empty list if they are not in a repository. */
 function commitOfSources(): object[] {
   const git = (...args: string[]) => spawnSync('git', args, { cwd: root, encoding: 'utf8' });
   const head = git('rev-parse', 'HEAD');
@@ -56,7 +56,7 @@ function commitOfSources(): object[] {
   return [{ name: 'sources', digest: { gitCommit: head.stdout.trim() }, annotations }];
 }
 
-/** It has neither a time nor the name of a machine, so that builds are equal. */
+/** The provenance has neither a time nor a machine name, so that builds are reproducible. */
 function provenanceOf({ packages, parameters }: Subject): object {
   const lockFile = readFileSync(join(root, 'package-lock.json'));
   return {

@@ -28,7 +28,7 @@ function filesOf(packages: readonly DebianPackage[], layer: string): Entry[] {
   return packages.filter((one) => one.layer === layer).flatMap(({ entries }) => entries);
 }
 
-/** Mozilla's authorities. The bundle of the build machine could contain local ones. */
+/** Returns Mozilla's CA certificates. The bundle of the build machine could contain local CAs. */
 function certificates(packages: readonly DebianPackage[]): Entry {
   const { directory } = packages.find(({ name }) => name === 'ca-certificates')!;
   const mozilla = join(directory, 'usr/share/ca-certificates/mozilla');

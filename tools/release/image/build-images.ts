@@ -23,7 +23,7 @@ export interface BuiltImage {
   /** Such as `localhost/skarab:1.0.0`. */
   readonly name: string;
   readonly archive: string;
-  /** Of the index. A copy in a registry has the same. */
+  /** The digest of the index. A copy in a registry has the same digest. */
   readonly digest: string;
 }
 

@@ -5,7 +5,7 @@ import { lstatSync, mkdirSync, readdirSync, readFileSync, readlinkSync } from 'n
 import { join, relative } from 'node:path';
 import type { Entry } from '../archive.ts';
 
-/** As Debian and OCI call it. */
+/** A CPU architecture, by its name in Debian and OCI. */
 export type Architecture = 'amd64' | 'arm64';
 
 export interface DebianPackage {
@@ -14,7 +14,7 @@ export interface DebianPackage {
   readonly version: string;
   /** The package URL, by which scanners look up vulnerabilities. */
   readonly purl: string;
-  /** Of the .deb file, in hexadecimal. */
+  /** The checksum of the .deb file, in hexadecimal. */
   readonly sha256: string;
   /** Where all of its files are unpacked. */
   readonly directory: string;

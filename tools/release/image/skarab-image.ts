@@ -17,7 +17,7 @@ const HOME = 'opt/kafka';
 const EXECUTABLE = `${HOME}/bin/skarab`;
 const VOLUMES = ['etc/kafka/secrets', 'mnt/shared/config', 'var/lib/kafka/data'];
 
-/** The user may write here, as in apache/kafka. So may the group root, which OpenShift gives to its random users. */
+/** The directories that the user may write to, as in apache/kafka. So may the group root, to which OpenShift's random users belong. */
 const WRITABLE = [
   ...VOLUMES,
   HOME,
@@ -85,7 +85,7 @@ function configOf(command: readonly string[]): object {
   return {
     // Kubernetes accepts only a number as proof that the user is not root.
     User: String(USER_ID),
-    // No name may start with KAFKA_, which would make it a configuration.
+    // No variable may start with KAFKA_, because it would become a broker configuration.
     Env: [
       `PATH=/${HOME}/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`,
       // V8 takes half of the container's limit by itself, but never less than 256 MiB.

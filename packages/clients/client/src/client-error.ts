@@ -29,7 +29,7 @@ export class ClientError extends KafkaError {
   }
 }
 
-/** What users can do about errors whose name does not say so. */
+/** Advice that is added to the message of errors whose name does not say how to fix them. */
 const ADVICE: Readonly<Record<string, string>> = {
   REFUSED: 'nothing listens at this address: check the host and port',
   CONNECT: 'check the address and the network',

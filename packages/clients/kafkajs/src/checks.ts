@@ -1,6 +1,4 @@
-/**
- * Checks of arguments from plain JavaScript. Their texts are those of kafkajs, because applications match them.
- */
+/** Validates arguments from plain JavaScript. The error messages are those of kafkajs, because applications match on them. */
 import { KafkaJSNonRetriableError } from './errors.ts';
 
 /** Errors: KafkaJSNonRetriableError with `message` unless the condition is true. */

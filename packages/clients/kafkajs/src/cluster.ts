@@ -94,7 +94,7 @@ export class Cluster implements AssignerCluster {
       });
     } catch (error) {
       const { cause } = error as Error;
-      // Throw a failed login unwrapped, as kafkajs does, so that applications recognize it by its name.
+      // Throw an authentication failure unwrapped, as kafkajs does, so that applications recognize it by its name.
       if (!(cause instanceof KafkaJSSASLAuthenticationError)) throw error;
       if (cause.message.startsWith('SASL ')) throw cause;
       const name = String(this.#options.mechanism).toUpperCase().replace('SCRAM-SHA-', 'SCRAM SHA');
@@ -103,7 +103,7 @@ export class Cluster implements AssignerCluster {
     }
   }
 
-  /** Fails the calls of `connect` so far. Call this as soon as the application calls `disconnect`, so that the later call wins. */
+  /** Fails the pending calls of `connect`. Call this as soon as the application calls `disconnect`, so that the later call wins. */
   cancelConnects(): void {
     this.#cancellations++;
   }
@@ -132,7 +132,7 @@ export class Cluster implements AssignerCluster {
   }
 
   get client(): ClusterClient {
-    // `disconnect` closes the connections only, and would leave a reporter of metrics running.
+    // Disable metrics push: `disconnect` only closes the connections, and would leave the metrics reporter running.
     const options = { metricsPush: false };
     this.#client ??= this.kafka.open(options, this.allowAutoTopicCreation).cluster;
     return this.#client;
@@ -177,7 +177,7 @@ export class Cluster implements AssignerCluster {
       const partitions = Promise.resolve(this.findTopicPartitionMetadata(name));
       if (isCurrent) this.#topics.set(name, { partitions, untilMs: this.clock.monotonicMs() + this.metadataMaxAgeMs });
     } catch {
-      // Without a broker, the known partitions are the best guess.
+      // If no broker responds, keep the cached partitions.
     } finally {
       this.#refreshed.delete(name);
     }

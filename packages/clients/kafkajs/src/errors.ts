@@ -257,7 +257,7 @@ export class KafkaJSPartialMessageError extends KafkaJSNonRetriableError {
   override name = 'KafkaJSPartialMessageError';
 }
 
-/** A login has failed, or the option `sasl` is invalid. */
+/** Authentication has failed, or the option `sasl` is invalid. */
 export class KafkaJSSASLAuthenticationError extends KafkaJSNonRetriableError {
   override name = 'KafkaJSSASLAuthenticationError';
 }

@@ -47,7 +47,7 @@ export type RequestTimeoutEvent = InstrumentationEvent<SentRequest>;
 /** The number of requests that wait behind the first on a connection has changed. */
 export type RequestQueueSizeEvent = InstrumentationEvent<{ broker: string; clientId: string; queueSize: number }>;
 
-/** A sign of life, which a member emits every `heartbeatInterval` unless its heartbeats have stalled. */
+/** A liveness signal, which a member emits every `heartbeatInterval` unless its heartbeats have stalled. */
 export type ConsumerHeartbeatEvent = InstrumentationEvent<Member & { groupGenerationId: number }>;
 /** The consumer has committed offsets. */
 export type ConsumerCommitOffsetsEvent = InstrumentationEvent<

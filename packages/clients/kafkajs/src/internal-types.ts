@@ -24,7 +24,7 @@ export interface ApiVersions {
 export interface Broker {
   /** Returns true while the connection is open. */
   isConnected(): boolean;
-  /** Opens the connection, and logs in. */
+  /** Opens the connection, and authenticates. */
   connect(): Promise<void>;
   /** Closes the connection. */
   disconnect(): Promise<void>;

@@ -36,15 +36,15 @@ export interface KafkaConfig {
   brokers: string[] | BrokersFunction;
   /** Encrypts connections: `true`, or the options of `tls.connect`. By default, connections are not encrypted. */
   ssl?: ConnectionOptions | boolean | undefined;
-  /** How to log in. By default, connections do not use SASL. */
+  /** How to authenticate. By default, connections do not use SASL. */
   sasl?: SASLOptions | Mechanism | undefined;
   /** The name of the application in the logs and quotas of brokers. Default: `kafkajs`. */
   clientId?: string | undefined;
   /** How long opening a connection may take, in milliseconds. Default: 1000. */
   connectionTimeout?: number | undefined;
-  /** Ignored, because a login must end within `requestTimeout`. */
+  /** Ignored, because authentication must finish within `requestTimeout`. */
   authenticationTimeout?: number | undefined;
-  /** Ignored, because connections log in again by themselves before their session ends. */
+  /** Ignored, because connections reauthenticate by themselves before their session ends. */
   reauthenticationThreshold?: number | undefined;
   /** How long a request may take, in milliseconds. Default: 30000. */
   requestTimeout?: number | undefined;

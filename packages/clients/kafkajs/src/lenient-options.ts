@@ -1,6 +1,4 @@
-/**
- * Takes options as loosely as kafkajs does, before they reach the strict settings of the client.
- */
+/** Normalizes options as leniently as kafkajs does, before they reach the strict validation of the client. */
 const MAX_INT = 0x7fffffff;
 
 /** The options that are whole numbers, with their lowest values. */

@@ -1,6 +1,4 @@
-/**
- * The running consumers of one `Kafka`, for the transactions of its producers that commit their offsets.
- */
+/** Tracks the running consumers of one `Kafka` object, so that its producers can commit their offsets in transactions. */
 import type { GroupMetadata, OffsetToCommit } from '@skarab/client';
 
 export interface LocalMember {

@@ -18,7 +18,7 @@ export interface LoggerEntryContent {
 
 /** A log entry, as the function from a `logCreator` receives it. */
 export interface LogEntry {
-  /** The part that wrote the entry, such as `Consumer`. Undefined for the entries of `Kafka.logger()`. */
+  /** The component that wrote the entry, such as `Consumer`. Undefined for the entries of `Kafka.logger()`. */
   namespace: string;
   level: logLevel;
   label: string;

@@ -40,7 +40,7 @@ function observedEvents(events: SocketEvents, requests: ObservedRequests): Socke
   };
 }
 
-/** The client writes one request at a time. */
+/** Wraps a socket to observe its requests. This relies on the client writing one request per call. */
 function observedSocket(socket: SocketChannel, requests: ObservedRequests): SocketChannel {
   return {
     write(chunks, onWritten) {

@@ -1,8 +1,7 @@
 /**
- * Runs the authentication providers of kafkajs, for mechanisms that the client does not have.
+ * Runs kafkajs authentication providers, for SASL mechanisms that the client does not implement.
  *
- * A provider sends messages to the broker itself, with `saslAuthenticate`. The client requests each message instead. In both directions, kafkajs puts the
- * length before the message.
+ * A provider pushes its messages to the broker with `saslAuthenticate`, whereas the client pulls each message from its `SaslClient`. This file bridges the two. In both directions, kafkajs prefixes each message with its length.
  */
 import { Buffer } from 'node:buffer';
 import type { SaslClient, SaslClientExchange } from '@skarab/client';
@@ -10,7 +9,7 @@ import type { Address } from '@skarab/connections';
 import type { Logger } from './logger.ts';
 import { translatedError } from './translated-error.ts';
 
-/** One step of a custom login: how to encode the request, and how to read the response. Both messages begin with their length in 4 bytes. */
+/** One step of a custom authentication: how to encode the request, and how to read the response. Both messages begin with their length in 4 bytes. */
 export interface SaslAuthenticateArgs<Result> {
   request: { encode: () => Buffer | Promise<Buffer> };
   response?: { decode: (rawResponse: Buffer) => Buffer | Promise<Buffer>; parse: (data: Buffer) => Result };
@@ -21,13 +20,13 @@ export interface AuthenticationProviderArgs {
   host: string;
   port: number;
   logger: Logger;
-  /** Sends one message of the login, and resolves with the parsed response, or with undefined if no `response` is expected. */
+  /** Sends one SASL message, and resolves with the parsed response, or with undefined if no `response` is expected. */
   saslAuthenticate: <Result>(args: SaslAuthenticateArgs<Result>) => Promise<Result | undefined>;
 }
 
-/** Logs in on one connection. `authenticate` rejects if the login fails. */
+/** Authenticates one connection. */
 export interface Authenticator {
-  /** Exchanges all messages of the login. It must reject if the login fails. */
+  /** Exchanges all SASL messages. It must reject if authentication fails. */
   authenticate: () => Promise<void>;
 }
 
@@ -77,7 +76,7 @@ class ProvidedExchange implements SaslClientExchange {
   #next = Promise.withResolvers<Buffer>();
   /** The response to its last message. */
   #response: PromiseWithResolvers<Buffer> | undefined;
-  /** Settles with the provider, which may give up while the broker still has to respond. Undefined before it starts. */
+  /** Settles when the provider's `authenticate` does, which may be before the broker has responded. Undefined before the provider starts. */
   #ended: Promise<undefined> | undefined;
 
   constructor(provider: Mechanism['authenticationProvider'], address: Address, logger: Logger) {
@@ -95,7 +94,7 @@ class ProvidedExchange implements SaslClientExchange {
     return Promise.race([this.#next.promise, this.#ended]);
   }
 
-  /** Lets the provider drop credentials that it has kept. */
+  /** Reports the failure to the provider, so that it can drop cached credentials. */
   onFailed(error: Error): void {
     this.#response?.reject(translatedError(error));
   }

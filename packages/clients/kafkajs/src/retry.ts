@@ -1,6 +1,4 @@
-/**
- * Repeats failed calls with growing pauses.
- */
+/** Retries failed calls with exponential backoff. */
 import { type Clock, sleep } from '@skarab/base';
 import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from './errors.ts';
 
@@ -16,7 +14,7 @@ export interface RetryOptions {
   multiplier?: number;
   /** How often a call is retried after its first attempt. Default: 5. */
   retries?: number;
-  /** Whether a consumer starts again after an error that outlasted its retries. */
+  /** Whether a consumer restarts after an error that has persisted through all retries. */
   restartOnFailure?: (error: Error) => Promise<boolean>;
 }
 
@@ -93,7 +91,7 @@ export class Retries {
   }
 }
 
-/** Repeats `attempt` while its errors are retriable. Errors: the last one, wrapped. */
+/** Retries `attempt` while its errors are retriable. Errors: the last error, wrapped. */
 export async function retrying<Result>(
   options: RetryOptions | undefined,
   clock: Clock,

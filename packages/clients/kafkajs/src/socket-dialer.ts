@@ -37,7 +37,7 @@ export function socketDialer(
       socket.on('data', (chunk) => events.onBytes(chunk as Buffer, chunk.length));
       socket.on('error', (error) => {
         failure = error;
-        // Node leaves a socket open after a record that cannot be decrypted.
+        // Node.js leaves a socket open after a TLS record that cannot be decrypted.
         socket.destroy();
       });
       socket.on('end', () => socket.destroy());

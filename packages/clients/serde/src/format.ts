@@ -1,4 +1,4 @@
-/** The parts from which another package of this repository builds a serde for its own kind of values. This entry is not published. */
+/** The building blocks with which other packages of this repository implement their own serdes. This entry point is not published. */
 import type { AvroType, JsonNode } from '@skarab/schemas';
 import { defaultValue } from './core/avro/avro-defaults.ts';
 import { avroWriter } from './core/avro/avro-writer.ts';
@@ -13,7 +13,7 @@ export { SchemaRegistry } from './registry/schema-registry.ts';
 export type { PayloadReader, PayloadWriter, SchemaFormat } from './schema-format.ts';
 export { SchemaSerde, type SerdeOptions } from './schema-serde.ts';
 
-/** Returns the default of an Avro field in the binary encoding. Errors: any, if it does not fit the type. */
+/** Returns the default of an Avro field in the binary encoding. Throws if the default does not fit the type. */
 export function encodedDefault(type: AvroType, node: JsonNode): Uint8Array {
   return avroWriter(type, {})(defaultValue(type, node, {}), new Uint8Array(0));
 }

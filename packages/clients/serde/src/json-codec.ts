@@ -30,7 +30,7 @@ export type JsonWriter = (value: unknown) => Uint8Array;
 
 /** How many schemas a codec keeps in their compiled form. */
 const MAX_PREPARED = 1000;
-/** Keywords of JSON Schema whose time can grow much faster than the value. */
+/** The JSON Schema keywords whose validation time can grow much faster than the size of the value. */
 const SLOW_KEYWORDS = /"(pattern|patternProperties|uniqueItems|\$\w*[rR]ef)":/;
 const MAX_CHECK_MS = 500;
 /** The shorter time limit that applies once a check against a schema has timed out, so that repeated attempts cannot starve other work. */

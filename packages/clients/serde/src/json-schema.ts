@@ -35,7 +35,7 @@ export function jsonSchema<T = unknown>(options: JsonSchemaOptions): Serde<T> {
         write(value, prefix) {
           const isPlain = isPlainJson(value);
           const text = isPlain ? JSON.stringify(value) : stringifyExactly(value);
-          // What is checked must be what is written, also for a value with `toJSON` or with undefined properties.
+          // Validate what is actually written, which differs for a value with `toJSON` or with undefined properties.
           check?.(isPlain ? value : JSON.parse(text));
           return Buffer.concat([prefix, Buffer.from(text)]);
         },

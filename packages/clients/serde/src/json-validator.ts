@@ -10,12 +10,12 @@ const OPTIONS: Options = {
   // `plainJsonSchema` returns only valid keywords, so the meta-schema need not be compiled.
   meta: false,
   validateSchema: false,
-  // A schema that uses a large definition often would give code of quadratic size.
+  // Limit inlining: a schema that refers to a large definition many times would compile to code of quadratic size.
   inlineRefs: 10,
   code: { regExp: Object.assign((pattern: string) => compilePattern(pattern), { code: 'compilePattern' }) },
 };
 
-/** These replace the keywords of Ajv. */
+/** Our own implementations of keywords, which replace those of Ajv. */
 const KEYWORDS: readonly (FuncKeywordDefinition & { readonly keyword: string })[] = [
   {
     keyword: 'multipleOf',

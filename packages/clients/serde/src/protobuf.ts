@@ -148,14 +148,14 @@ function readerOf(message: DescMessage): PayloadReader<Message> {
   };
   if (message.fields.some((field) => field.message !== undefined || field.scalar === ScalarType.BYTES)) return readCopy;
   return (bytes, at) => {
-    // Without nested messages, only a large payload can have too many items.
+    // Without nested messages, only a large payload can exceed the limit on the decoded size.
     if (bytes.length > LARGE_SIZE) return readCopy(bytes, at);
     const found = fromBinary(message, new Uint8Array(bytes.buffer, bytes.byteOffset + at, bytes.length - at));
     return found.$unknown === undefined ? found : readCopy(bytes, at);
   };
 }
 
-/** Small copies share memory, which is faster than an `ArrayBuffer` for each. */
+/** Copies the payload. Small copies come from a shared pool, which is faster than an `ArrayBuffer` for each. */
 function copyOf(bytes: Uint8Array, at: number): Uint8Array {
   const { buffer, byteOffset, length } = Buffer.allocUnsafe(bytes.length - at);
   const copy = new Uint8Array(buffer, byteOffset, length);

@@ -5,18 +5,18 @@ import type { SchemaDefinition } from './registry/schema-registry.ts';
 export interface PayloadWriter<In> {
   /** The message indexes, which locate a Protobuf message in its schema. Undefined for Avro and JSON Schema. */
   readonly indexes?: readonly number[];
-  /** Returns `prefix` and the payload. Errors: any, with a message that names the invalid part of the value. */
+  /** Returns `prefix` followed by the payload. For an invalid value, it throws an error that names the invalid part. */
   write(value: In, prefix: Uint8Array): Uint8Array;
 }
 
-/** Reads a payload that starts at this position. Errors: any. */
+/** Reads a payload that starts at this position. It may throw any error. */
 export type PayloadReader<Out> = (bytes: Uint8Array, at: number) => Out;
 
-/** What a schema language adds to a serde. */
+/** The part of a serde that is specific to one schema language. */
 export interface SchemaFormat<In, Out> {
   /** The full name of the message, if the application has chosen one. Otherwise, the schema's own name applies. */
   readonly name?: string | undefined;
-  /** True if `reader` needs no schema of the application, whose `definition` would register files. */
+  /** True if `reader` uses generated code. It then needs no application schema, so `definition`, which would register imports, is not called for it. */
   readonly hasGeneratedCode?: boolean;
   /** Returns the application's schema, or undefined if it has none. Registers its imports if necessary, under subjects that begin with `contextPrefix`. */
   definition(contextPrefix: string): Promise<SchemaDefinition | undefined>;

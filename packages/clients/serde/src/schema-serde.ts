@@ -50,13 +50,13 @@ interface TopicWriter<In> {
 /** The readers of one topic, keyed by `keyOf`. Each topic has its own, because an ID may mean another schema in the context of another topic's subject. */
 interface TopicReaders<Out> {
   readonly readers: LoadingCache<number | string, PayloadReader<Out>>;
-  /** Why schemas cannot be used. */
+  /** The error of each schema that cannot be used. */
   readonly unreadable: LoadingCache<number | string, unknown>;
 }
 
 /** How many writers, and how many readers per topic, a serde keeps. */
 const MAX_PREPARED = 1000;
-/** One fetch may have records of this many topics, whose readers must all be kept until they are read. */
+/** The readers of up to this many topics are cached. One fetch may span many topics, whose readers are needed until their records are read. */
 const MAX_READ_TOPICS = 100_000;
 const NO_PREFIX = new Uint8Array(0);
 
@@ -70,7 +70,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   readonly #valueReaders = new LoadingCache<string, TopicReaders<Out>>(MAX_READ_TOPICS);
   /** Lets topics with the same schema share a reader. */
   readonly #compiled = new LoadingCache<string, PayloadReader<Out>>(MAX_PREPARED);
-  /** The writers of the topics that must never wait, by `nameOf`. One that has expired is used until the next is loaded. */
+  /** The writers of topics that must serialize synchronously, keyed by `nameOf`. An expired writer stays in use until its successor is loaded. */
   readonly #pinned = new Map<string, TopicWriter<In>>();
   /** The topics that are read without `prepare`, by `nameOf`. */
   readonly #readBack = new Set<string>();
@@ -113,7 +113,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     });
     for (const version of versions) {
       const [{ id }, schema] = await this.#parsed(await registry.version(subject, version));
-      // A version that lacks this serde's message has not been written by it.
+      // A schema version that lacks this serde's message cannot have been written by this serde.
       const writer = this.#hasIndexes
         ? await Promise.resolve()
             .then(() => this.#format.writer(schema))
@@ -140,7 +140,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     try {
       tag = this.#tagOf(bytes, context, record);
     } catch {
-      // `deserialize` reports it, so that the other records can be read.
+      // Leave the error for `deserialize` to report, so that the other records can be read.
       return undefined;
     }
     if (this.#format.readerWithoutSchema?.(tag.indexes) !== undefined) return undefined;

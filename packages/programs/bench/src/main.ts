@@ -128,7 +128,7 @@ class Bench {
   }
 }
 
-/** These benchmarks use the harnesses of the tests, which a package cannot import. */
+/** Returns the program of a benchmark that lives outside this package, because it uses the test harnesses, which a package cannot import. */
 function externalProgram(options: BenchOptions): string | undefined {
   const { measuresConnect, measuresStreams, measuresTiering, measuresImages } = options;
   if (options.measuresConsole) return consoleProgram;

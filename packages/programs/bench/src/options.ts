@@ -21,14 +21,14 @@ export interface BenchOptions {
   readonly measuresRebalancer: boolean;
   /** Measures Connect and its connectors. */
   readonly measuresConnect: boolean;
-  /** Measures the library for stream processing. */
+  /** Measures the stream processing library. */
   readonly measuresStreams: boolean;
   readonly measuresConsole: boolean;
   /** Measures tiered storage. */
   readonly measuresTiering: boolean;
   /** Measures the executable and the images. */
   readonly measuresImages: boolean;
-  /** Starts another REST proxy to compare with. */
+  /** The command that starts another REST proxy to compare with. */
   readonly proxyCommand: string | undefined;
   readonly runSize: RunSize;
   readonly jsonFile: string;

@@ -25,7 +25,7 @@ export interface ClusterLoadOptions extends Omit<RawLoadOptions, 'leaders' | 'to
   readonly bootstrap: readonly Address[];
   readonly security: Security;
   readonly partitions: number;
-  /** -1 for the cluster's default. */
+  /** The replication factor of the topic, or -1 for the cluster's default. */
   readonly replicationFactor: number;
   readonly acks: number;
 }
@@ -42,7 +42,7 @@ export interface Results {
   readonly maxMs: number;
 }
 
-/** Yields the figures of each load when it ends. Errors: rejects at the first response with an error code, and if the topic stays. */
+/** Yields the results of each load when it ends. Errors: rejects at the first response with an error code, and if the topic cannot be deleted. */
 export async function* loadCluster(options: ClusterLoadOptions): AsyncGenerator<Results> {
   const { partitions, size } = options;
   const name = `skarab-load-${randomUuid(systemRandom.bytes).replaceAll('_', '-')}`;
@@ -97,7 +97,7 @@ async function leadersOf(client: ClientConnection, topic: TopicName, security: S
   return leaders;
 }
 
-/** It connects again, because the broker may have closed an idle connection during the load. */
+/** Deletes the topic over a new connection, because the broker may have closed an idle one during the load. */
 async function deleteTopic(options: ClusterLoadOptions, name: string): Promise<void> {
   const stays = (reason: unknown): Error => new Error(`delete the topic ${name} yourself: ${reason}`);
   const client = await connectToAny(options).catch((error: unknown) => Promise.reject(stays(error)));

@@ -1,8 +1,7 @@
 /**
- * Replays ready-made produce or fetch requests over several connections, so that the bottleneck is the broker and not a client.
+ * Replays pre-encoded produce or fetch requests over several connections, so that the bottleneck is the broker and not a client.
  *
- * Checks the responses, but not the records in them. Of the partitions that its broker leads, slot s of connection c uses number
- * (c × window + s) modulo their count.
+ * It checks the responses, but not the records in them. Slot s of connection c uses partition number (c × window + s) modulo n, among the n partitions that its broker leads.
  */
 import type { Address } from '@skarab/connections';
 import { PLAINTEXT, type Security } from './connect.ts';
@@ -38,14 +37,14 @@ export interface RawLoadOptions {
   readonly topic: TopicName;
   /** Size of the batch in each request or response, in bytes. */
   readonly size: number;
-  /** To each leader. */
+  /** The number of connections to each leader. */
   readonly connections: number;
   /** Requests in flight on each connection. */
   readonly window: number;
   /** The load ends after this time or after `requests` requests, whichever comes first. */
   readonly seconds: number;
   readonly requests: number;
-  /** Of the Produce or Fetch API. */
+  /** The version of the Produce or Fetch API. */
   readonly version: number;
   /** Ends the load early. */
   readonly signal?: AbortSignal;

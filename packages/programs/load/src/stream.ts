@@ -1,4 +1,4 @@
-/** The bytes of one connection to a broker, once it is ready for requests. A load generator must cost less than the broker that it measures. */
+/** Gives raw access to the bytes of a broker connection, once it is ready for requests. It bypasses the client, because a load generator must cost less than the broker that it measures. */
 import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
@@ -21,7 +21,7 @@ export interface StreamEvents {
   onClosed(error: Error): void;
 }
 
-/** Errors: rejects if the broker cannot be reached, or refuses the login. */
+/** Errors: rejects if the broker cannot be reached, or if authentication fails. */
 export function openStream(address: Address, security: Security, events: StreamEvents): Promise<Stream> {
   const isPlain = security.dialer === PLAINTEXT.dialer && security.sasl === undefined;
   return isPlain ? openSocket(address, events) : takeOverConnection(address, security, events);
@@ -40,7 +40,7 @@ async function openSocket({ host, port }: Address, events: StreamEvents): Promis
   return socket;
 }
 
-/** Lets a client connection do the handshake and the login, and then diverts its bytes. */
+/** Lets a client connection do the TLS handshake and the authentication, and then takes over its socket. */
 async function takeOverConnection(address: Address, security: Security, events: StreamEvents): Promise<Stream> {
   let socket!: SocketChannel;
   let isDiverted = false;

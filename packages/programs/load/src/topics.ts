@@ -1,6 +1,4 @@
-/**
- * Creates topics, waits until they are ready, and appends single records, for scenarios that measure this: the pauses of a client would count too.
- */
+/** Creates topics, waits until they are ready, and appends single records. It uses plain requests, because scenarios measure these steps, and a client's backoff would be measured too. */
 import type { Uuid } from '@skarab/base';
 import type { ClientConnection } from '@skarab/connections';
 import {

@@ -1,7 +1,4 @@
-/**
- * Ends what the clients of the original broker have left in a snapshot: their memberships in groups, for which new consumers would wait, and their
- * open transactions, which hide later messages.
- */
+/** Cleans up after the clients of the broker from which a snapshot was taken. It removes their group memberships, for which new consumers would wait, and aborts their open transactions, which would hide later messages. */
 import type { LocalClient } from '@skarab/broker';
 import {
   ErrorCode,

@@ -12,7 +12,7 @@ import { ClientNetwork } from './network/client-network.ts';
 
 interface ConditionsOptions {
   readonly image: () => MetadataImage;
-  /** By broker ID. */
+  /** Returns the running brokers, keyed by broker ID. */
   readonly brokers: () => ReadonlyMap<number, RunningBroker>;
 }
 

@@ -55,7 +55,7 @@ export class KafkaContainer {
 
 /** A running broker with the methods of a started container. `KafkaContainer.start()` returns it. */
 export class StartedKafkaContainer implements AsyncDisposable {
-  /** Everything that a container cannot do: faults, restarts, a look at the messages. */
+  /** The underlying broker, for everything that a container cannot do: injecting faults, restarting, and inspecting messages. */
   readonly broker: TestBroker;
 
   /** Use `KafkaContainer.start()` instead. */

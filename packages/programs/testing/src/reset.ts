@@ -28,7 +28,7 @@ import type { LocalBrokers } from './inspect/local-brokers.ts';
 
 const OFFSETS_TOPIC = '__consumer_offsets';
 const SHARE_STATE_TOPIC = '__share_group_state';
-/** Consumers that are busy for longer must join their groups again. */
+/** How long a reset waits for consumers to become idle. Those that stay busy must join their groups again. */
 const MAX_IDLE_WAIT_MS = 300;
 const INTERVAL_MS = 2;
 const TIMEOUT_MS = 30_000;
@@ -51,7 +51,7 @@ export async function resetBrokers(brokers: LocalBrokers, initial: InitialState)
   const idle = await idleGroups(brokers);
   const others = [...(await readGroups(brokers)).values()].filter(({ groupId }) => !idle.has(groupId));
   await Promise.all(others.map(deleteGroup));
-  // Until the topics exist again, the requests of clients could create them with other settings.
+  // Pause the brokers until the topics exist again, or client requests could auto-create them with other settings.
   for (const server of running) server.pause();
   try {
     await deleteEverything(brokers, initial.image);
@@ -59,7 +59,7 @@ export async function resetBrokers(brokers: LocalBrokers, initial: InitialState)
   } finally {
     for (const server of running) server.resume();
   }
-  // Consumers may return to the end of their partitions, and must not miss the next messages.
+  // Wait again, because consumers may reset to the end of their partitions, and must do so before the next messages arrive.
   if (idle.size > 0) await idleGroups(brokers);
 }
 
@@ -102,7 +102,7 @@ async function deleteEverything({ image, servers }: LocalBrokers, initial: Metad
   for (const server of servers().values()) server.emptyTopics(emptied);
 }
 
-/** Followers would not notice. Share groups keep positions in memory as long as their topics exist. */
+/** Returns whether a topic can be emptied in place. Not if it has followers, which would not notice, or if share groups keep positions for it in memory. */
 function canBeEmptied({ id, name, partitions }: TopicImage, current: MetadataImage, initial: MetadataImage): boolean {
   return (
     initial.topics.byId.get(id)?.partitions.length === partitions.length &&
@@ -123,7 +123,7 @@ async function deleteTopics(client: LocalClient, deleted: readonly TopicImage[])
   check((await client.call(deleteTopicsApi, newDeleteTopicsRequest({ timeoutMs: TIMEOUT_MS, topics })))!.responses);
 }
 
-/** Configurations of topics are deleted with their topics. */
+/** Restores the dynamic configurations. Topic configurations need no restoring, because they are deleted with their topics. */
 async function restoreConfigs(
   client: LocalClient,
   { configs }: MetadataImage,

@@ -201,7 +201,7 @@ export class TestBroker extends Inspector implements AsyncDisposable {
       this.faults.clear();
       this.network.heal();
       const initial = { image: this.#initialImage!, createTopics: () => this.#createTopics() };
-      // It would keep the schemas, whose topic is deleted.
+      // Close the schema registry, which would keep serving schemas whose topic is being deleted.
       await this.#registry?.close();
       await resetBrokers(this.localBrokers, initial);
       this.#initialImage = this.localBrokers.image();
@@ -275,7 +275,7 @@ export class TestBroker extends Inspector implements AsyncDisposable {
     this.#isFormatted = true;
   }
 
-  /** Runs changes one after the other, so that none meets a broker that is half started. */
+  /** Runs lifecycle changes one after the other, so that none of them sees a half-started broker. */
   #inTurn(change: () => Promise<void>): Promise<void> {
     const done = this.#lastChange.then(change);
     this.#lastChange = done.catch(() => {});

@@ -237,7 +237,7 @@ export class TestCluster extends Inspector implements AsyncDisposable {
     await Promise.all(inLongForm(this.#topics).map((topic) => this.createTopic(topic)));
   }
 
-  /** Runs an action that would wait forever for a closed cluster, and keep the process alive. */
+  /** Runs an action, and rejects if the cluster closes meanwhile. Otherwise the action could wait forever and keep the process alive. */
   #whileOpen(action: () => Promise<void>): Promise<void> {
     return keepingAlive(() => Promise.race([this.#closed.promise, action()]));
   }

@@ -16,7 +16,7 @@ export function startTestService(
   bootstrapServers: string,
   port: number,
 ): Promise<Service> {
-  // Clients with the system's own clock keep the process alive.
+  // Pass a copy of the clock, because clients that use `systemClock` itself keep the process alive.
   const clock = { ...systemClock };
   const clients = { dialer: backgroundTcpDialer, clock };
   return startService(definition, {

@@ -1,5 +1,5 @@
 /**
- * Injects faults between the clients of one test and brokers that have none of their own. Other clients of these brokers notice nothing.
+ * Injects faults between the clients of one test and brokers that cannot inject faults themselves. Other clients of these brokers are not affected.
  *
  * The brokers get the bytes that the clients have sent. The clients get the bytes of the brokers, but with the ports of the proxy.
  */
@@ -19,7 +19,7 @@ export class FaultProxy implements AnyFaults, AsyncDisposable {
     for (const connection of this.#connections) if (connection.isCut) connection.drop();
   });
   readonly errors: ErrorResponses;
-  /** By the port of the broker. */
+  /** The proxy's listeners, keyed by the port of the broker. */
   readonly #servers = new Map<number, Server>();
   readonly #connections = new Set<ProxyConnection>();
 
@@ -38,7 +38,7 @@ export class FaultProxy implements AnyFaults, AsyncDisposable {
     return (this.#servers.get(brokerPort)!.address() as AddressInfo).port;
   }
 
-  /** In all responses that name brokers, the port follows the host. */
+  /** Replaces the brokers' ports with the proxy's. In all responses that name brokers, the port follows the host. */
   redirect(response: Buffer): void {
     for (const port of this.#servers.keys()) {
       const address = Buffer.from([...Buffer.from(HOST), 0, 0, port >> 8, port & 0xff]);

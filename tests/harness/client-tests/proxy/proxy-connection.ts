@@ -43,14 +43,14 @@ export class ProxyConnection {
     this.#brokerId = brokerId;
     this.#parts = parts;
     this.#broker = RawClient.connect(port);
-    // The last response of the broker, such as that to a wrong password, must reach the client.
+    // End the socket only after the broker's last response, such as the error for a wrong password, has reached the client.
     const end = (): void => this.#enqueue(async () => void socket.end());
     this.#broker.then(({ closed }) => closed).then(end, end);
     const frames = new FrameAssembler(MAX_REQUEST_BYTES, MEMORY, (frame) => this.#enqueue(() => this.#handle(frame)));
     socket.on('data', (chunk: Buffer) => {
       if (frames.push(chunk, chunk.length) !== undefined) this.drop();
     });
-    // 'close' follows.
+    // Ignore the error, because a 'close' event follows.
     socket.on('error', () => {});
     socket.on('close', () => this.#enqueue(async () => this.drop()));
   }

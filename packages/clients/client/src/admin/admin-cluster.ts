@@ -41,7 +41,7 @@ export class AdminCluster {
   readonly usesControllers: boolean;
   readonly #options: AdminClusterOptions;
   readonly #endMs: number | undefined;
-  /** Whether brokers forward changes to the controller. Brokers of a cluster with ZooKeeper don't; they respond with NOT_CONTROLLER. */
+  /** Whether brokers forward changes to the controller. Brokers in ZooKeeper mode don't; they respond with NOT_CONTROLLER. */
   #forwards = true;
   /** The error of this call's latest attempt, or undefined if that attempt succeeded. */
   lastError: unknown;
@@ -86,7 +86,7 @@ export class AdminCluster {
     });
   }
 
-  /** Like `send`, but throws the error that the response as a whole has. */
+  /** Like `send`, but throws the response's top-level error. */
   async call<Request extends object, Response extends PossibleFailure>(
     api: Api<Request, Response>,
     request: Request,
@@ -159,7 +159,7 @@ export class AdminCluster {
       this.requestTimeoutMs,
     );
     checkResponse(response.errorCode, response.errorMessage);
-    // A fenced broker may be gone without refusing connections, so no request must wait for it.
+    // Skip fenced brokers: one may be down without refusing connections, and a request to it would hang.
     const brokers = response.brokers
       .filter(({ isFenced }) => !isFenced)
       .map(({ brokerId, host, port, rack }) => ({ nodeId: brokerId, host, port, rack }));

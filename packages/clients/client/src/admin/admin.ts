@@ -56,7 +56,7 @@ type Requests = typeof import('./index.ts');
 /** Loads the request functions on the first call, because applications that only produce and consume never need them. */
 const loadRequests = (): Promise<Requests> => import('./index.ts');
 
-/** The functions of `Requests` that make a call, with the arguments after the cluster and the result of each. */
+/** The names of the admin calls in `Requests`. The types below extract their arguments (without the cluster) and results. */
 type CallName = { [Name in keyof Requests]: Requests[Name] extends AnyCall ? Name : never }[keyof Requests];
 type AnyCall = (cluster: AdminCluster, ...args: never[]) => Promise<unknown>;
 type ArgumentsOf<Name extends CallName> = Requests[Name] extends (cluster: AdminCluster, ...args: infer Rest) => unknown
@@ -64,7 +64,7 @@ type ArgumentsOf<Name extends CallName> = Requests[Name] extends (cluster: Admin
   : never;
 type ResultOf<Name extends CallName> = Awaited<ReturnType<Requests[Name]>>;
 
-/** For the calls that take a list of items and options, and have an outcome for each item. */
+/** The item type of a call that takes a list of items and options, and has an outcome for each item. */
 type ItemOf<Name extends CallName> = ArgumentsOf<Name>[0] extends readonly (infer Item)[] ? Item : never;
 type OptionsOf<Name extends CallName> = ArgumentsOf<Name> extends [unknown] ? unknown : ArgumentsOf<Name>[1];
 type OutcomeOf<Name extends CallName> = ResultOf<Name> extends Outcomes<infer Result> ? Result : never;
@@ -188,7 +188,7 @@ export class Admin implements AsyncDisposable {
     await this.#each('cannot change the configurations of', changes, options, 'alterConfigs');
   }
 
-  /** Returns the groups, subscriptions to client metrics and other resources that have configurations. */
+  /** Returns the groups, client metrics subscriptions and other resources that have configurations. */
   listConfigResources(types: OneOrMany<ConfigType> = [], options: CallLimits = {}): Promise<ConfigResource[]> {
     return this.#one('cannot list resources', options, 'listConfigResources', listOf(types));
   }
@@ -208,7 +208,7 @@ export class Admin implements AsyncDisposable {
     return this.#each('cannot describe group', groupIds, options, 'describeConsumerGroups');
   }
 
-  /** Describes groups of the classic protocol, whose members may be consumers, workers of Kafka Connect or others. */
+  /** Describes groups of the classic protocol, whose members may be consumers, Kafka Connect workers or others. */
   describeClassicGroups<Groups extends OneOrMany<string>>(
     groupIds: Groups,
     options: DescribeOptions & CallLimits = {},
@@ -366,7 +366,7 @@ export class Admin implements AsyncDisposable {
     await this.#each('cannot change the credentials of', changes, options, 'alterScramCredentials');
   }
 
-  /** Creates a token with which other clients can log in as its owner; see `DelegationTokenAuth`. */
+  /** Creates a token with which other clients can authenticate as its owner; see `DelegationTokenAuth`. */
   async createDelegationToken(options: NewDelegationToken & CallLimits = {}): Promise<DelegationToken> {
     checkFields('createDelegationToken', options);
     return await this.#one('cannot create a delegation token', options, 'createDelegationToken', options);
@@ -580,7 +580,7 @@ function listOf<Item>(items: OneOrMany<Item>): readonly Item[] {
   return Array.isArray(items) ? items : [items as Item];
 }
 
-/** Keeps undefined, which stands for all items. */
+/** Wraps a single item in a list. Undefined stays undefined, because it stands for all items. */
 function listOrAll<Item>(items: OneOrMany<Item> | undefined): readonly Item[] | undefined {
   return items === undefined ? undefined : listOf(items);
 }

@@ -1,6 +1,4 @@
-/**
- * Configurations of topics, brokers, loggers, groups and subscriptions to client metrics.
- */
+/** Configurations of topics, brokers, loggers, groups and client metrics subscriptions. */
 
 import type { KafkaError } from '@skarab/base';
 import { ConfigResourceType } from '@skarab/config';
@@ -46,7 +44,7 @@ export type ConfigSource = (typeof CONFIG_SOURCES)[number];
 export interface ConfigSynonym {
   /** Kafka's name of the configuration, such as `retention.ms`. */
   readonly name: string;
-  /** The value as text, or null if it is sensitive or not set. */
+  /** The value as a string, or null if it is sensitive or not set. */
   readonly value: string | null;
   /** Where the value is set, such as on the topic, in a broker's file or by default. */
   readonly source: ConfigSource;

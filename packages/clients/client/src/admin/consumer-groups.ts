@@ -90,7 +90,7 @@ export interface ClassicGroupMember extends DescribedMember {
 
 /** A result of `Admin.describeClassicGroups`. */
 export interface ClassicGroupDescription extends DescribedGroup {
-  /** `consumer` for consumers, `connect` for workers of Kafka Connect. */
+  /** `consumer` for consumers, `connect` for Kafka Connect workers. */
   readonly protocolType: string;
   /** The protocol that the members have agreed on, such as `range`. */
   readonly protocol: string;

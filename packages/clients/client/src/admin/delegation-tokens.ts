@@ -15,11 +15,11 @@ import type { AdminCluster } from './admin-cluster.ts';
 
 /** A delegation token as the broker has issued it. Principals have the form `User:alice`. */
 export interface DelegationToken {
-  /** The ID of the token. To log in with the token, set `sasl: { mechanism: 'SCRAM-SHA-256', delegationToken }`. */
+  /** The ID of the token. To authenticate with the token, set `sasl: { mechanism: 'SCRAM-SHA-256', delegationToken }`. */
   readonly tokenId: string;
   /** The secret of the token, which serves as its password. */
   readonly hmac: Buffer;
-  /** The principal as which clients with this token act. */
+  /** The principal that a client gets when it authenticates with this token. */
   readonly owner: string;
   /** The principal that created the token, possibly for another owner. */
   readonly requester: string;

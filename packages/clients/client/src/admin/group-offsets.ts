@@ -27,7 +27,7 @@ export interface CommittedOffset extends TopicPartition {
   readonly offset: number;
   /** The leader epoch that was committed with the offset, or -1 if there is none. */
   readonly leaderEpoch: number;
-  /** The text that was committed with the offset. It is empty if there was none. */
+  /** The string that was committed with the offset. It is empty if there was none. */
   readonly metadata: string;
 }
 

@@ -1,7 +1,4 @@
-/**
- * The fields of the calls that change a cluster and have optional ones. Without types, a misspelled field would take its default: a filter would delete
- * all ACLs, and a trial would be carried out.
- */
+/** The valid fields of the calls that change a cluster. In plain JavaScript, a misspelled optional field would silently take its default: a filter would then delete all ACLs, and a `validateOnly` call would be applied. */
 import { checkNames } from '../settings/option-names.ts';
 
 interface Fields {

@@ -22,14 +22,14 @@ export interface ItemRequests<Item, Result> {
   readonly isTemporary?: (error: KafkaError) => boolean;
 }
 
-/** With thousands of items, building and hashing their names again for each step would be most of the work. */
+/** Caches the name of an item. With thousands of items, building and hashing the names in each step would dominate the CPU time. */
 interface Entry<Item, Result> {
   readonly name: string;
   readonly item: Item;
   outcome: Result | KafkaError | undefined;
 }
 
-/** Sends each item to its node and collects the outcomes. `cluster.repeat` schedules the retries and ends them. The error of an item never rejects. */
+/** Sends each item to its node and collects the outcomes. `cluster.repeat` schedules the retries until the call times out. An item's error becomes its outcome, and does not reject the promise. */
 export async function outcomesOf<Item, Result>(
   cluster: { repeat(attempt: () => Promise<void>): Promise<void> },
   given: readonly Item[],

@@ -1,6 +1,4 @@
-/**
- * Error codes in responses, as exceptions with Kafka's texts.
- */
+/** Converts the error codes in responses to exceptions with Kafka's messages. */
 import { ApiError, defaultErrorMessage, ErrorCode } from '@skarab/protocol';
 
 /** The fields by which a response, or one item in it, reports an error. */

@@ -116,7 +116,7 @@ export interface QuotaOptions {
   readonly retryOnQuotaViolation?: boolean | undefined;
 }
 
-/** Calls `send` with items for the controller, and again with those that exceeded a quota. Errors: those of `send` that are no `KafkaError`. */
+/** Calls `send` with the items for the controller, and again with those that exceeded a quota. Errors: any error of `send` that is not a `KafkaError`. */
 export async function requestFromController<Item, Result>(
   access: AdminCluster,
   items: readonly Item[],

@@ -13,7 +13,7 @@ export type ScramMechanismName = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
 
 /** What brokers reveal about a SCRAM credential. The salt and the keys stay secret. */
 export interface ScramCredential {
-  /** The SASL mechanism with which the user can log in. */
+  /** The SASL mechanism with which the user can authenticate. */
   readonly mechanism: ScramMechanismName;
   /** The iteration count with which the password was hashed. */
   readonly iterations: number;
@@ -21,7 +21,7 @@ export interface ScramCredential {
 
 /** A result of `Admin.describeScramCredentials`. */
 export interface ScramUser {
-  /** The name with which the user logs in, without `User:`. */
+  /** The user name, without `User:`. */
   readonly user: string;
   /** One entry for each mechanism for which the user has a password. */
   readonly credentials: readonly ScramCredential[];
@@ -29,7 +29,7 @@ export interface ScramUser {
 
 /** Sets or deletes the credential of one user for one mechanism. */
 export interface ScramChange {
-  /** The name with which the user logs in, without `User:`. */
+  /** The user name, without `User:`. */
   readonly user: string;
   /** The SASL mechanism that the password is for. A user has a separate password for each. */
   readonly mechanism: ScramMechanismName;
@@ -37,7 +37,7 @@ export interface ScramChange {
   readonly password: string | null;
   /** The iteration count of the hash. Default: 4096, the lowest that Kafka accepts. */
   readonly iterations?: number | undefined;
-  /** The salt of the hash. Default: 16 random bytes. A new salt fails the logins in flight, even if the password stays the same. */
+  /** The salt of the hash. Default: 16 random bytes. A new salt makes authentications in progress fail, even if the password stays the same. */
   readonly salt?: Uint8Array | undefined;
 }
 

@@ -45,7 +45,7 @@ export interface ShareGroupDescription extends DescribedGroup {
 
 /** The progress of a share group in one partition. `startOffset`, `leaderEpoch` and `lag` are null if the group has no offset there. */
 export interface SharePartitionOffset extends TopicPartition {
-  /** The first offset that the group may still be delivered. */
+  /** The first offset that may still be delivered to the group. */
   readonly startOffset: number | null;
   /** The leader epoch that the group has stored with its start offset. */
   readonly leaderEpoch: number | null;

@@ -52,7 +52,7 @@ export class BatchReader implements AsyncDisposable {
   #changed = Promise.withResolvers<void>();
   #closing: Promise<void> | undefined;
 
-  /** Of the options, those for connections and fetching apply. Errors: ConfigError. */
+  /** Only the connection and fetch options apply. Errors: ConfigError. */
   constructor(cluster: Cluster, options: ConsumerOptions<never, never> = {}) {
     this.#given = cluster.withDefaults(options);
     this.#reader = new PartitionReader(cluster, options, {

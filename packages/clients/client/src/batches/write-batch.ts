@@ -13,7 +13,7 @@ import type { RecordDelivery } from '../producer/record-entry.ts';
 export type BatchDelivery = RecordDelivery;
 
 const NO_MEMORY = Buffer.alloc(0);
-/** Keeps the builder from growing for the last record. */
+/** Spare capacity, so that the builder need not grow its buffer for the last record. */
 const MARGIN_BYTES = 64;
 
 /** Returns whether a broker would take the records of a stored batch as they are, and give them the same timestamps and consecutive offsets. */

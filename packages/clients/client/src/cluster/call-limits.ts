@@ -46,7 +46,7 @@ async function endingInTime<Result>(
   const abort = (): void => end.reject(signal?.reason);
   const expire = (): void =>
     end.reject(lastError() ?? new TransportError('TIMEOUT', `no response within ${timeoutMs} ms`, { retriable: true }));
-  // A response that has arrived already is processed first.
+  // Expire one turn later, so that a response that has already arrived is processed first.
   const timer = clock.after(timeoutMs + GRACE_MS, () => clock.soon(expire));
   signal?.addEventListener('abort', abort, { once: true });
   try {

@@ -1,5 +1,5 @@
 /**
- * What a producer, a consumer or an admin client is made of: its own connections to the cluster, time, randomness and a logger.
+ * The dependencies of a producer, consumer or admin client: its connections to the cluster, a clock, a random generator and a logger.
  *
  * Each client has its own connections, so that the long fetches of a consumer never delay the requests of a producer.
  */
@@ -57,7 +57,7 @@ export interface ClientContext {
   readonly tracing: Tracing | undefined;
   /** Returns the ID that brokers gave this client. Errors: StateError without `metricsPush`; those of `MetricsReporter.instanceId`. */
   clientInstanceId(limits: CallTime): Promise<Uuid>;
-  /** Closes the connections, after the last push of metrics if brokers want them. Never rejects. */
+  /** Closes the connections, after a final metrics push if the brokers have subscribed to metrics. Never rejects. */
   close(): Promise<void>;
 }
 

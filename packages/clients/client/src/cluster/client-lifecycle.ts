@@ -1,6 +1,4 @@
-/**
- * The life of a client: `open`, then `closing` from the first call of `close`, and then `closed`. docs/client/states.md says what calls do in each state.
- */
+/** The lifecycle of a client: `open`, then `closing` from the first call of `close`, and then `closed`. docs/client/states.md says what calls do in each state. */
 import { type Clock, StateError } from '@skarab/base';
 
 export interface ClosingSteps {

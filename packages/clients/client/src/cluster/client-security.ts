@@ -19,7 +19,7 @@ export interface StoreOptions {
 
 /** The certificates and keys for TLS, given either in PEM or as the key stores and trust stores of Java clients. */
 export interface TlsOptions {
-  /** The trusted certificate authorities, in PEM. Default: the authorities that Node.js trusts. */
+  /** The trusted CA certificates, in PEM. Default: the CAs that Node.js trusts. */
   readonly ca?: string | Uint8Array | readonly (string | Uint8Array)[] | undefined;
   /** The client's certificate chain, for brokers that require one. */
   readonly cert?: string | Uint8Array | undefined;
@@ -35,7 +35,7 @@ export interface TlsOptions {
   readonly verifyHost?: boolean | undefined;
 }
 
-/** Logs in with a user name and a password. */
+/** Authenticates with a user name and a password. */
 export interface PasswordAuth {
   /** PLAIN sends the password itself, so use it only with TLS. SCRAM proves the password without sending it. */
   readonly mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
@@ -45,15 +45,15 @@ export interface PasswordAuth {
   readonly password: string;
 }
 
-/** Logs in as the owner of a delegation token, which `Admin.createDelegationToken` returns. */
+/** Authenticates as the owner of a delegation token, which `Admin.createDelegationToken` returns. */
 export interface DelegationTokenAuth {
-  /** Tokens log in by SCRAM. Choose a mechanism that the listener has enabled. */
+  /** Delegation tokens authenticate with SCRAM. Choose a mechanism that the listener has enabled. */
   readonly mechanism: 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
-  /** `hmac` may be in base64. */
+  /** The ID and the secret of the token. If `hmac` is a string, it is in base64. */
   readonly delegationToken: { readonly tokenId: string; readonly hmac: Uint8Array | string };
 }
 
-/** Logs in with OAuth bearer tokens that the application supplies. */
+/** Authenticates with OAuth bearer tokens that the application supplies. */
 export interface OAuthTokenAuth {
   /** Sends the token itself, so use it only with TLS. */
   readonly mechanism: 'OAUTHBEARER';
@@ -61,7 +61,7 @@ export interface OAuthTokenAuth {
   readonly token: () => Promise<string>;
 }
 
-/** Logs in with OAuth client credentials. The client requests tokens from the identity provider, and replaces them before they expire. */
+/** Authenticates with OAuth client credentials. The client requests tokens from the identity provider, and replaces them before they expire. */
 export interface ClientCredentialsAuth {
   /** Sends the token itself, so use it only with TLS. */
   readonly mechanism: 'OAUTHBEARER';
@@ -75,10 +75,7 @@ export interface ClientCredentialsAuth {
   readonly scope?: string | undefined;
 }
 
-/**
- * Logs in with Kerberos and a keytab. The realm is configured in /etc/krb5.conf, or in the file that is named by the environment variable KRB5_CONFIG or by
- * `java.security.krb5.conf` in `KAFKA_OPTS`.
- */
+/** Authenticates with Kerberos and a keytab. The realm is configured in /etc/krb5.conf, or in the file that is named by the environment variable KRB5_CONFIG or by `java.security.krb5.conf` in `KAFKA_OPTS`. */
 export interface KerberosOptions {
   /** SASL's name for Kerberos. */
   readonly mechanism: 'GSSAPI';
@@ -90,7 +87,7 @@ export interface KerberosOptions {
   readonly serviceName?: string | undefined;
 }
 
-/** How clients log in. For a mechanism that is not listed here, pass your own `SaslClient`. */
+/** How clients authenticate. For a mechanism that is not listed here, pass your own `SaslClient`. */
 export type SaslOptions =
   | PasswordAuth
   | DelegationTokenAuth

@@ -23,7 +23,7 @@ import { createDialer, createSaslClient, type SaslOptions, type TlsOptions } fro
 
 type Servers = string | readonly string[];
 
-/** The options of `new Kafka()`: where the cluster is, how to log in, and the connection settings that all its clients share. */
+/** The options of `new Kafka()`: where the cluster is, how to authenticate, and the connection settings that all its clients share. */
 export interface KafkaOptions extends ConnectionOptions, ClientEnvironment {
   /**
    * Some brokers as HOST:PORT, in a list or separated by commas. The client finds the others. A function is called before a client's first connection,
@@ -32,7 +32,7 @@ export interface KafkaOptions extends ConnectionOptions, ClientEnvironment {
   readonly bootstrapServers: Servers | (() => Servers | Promise<Servers>);
   /** Whether and how to encrypt connections. `true` uses TLS with the default options. By default, connections are not encrypted. */
   readonly tls?: TlsOptions | boolean | undefined;
-  /** How to log in. By default, connections do not use SASL. */
+  /** How to authenticate. By default, connections do not use SASL. */
   readonly sasl?: SaslOptions | undefined;
 }
 
@@ -99,7 +99,7 @@ export class Cluster {
     return cluster;
   }
 
-  /** Returns whether a name is that of a property of Java clients that `fromProperties` knows. @internal */
+  /** Returns whether `fromProperties` knows this Java client property. @internal */
   static knows(name: string): boolean {
     return isKnownProperty(name, TABLES);
   }
@@ -109,7 +109,7 @@ export class Cluster {
     return TABLES.flatMap((table) => Object.entries(table)).find(([name]) => name === option)?.[1].kafkaName;
   }
 
-  /** Returns the same cluster with the same login, whose clients have these properties as further defaults. Errors: `ConfigError`. @internal */
+  /** Returns a copy with the same address and credentials, whose clients use these properties as additional defaults. Errors: `ConfigError`. @internal */
   withSettings(properties: Readonly<Record<string, string>>): this {
     const { security, options } = translateProperties({ ...properties, 'bootstrap.servers': '' }, TABLES);
     const [name] = security.keys();
@@ -121,7 +121,7 @@ export class Cluster {
     return cluster;
   }
 
-  /** Returns the same cluster, with the same options, for clients with another login. Errors: `ConfigError`. */
+  /** Returns a copy with the same options, whose clients authenticate with other credentials. Errors: `ConfigError`. */
   withLogin(sasl: SaslOptions): this {
     const Self = this.constructor as new (options: KafkaOptions) => this;
     const cluster = new Self({ bootstrapServers: [], ...this.#environment });
@@ -143,7 +143,7 @@ export class Cluster {
   }
 
   /**
-   * Has later clients keep the brokers that they see in `seen`, and go on with those that others have put there.
+   * Makes clients that are created from now on share the broker list `seen`: they add the brokers that they discover, and use those that other clients have added.
    * @internal
    */
   shareBrokers(seen: SeenBrokers): this {

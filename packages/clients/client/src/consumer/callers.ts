@@ -7,16 +7,16 @@ import { StateError } from '@skarab/base';
 /** How many calls and awaits may lie between a loop and its call of `close`, or between a stream and the loop that feeds it. */
 const MAX_DEPTH = 16;
 
-/** Enough for a loop that reads through two generators. */
+/** The stack depth that is enough to find a loop that reads through two generators. */
 const GENERATOR_DEPTH = 5;
 
 /** Matches the modules of Node.js that convert an iterable into a stream. */
 const STREAMS = /^node:internal\/(?:streams\/(?:from|pipeline|readable)|webstreams\/)/;
 
-/** The functions in that code that fill a stream. Its others call the application with items, or with a whole source, and read nothing ahead. */
+/** Matches the functions in those modules that fill a stream's buffer. The other functions there only pass items or a whole source to the application, and do not read ahead. */
 const FILLERS = /^(?:next|pumpTo|read$|pullAlgorithm)|CallPullIfNeeded$/;
 
-/** The code of Node that only passes a call on. The event loop may lie between a function and those that await it. */
+/** Matches the Node.js internals that only forward a call. Event loop frames may lie between a function and the functions that await it. */
 const PASSAGES = /^node:internal\/(?:process\/|timers|webstreams\/util)/;
 
 type AnyFunction = (...args: never[]) => unknown;
@@ -25,7 +25,7 @@ interface Caller {
   /** Empty for the built-in functions of JavaScript. */
   readonly file: string;
   readonly name: string;
-  /** Where the function begins. */
+  /** The file, line and column where the function begins. */
   readonly place: string;
 }
 
@@ -38,11 +38,11 @@ export function callersOf(callee: AnyFunction): string[] {
 }
 
 /**
- * Returns the function that has called `callee`, as of `callersOf`; if that is a generator, also the functions that read it.
- * Errors: StateError with `streamAdvice` if there is one, and a stream or `Array.fromAsync` reads, also through generators.
+ * Returns the function that has called `callee`, in the format of `callersOf`. If that function is a generator, the result also has the functions that read from it.
+ * Errors: StateError with `streamAdvice`, if that is set and the reader is a stream or `Array.fromAsync`, directly or through generators.
  */
 export function readerOf(callee: AnyFunction, streamAdvice?: string): string[] {
-  // The adapter for kafkajs begins a loop for each batch, so that a long trace would cost it time.
+  // Capture only a short trace if possible: the kafkajs adapter begins a loop for each batch, and long traces would slow it down.
   const stack = stackOf(callee, streamAdvice === undefined ? GENERATOR_DEPTH : MAX_DEPTH);
   const collector = streamAdvice === undefined ? undefined : collectorIn(stack);
   if (collector !== undefined)
@@ -54,7 +54,7 @@ export function readerOf(callee: AnyFunction, streamAdvice?: string): string[] {
   return stack.filter(({ file }, i) => i <= last && file !== '').map(({ place }) => place);
 }
 
-/** Names what takes items without handling them; undefined if nothing does. */
+/** Returns the name of the caller that collects items without processing them, such as a stream. Returns undefined if there is none. */
 function collectorIn(stack: readonly Caller[]): string | undefined {
   for (const [depth, { file, name }] of stack.entries()) {
     if (file === '' && name === 'fromAsync') return 'Array.fromAsync';

@@ -81,7 +81,7 @@ export class Commits {
     await this.commit(commits, limits, isAutomatic);
   }
 
-  /** Commits the offsets. `reader` is the lifetime of the record or batch that they come from. Errors: ClientError. */
+  /** Commits the offsets. `reader` is the partition ownership under which their record or batch was read. Errors: ClientError. */
   async commit(
     offsets: readonly OffsetToCommit[],
     limits: CallTime,

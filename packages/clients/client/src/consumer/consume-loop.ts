@@ -1,7 +1,7 @@
 /**
- * Runs the cores of a consumer: calls `step` after every change and when its timer is due, and sends the requests of the cores.
+ * Drives the state machines of a consumer: calls `step` after every change and when its timer is due, and sends their requests.
  *
- * All changes of one turn of the event loop lead to one step at its end.
+ * All changes in one turn of the event loop lead to one step at its end.
  */
 
 import { KafkaError, type Timer } from '@skarab/base';

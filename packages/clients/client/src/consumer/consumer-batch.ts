@@ -9,7 +9,7 @@ import type { RecordSupply } from './record-supply.ts';
 
 /** Consecutive records of one partition, as `Consumer.batches` returns them. A batch contains at least one record. */
 export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<ConsumerRecord<Key, Value>> {
-  /** The application's own list: taking records out of it, or sorting it, changes nothing about what is done or comes again. */
+  /** The records. The array belongs to the application: removing or sorting its elements does not change which records are committed or delivered again. */
   readonly records: readonly ConsumerRecord<Key, Value>[];
   readonly #records: readonly ConsumerRecord<Key, Value>[];
   readonly #supply: RecordSupply;
@@ -86,7 +86,7 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   }
 
   /**
-   * How long its reader owns the partition.
+   * Ends when the consumer that read this batch loses the partition.
    * @internal
    */
   get lifetime(): Lifetime {

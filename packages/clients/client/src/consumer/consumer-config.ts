@@ -1,6 +1,4 @@
-/**
- * The options of a consumer, and what they mean for its parts.
- */
+/** The options of a consumer, and the settings of its components that are derived from them. */
 
 import type { Buffer } from 'node:buffer';
 import { ConfigError } from '@skarab/base';
@@ -36,7 +34,7 @@ export interface ConsumerEvents {
   /** Called once per stall, when the application, the heartbeats or the fetches have stopped making progress. */
   readonly onStalled?: ((stall: Stall) => void) | undefined;
   /**
-   * The consumer has passed offsets without handing out a record. The callback must not call the consumer, except to read its state.
+   * Called when the consumer has skipped offsets that contain no record for the application. The callback must not call the consumer, except to read its state.
    * @internal
    */
   readonly onSkipped?: ((skipped: SkippedOffsets) => void) | undefined;
@@ -85,7 +83,7 @@ export interface ConsumerConfig {
 
 const asItIs: Deserializer<Uint8Array> = { deserialize: (bytes) => bytes };
 
-/** Validates the options and derives the settings of the consumer's parts. `options` may include connection settings. Errors: `ConfigError`. */
+/** Validates the options and derives the settings of the consumer's components. `options` may include connection settings. Errors: `ConfigError`. */
 export function consumerConfig(
   options: Readonly<Record<string, unknown>>,
   connection: ConnectionSettings,
@@ -134,7 +132,7 @@ export function topicNames(topics: string | readonly string[]): string[] {
   return names;
 }
 
-/** Without types, a name may be undefined, such as an environment variable that is not set. Errors: `ConfigError`. */
+/** Rejects an invalid topic name. In plain JavaScript it may be undefined, for example from an environment variable that is not set. Errors: `ConfigError`. */
 export function checkTopic(name: string): void {
   if (typeof name !== 'string') throw new ConfigError('topic', String(name), 'must be a string');
 }

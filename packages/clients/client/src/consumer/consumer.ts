@@ -250,7 +250,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
     limits?.signal?.throwIfAborted();
     for (const partition of partitions) partition.restart(timestamp);
     const starts = new Map(partitions.map((partition) => [partition, partition.start]));
-    // If this call fails, the next step goes on looking.
+    // Schedule a step, so that the lookup continues even if this call fails.
     this.#supply.onChanged();
     await this.#supply.lookup.find(partitions, timestamp, limits, (partition, position) => {
       if (partition.start === starts.get(partition)) partition.seek(position);
@@ -274,7 +274,7 @@ function checkOffsets(offsets: readonly OffsetToCommit[]): void {
   if (!Array.isArray(offsets))
     throw new ConfigError('offsets', null, '', 'commit() takes a record, a batch, or an array of offsets');
   for (const one of offsets) {
-    // The offset of a record is one less than the one to commit.
+    // Reject records, because a record's `offset` is one less than the offset to commit.
     if (one instanceof ConsumerRecord)
       throw new ConfigError('offsets', null, '', 'commit() takes no array of records: pass the `next` of each');
     const { topic, partition, offset } = one;

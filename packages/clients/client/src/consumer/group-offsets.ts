@@ -33,7 +33,7 @@ export interface OwnedOffset extends OffsetToCommit {
   readonly topicId: Uuid;
 }
 
-/** A position that a group has committed, with the text that was stored beside it. */
+/** A position that a group has committed, with its metadata string. */
 export interface CommittedPosition extends Position {
   readonly metadata: string;
 }

@@ -20,7 +20,7 @@ export interface HandlerOptions {
 
 export type AnyHandler = (record: ConsumerRecord<unknown, unknown>) => unknown;
 
-/** Otherwise the mistake would only show with the first record. Errors: ConfigError. */
+/** Validates the handler early. Otherwise, the mistake would only show when the first record arrives. Errors: ConfigError. */
 export function checkHandler(handler: unknown): void {
   if (typeof handler !== 'function')
     throw new ConfigError('handler', null, '', 'forEach() takes a function, and then its options');
@@ -33,7 +33,7 @@ export class HandlerPool {
   readonly #order: 'partition' | 'key' | 'none';
   #running = 0;
   #error: { readonly cause: unknown } | undefined;
-  /** The worker that takes deliveries. It is over once a call of the handler has failed. */
+  /** The worker that takes deliveries from the consumer. It stops once a call of the handler has failed. */
   readonly #taker: Worker = { isOver: false };
   /** Called when a lane has ended. */
   #onFree: () => void = () => {};

@@ -12,12 +12,12 @@ export interface Worker {
   callers?: readonly string[];
 }
 
-/** The part of the time for closing that is kept for the last commit and for leaving the group. */
+/** The part of the close timeout that is reserved for the last commit and for leaving the group. */
 const LEAVE_MS = 5000;
 
 const handlers = new AsyncLocalStorage<Worker>();
 
-/** Runs the calls of a handler, so that `close` recognizes it as its caller. */
+/** Runs `work` as this worker, so that a call of `close` inside it knows which worker is calling. */
 export function runAs<Result>(worker: Worker, work: () => Result): Result {
   return handlers.run(worker, work);
 }

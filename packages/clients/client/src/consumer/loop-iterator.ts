@@ -1,8 +1,7 @@
 /**
- * The life of an iterator: `new`, then `waiting` for an item or `holding` one, and at last `ended`. Asking for the next item marks the last one as done.
- * `break` and errors leave it undone, so that it is handed out again.
+ * The states of an iterator: `new`, then `waiting` for an item or `holding` one, and finally `ended`. Asking for the next item marks the last one as done. `break` and errors leave it undone, so that it is delivered again.
  *
- * Not a generator, whose `return` would wait behind a `next` that waits for records.
+ * This is not a generator, because a generator's `return` would be queued behind a `next` that is waiting for records.
  */
 import { StateError } from '@skarab/base';
 import { readerOf } from './callers.ts';
@@ -15,7 +14,7 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
   readonly #streamAdvice: string | undefined;
   #state: 'new' | 'waiting' | 'holding' | 'ended' = 'new';
 
-  /** `streamAdvice` says what to do instead of reading with a stream; undefined if that is safe. `callers` have created the iterator. */
+  /** `streamAdvice` says what to do instead of reading with a stream; undefined if streams are safe. `callers` are the functions that have created the iterator. */
   constructor(streamAdvice: string | undefined, callers: readonly string[]) {
     this.worker = { isOver: false, callers };
     this.#streamAdvice = streamAdvice;

@@ -1,9 +1,7 @@
 /**
- * The host of a `GroupMember`: sends its requests and carries out its rebalances.
+ * Drives a `GroupMember`: sends its requests and carries out its rebalances.
  *
- * When a partition is revoked, the consumer first stops reading it. Once the application has finished its current records, their offsets are committed, then
- * `onRevoked`
- * runs, and then the group is notified.
+ * When a partition is revoked, the consumer first stops reading it. Once the application has finished its current records, their offsets are committed, then `onRevoked` runs, and then the group is notified.
  */
 import type { CoordinatorChannel, MemberCall } from '@skarab/connections';
 import type { ClientContext } from '../cluster/client-context.ts';
@@ -36,12 +34,12 @@ export class Membership {
   #current: Rebalance | undefined;
   /** Partitions whose `onRevoked` is running. */
   readonly #returning = new Set<AssignedPartition>();
-  /** Set as soon as the consumer starts to leave: it takes no new partitions, but the group still waits for its requests. */
+  /** Set as soon as the consumer starts to leave. It then takes no new partitions, but still sends the requests that the group is waiting for. */
   #isLeaving = false;
   #hasLeft = false;
   /** Resolves after the response to the last request to join. */
   #joined: Promise<void> = Promise.resolve();
-  /** Ends the wait for the application. */
+  /** Stops waiting for the application to finish its current records. */
   #release: (() => void) | undefined;
   #isReleased: () => boolean = () => true;
 

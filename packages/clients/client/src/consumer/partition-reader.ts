@@ -1,4 +1,4 @@
-/** Runs the consumer's `Fetcher` for partitions that the caller positions and empties itself. It has no group, and never moves a position. */
+/** Runs the consumer's `Fetcher` for a caller that seeks and takes the records itself. It has no group, and never resets a position. */
 import type { Uuid } from '@skarab/base';
 import type { CallLimits } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
@@ -14,7 +14,7 @@ import { type ConsumerOptions, consumerConfig, EARLIEST, LATEST } from './consum
 import { OffsetLookup } from './offset-lookup.ts';
 
 export interface ReaderEvents extends FetchEvents {
-  /** Records may have arrived, or an end offset may have changed. */
+  /** Called after each step, when records may have arrived or an end offset may have changed. */
   onStepped(): void;
 }
 
@@ -30,7 +30,7 @@ export class PartitionReader {
   readonly #keepAlive: KeepAlive;
   #closing: Promise<void> | undefined;
 
-  /** Of the options, those for connections and fetching apply. Errors: ConfigError. */
+  /** Only the connection and fetch options apply. Errors: ConfigError. */
   constructor(cluster: Cluster, options: ConsumerOptions<never, never>, events: ReaderEvents) {
     const context = cluster.open(options, false, 'consumer');
     const { settings, fetcher } = consumerConfig(cluster.withDefaults(options), context.settings);

@@ -31,7 +31,7 @@ abstract class DeliveryIterator<Item> extends LoopIterator<Item> {
     this.supply.wake();
   }
 
-  /** Ends the delivery in hand, and resolves with the next one. */
+  /** Ends the current delivery, and resolves with the next one. */
   protected async nextDelivery(): Promise<Delivery | undefined> {
     const { supply, worker } = this;
     this.finish();

@@ -1,7 +1,4 @@
-/**
- * Provides the loops of a consumer with records, and runs its parts beside them: `Subscription` joins, `StartingPositions` and `Fetcher` read ahead,
- * `Commits` commits, and `ConsumerWatch` notices stalls.
- */
+/** Provides the loops of a consumer with records, and runs its background components: `Subscription` joins the group, `StartingPositions` and `Fetcher` read ahead, `Commits` commits offsets, and `ConsumerWatch` detects stalls. */
 import { StateError, TimeSlice } from '@skarab/base';
 import { CoordinatorChannel, CoordinatorType } from '@skarab/connections';
 import { type ClientError, clientError } from '../client-error.ts';
@@ -93,7 +90,7 @@ export class RecordSupply {
       timeoutMs,
       onError: (partition, error) => this.#onPositionError(partition, error),
       onFound: () => loop.schedule(),
-      // Otherwise a consumer that crashes before its first commit would skip the records that have arrived meanwhile.
+      // Commit a reset position soon. Otherwise, a consumer that crashes before its first commit would skip the records that have arrived meanwhile.
       onReset: () => this.commits.heartbeatNow(),
     });
     const resets = positionResets(settings, context, (partition, error) => this.#fail(error, partition));
@@ -162,7 +159,7 @@ export class RecordSupply {
       const { readyCount } = this.assignment;
       const delivery = this.assignment.take(max);
       if (delivery === undefined) {
-        // A partition whose records were all skipped has room again.
+        // A partition whose records were all skipped has room for the next fetch.
         if (this.assignment.readyCount < readyCount) this.#loop.schedule();
         idleSinceMs ??= this.#context.clock.monotonicMs();
         await new Promise<void>((resolve) => this.#waiting.push(resolve));
@@ -192,7 +189,7 @@ export class RecordSupply {
     this.assignment.finish(delivery);
     // The consumer may have left its group because of this delivery, while another loop already waited for records.
     if (this.#waiting.length > 0 && !this.#isStopped) this.subscription.join();
-    // A revocation, a fetch or another loop may wait for this.
+    // A revocation, a fetch or another loop may be waiting for this delivery to end.
     this.#loop.schedule();
     if (delivery.partition.hasRecords) this.wake();
   }
@@ -238,7 +235,7 @@ export class RecordSupply {
   async #leave(timeoutMs: number): Promise<void> {
     await this.inHand.finished(this.#context.clock, timeoutMs);
     if (this.lifecycle.isClosed) return;
-    // A member commits when it gives its partitions back.
+    // A group member needs no commit here: it commits when it gives up its partitions.
     if (!this.subscription.isMember) await this.commits.commitAutomatically(this.assignment);
     await this.subscription.leave();
   }
@@ -302,7 +299,7 @@ export class RecordSupply {
     else this.#fail(error, partition);
   }
 
-  /** Passes an error to the next loop. `partition` is not read until then. */
+  /** Passes an error to the next loop. `partition` is not read until the loop has received the error. */
   #fail(error: ClientError, partition?: AssignedPartition): void {
     if (partition !== undefined) partition.hasFailed = true;
     this.#errors.push(error);

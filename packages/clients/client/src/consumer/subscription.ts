@@ -75,7 +75,7 @@ export class Subscription {
 
   setTopics(topics: Topics): void {
     this.#topics = topics;
-    // Metadata requests for the matches of a regular expression must not create topics again that were deleted.
+    // Only topics that are subscribed by name may be auto-created. Otherwise, a metadata request for a pattern's matches could recreate a deleted topic.
     const mayCreate = this.#config.settings.allowAutoTopicCreation && areNames(topics);
     this.#deps.context.cluster.createsTopics = mayCreate;
     this.#membership?.member.subscribe(topics);

@@ -7,7 +7,7 @@ import type { ProducerRecord, WrittenRecords } from './producer-record.ts';
 import type { PendingRecord } from './record-entry.ts';
 
 export interface GroupedDeliveries {
-  /** The records, one partition after the other. */
+  /** The records, grouped by partition. */
   readonly parts: readonly PendingRecord[];
   /** Waits until all partitions have their outcome. Errors: the first failure among them. */
   readonly written: () => Promise<WrittenRecords[]>;

@@ -1,7 +1,7 @@
 /**
- * The options of a producer, and what they mean for its parts.
+ * The options of a producer, and the settings of its components that are derived from them.
  *
- * Source: org.apache.kafka.clients.producer.ProducerConfig, for the rules about several settings.
+ * Source: org.apache.kafka.clients.producer.ProducerConfig, for the rules that involve several settings.
  */
 
 import { ConfigError } from '@skarab/base';
@@ -41,11 +41,11 @@ export interface ProducerConfig {
 }
 
 const MAX_IN_FLIGHT_IF_IDEMPOTENT = 5;
-/** The largest batch unless `batchSize` is set. Each request costs as much processor time as hundreds of records. */
+/** The maximum batch size unless `batchSize` is set. It is large, because each request costs as much CPU time as hundreds of records. */
 const MAX_BATCH_BYTES = 256 * 1024;
 const asItIs: Serializer<unknown> = { serialize: (value) => value as string | Uint8Array };
 
-/** Validates the options and derives the settings of the producer's parts. `options` may include connection settings. Errors: `ConfigError`. */
+/** Validates the options and derives the settings of the producer's components. `options` may include connection settings. Errors: `ConfigError`. */
 export function producerConfig(
   options: Readonly<Record<string, unknown>>,
   connection: ConnectionSettings,
@@ -74,7 +74,7 @@ export function producerConfig(
       batchSize,
       maxRequestSize,
       maxBatchSize: isIdempotent ? maxBatchSizeOf(settings, options) : batchSize,
-      // Records without an outcome need the leader of their partition.
+      // Keep a topic's metadata as long as records may be pending, because they need the leader of their partition.
       topicMaxIdleMs: Math.max(settings.metadataMaxIdleMs, settings.maxBlockMs, deliveryTimeoutMs),
       batchOptions: { compression, compressionLevel, isTransactional: transactionalId !== undefined },
     },

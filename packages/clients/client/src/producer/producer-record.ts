@@ -108,7 +108,7 @@ export function checkRecord(record: AnyRecord): void {
     throw invalid('headers must be a plain object, or an array of pairs [name, value]');
 }
 
-/** Faster than a search in `FIELDS`. */
+/** Compares with literals, which is faster than a search in `FIELDS`. */
 function isField(name: string): boolean {
   return (
     name === 'topic' ||

@@ -379,7 +379,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     } catch (error) {
       const failure = error as KafkaError;
       this.#sender.identityError = failure;
-      // The next step asks again, until the records have waited for too long.
+      // After a retriable error, the next step requests the ID again, until the records time out.
       if (!failure.retriable) this.#sender.failAll(failure);
     }
     this.#isIdentifying = false;

@@ -1,6 +1,4 @@
-/**
- * Records between their serializers and their batch: their fields, sizes and copies.
- */
+/** Records that have been serialized but not yet appended to a batch. */
 import type { BatchOptions } from '@skarab/records';
 import { ClientError } from '../client-error.ts';
 import type { Delivery, ProducerBatch } from '../core/producer/producer-batch.ts';
@@ -21,14 +19,14 @@ export interface PendingRecord {
 
 export type SerializedField = Serialized | SerializedWithHeaders;
 
-/** The most that a record adds to its fields: sizes, deltas and attributes. */
+/** The maximum size of a record beyond its key, value and headers: lengths, deltas and attributes. */
 export const RECORD_OVERHEAD = 24;
 
 /** A record with its serialized fields, which have been checked: appending it to a batch cannot fail. */
 export interface Entry {
   /** The partition that the caller chose, or undefined if the producer selects it. */
   readonly partition: number | undefined;
-  /** Selects the partition instead of the key. */
+  /** If set, this is hashed to select the partition, instead of the key. */
   readonly partitionKey?: Uint8Array | string | undefined;
   readonly key: Serialized;
   readonly value: Serialized;

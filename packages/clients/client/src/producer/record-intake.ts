@@ -37,7 +37,7 @@ export interface IntakeSettings extends PartitionerSettings {
   readonly bufferMemory: number;
   readonly maxRequestSize: number;
   readonly maxBlockMs: number;
-  /** How long metadata of a topic is requested after its last batch. */
+  /** How long the producer keeps requesting a topic's metadata after the topic's last batch. */
   readonly topicMaxIdleMs: number;
   readonly batchOptions: BatchOptions;
 }

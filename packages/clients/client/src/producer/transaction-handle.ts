@@ -50,10 +50,7 @@ export function handleOfCurrent<Key, Value>(
   return { transaction, check };
 }
 
-/**
- * Returns the handle for the function of `Producer.transaction`. If that could commit, an error afterwards would have the caller repeat work that was
- * committed.
- */
+/** Returns the handle for the callback of `Producer.transaction`, which must not end the transaction. If the callback could commit and then throw, the caller would repeat work that was already committed. */
 export function withoutEnd<Key, Value>(transaction: OpenTransaction<Key, Value>): OpenTransaction<Key, Value> {
   const refuse = async (): Promise<void> => {
     throw new StateError('this transaction ends with its function: return to commit it, or throw to abort it');

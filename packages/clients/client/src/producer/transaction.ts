@@ -25,7 +25,7 @@ export interface OffsetToCommit {
   readonly offset: number;
   /** The leader epoch of the last record that was read. */
   readonly leaderEpoch?: number | undefined;
-  /** Any text to store with the offset. Brokers limit it by `offset.metadata.max.bytes`. */
+  /** Any string to store with the offset. Brokers limit it by `offset.metadata.max.bytes`. */
   readonly metadata?: string | undefined;
 }
 

@@ -214,7 +214,7 @@ export class Transactions {
       const identity = this.#sender.identity!;
       const next = isStarted ? await this.#requests.end(identity, isCommit, usesV2) : undefined;
       const isUpgrade = this.#selectVersion();
-      // Offsets that arrive late would otherwise count for the next transaction.
+      // Raise the epoch also after a request without a response. Otherwise, offsets that arrive late would count for the next transaction.
       const mustRaise = next === undefined && (needsNewEpoch || isUpgrade || this.#requests.hasUnanswered);
       this.#sender.identity = mustRaise ? await this.#raiseEpoch(identity) : (next ?? identity);
       this.#state.onEnded();
@@ -223,7 +223,7 @@ export class Transactions {
       const error = clientError(`cannot ${isCommit ? 'commit' : 'abort'} the transaction`, withFencing(cause));
       const fault = faultOf(cause);
       const isUnknown = fault === 'retry' || fault === 'find';
-      // Without a valid login, only the successor of this producer can learn whether the transaction was committed.
+      // If authentication has failed, only the successor of this producer can learn whether the transaction was committed.
       const isFatal = fault === 'fatal' || (isUnknown && isCommit && !error.retriable);
       if (isUnknown && !isFatal) throw error;
       throw this.#state.fail(error, isFatal);

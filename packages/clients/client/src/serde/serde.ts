@@ -1,5 +1,5 @@
 /**
- * The port between the values of an application and the bytes of a record.
+ * The interfaces that convert between the values of an application and the bytes of a record.
  *
  * Null keys and values are never passed to a serde: they stay null, because a null value deletes a key from a compacted topic.
  */
@@ -51,9 +51,6 @@ export interface Deserializer<T> {
 
 /** A serializer and a deserializer for the same type. */
 export interface Serde<T> extends Serializer<T>, Deserializer<T> {
-  /**
-   * Loads what is needed to use a topic without waiting, as state stores must. After `write`, `serialize` returns no promise for it. After `read`,
-   * `deserialize` needs no `prepare` for what has been written to it so far.
-   */
+  /** Preloads what the serde needs for a topic, so that state stores can use it synchronously. After a call with `write`, `serialize` returns no promise for this topic. After a call with `read`, `deserialize` needs no `prepare` for the records written so far. */
   prepareTopic?(context: SerdeContext, use: 'write' | 'read'): Promise<void>;
 }

@@ -9,9 +9,9 @@ export const connectionSettings = {
   clientId: text('client.id', 'skarab'),
   /** How long a request may take before its connection is closed. */
   requestTimeoutMs: integer('request.timeout.ms', 30_000),
-  /** How long to wait before a failed request is repeated. Doubles with each failure, up to `retryBackoffMaxMs`. */
+  /** How long to wait before a failed request is retried. Doubles with each failure, up to `retryBackoffMaxMs`. */
   retryBackoffMs: integer('retry.backoff.ms', 100),
-  /** The longest wait before a failed request is repeated. */
+  /** The longest wait before a failed request is retried. */
   retryBackoffMaxMs: integer('retry.backoff.max.ms', 1000),
   /** How long to wait before reconnecting to a broker. Doubles with each failure, up to `reconnectBackoffMaxMs`. */
   reconnectBackoffMs: integer('reconnect.backoff.ms', 50),

@@ -74,13 +74,13 @@ export const consumerSettings = {
   isolationLevel: choice('isolation.level', 'read_uncommitted', ['read_uncommitted', 'read_committed']),
   /** How many bytes a broker waits for before it responds, up to `fetchMaxWaitMs`. */
   fetchMinBytes: integer('fetch.min.bytes', 1),
-  /** The size of a response, and of all unread records, from which on no more are fetched. */
+  /** The maximum size of a fetch response. The consumer also stops fetching while its unread records reach this size. */
   fetchMaxBytes: integer('fetch.max.bytes', 52_428_800),
   /** How long a broker waits for `fetchMinBytes`. */
   fetchMaxWaitMs: integer('fetch.max.wait.ms', 500),
   /** How many bytes of a partition a response may contain. A larger batch is returned nevertheless. */
   maxPartitionFetchBytes: integer('max.partition.fetch.bytes', 1_048_576),
-  /** Whether batches are checked for damage on the way from the producer. */
+  /** Whether the checksum of each batch is verified. */
   checkCrcs: flag('check.crcs', true),
   /** The rack of this consumer, to read from replicas in the same rack. */
   clientRack: text('client.rack', ''),

@@ -1,7 +1,7 @@
 /** Refuses options that a client does not know, and suggests the one that was meant. */
 import { ConfigError, nearest } from '@skarab/base';
 
-/** Our names for options of kafkajs, where the spelling is too different for `nearest` to suggest them. */
+/** Our names for kafkajs options, where the spelling is too different for `nearest` to suggest them. */
 const NAMES_OF_KAFKAJS: Readonly<Record<string, string>> = {
   brokers: 'bootstrapServers',
   ssl: 'tls',

@@ -34,13 +34,13 @@ export const producerSettings = {
   bufferMemory: integer('buffer.memory', 33_554_432, 0, Number.MAX_SAFE_INTEGER),
   /** How long `send` waits for memory, and records wait for the metadata of their topic. */
   maxBlockMs: integer('max.block.ms', 60_000),
-  /** How long metadata of a topic is requested after the last record for it. Later, the producer cannot cause a deleted topic to be created again. */
+  /** How long the producer keeps requesting a topic's metadata after its last record for the topic. After that, it can no longer cause a deleted topic to be auto-created again. */
   metadataMaxIdleMs: integer('metadata.max.idle.ms', 300_000, 5000),
   /** How long a record may take from `send` to the response, including all retries. */
   deliveryTimeoutMs: integer('delivery.timeout.ms', 120_000),
-  /** How often a batch is repeated. Prefer `deliveryTimeoutMs` to limit retries. */
+  /** How often a batch is retried. Prefer `deliveryTimeoutMs` to limit retries. */
   retries: integer('retries', 0x7fffffff),
-  /** The size that a request, and a record without compression, may have. */
+  /** The maximum size of a request, and of a record before compression. */
   maxRequestSize: integer('max.request.size', 1_048_576),
   /** How many requests to one broker may have no response yet. At most 5 with idempotence. */
   maxInFlightRequests: integer('max.in.flight.requests.per.connection', 5, 1),

@@ -14,7 +14,7 @@ export class ShareIterator<Key, Value> extends LoopIterator<ShareRecord<Key, Val
   #record: ShareRecord<Key, Value> | undefined;
   #isReading = false;
 
-  /** Without `callers`, the iterator is for `handleAll`, which is safe whoever waits for it. */
+  /** `callers` is omitted for the iterator of `handleAll`, which does not read ahead and so is safe with any caller. */
   constructor(supply: ShareSupply, callers?: readonly string[]) {
     super(callers && STREAM_ADVICE, callers ?? []);
     this.#supply = supply;

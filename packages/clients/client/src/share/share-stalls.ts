@@ -1,6 +1,4 @@
-/**
- * Notices and reports when a share consumer has stopped.
- */
+/** Detects and reports stalls of a share consumer. */
 import type { ClientContext } from '../cluster/client-context.ts';
 import { type Stall, StallWatch } from '../core/consumer/stall-watch.ts';
 import type { AnyShareRecord } from '../core/share/share-session.ts';

@@ -65,7 +65,7 @@ export class ShareSupply {
   /** The number of requests in flight that may acquire records. */
   #fetching = 0;
   #waiting: (() => void)[] = [];
-  /** Why the last request for records has failed, until the application has received it. */
+  /** The error of the last fetch. It is kept until the application has received it. */
   #refusal: ClientError | undefined;
   #isStarted = false;
   #isStopped = false;
@@ -290,7 +290,7 @@ export class ShareSupply {
   }
 
   #fetch(session: ShareSession, partitions: readonly SharedPartition[], limit: AcquireLimit): void {
-    // The other brokers come first next time.
+    // Move this session to the end of the map, so that the other brokers come first next time.
     this.#sessions.delete(session.nodeId);
     this.#sessions.set(session.nodeId, session);
     this.#fetching++;

@@ -109,7 +109,7 @@ export class ClientMetrics {
   }
 }
 
-/** A metric that throws has no value, because pushes have no caller that could be notified. */
+/** Reads a metric. One that throws counts as having no value, because a push has no caller that could receive the error. */
 function currentValue(metric: Pick<ApplicationMetric, 'read'>): number {
   try {
     return metric.read();

@@ -1,6 +1,4 @@
-/**
- * The port through which clients create spans and carry the context of a trace in record headers.
- */
+/** The interface through which clients create spans and propagate the trace context in record headers. */
 import type { ConsumerRecord } from '../core/consumer/consumer-record.ts';
 import type { AnyRecord, RecordMetadata } from '../producer/producer-record.ts';
 

@@ -75,7 +75,7 @@ export const consumerCases: Readonly<Record<string, Case>> = {
     const records = consumer[Symbol.asyncIterator]();
     assert.deepEqual([(await records.next()).value?.offset, (await records.next()).value?.offset], [0, 1]);
     assert.deepEqual(await committed(), []);
-    // The second record is still in hand.
+    // The application is still working on the second record.
     await consumer.commit();
     assert.deepEqual(await committed(), [1]);
     await records.return?.();
@@ -191,7 +191,7 @@ export const consumerCases: Readonly<Record<string, Case>> = {
       const { assignment } = first;
       await first.close();
       changes.length = 0;
-      // Several heartbeats of the other member.
+      // Wait for several heartbeats of the other member.
       await sleep(300);
       await using restarted = join('a');
       await haveOneEach(restarted);

@@ -13,7 +13,7 @@ export const handoverCases: Readonly<Record<string, Case>> = {
       maxPollRecords: 1,
       onRevoked: (those) => void events.push(`revoked ${those.length}`),
     });
-    // One record of each partition.
+    // Each loop takes one record, from a different partition.
     const loops = [first.batches(), first.batches()];
     const inHand = await Promise.all(loops.map(async (loop) => (await loop.next()).value!));
     assert.deepEqual(

@@ -1,4 +1,4 @@
-/** What the cases of this directory need from a cluster. */
+/** The cluster fixture for the test cases in this directory. */
 import {
   type ConsumerOptions,
   type ConsumerRecord,
@@ -42,7 +42,7 @@ export class Scene {
     return await take(consumer, count);
   };
 
-  /** Creates a topic with the texts 0, 1, 2 … and returns the options of a group that reads it from the start. */
+  /** Creates a topic with the strings 0, 1, 2 … and returns the options of a group that reads it from the start. */
   readonly filled = async (topic: string, partitions: number, count: number) => {
     const messages = Array.from({ length: count }, (_, i) => ({
       key: `k${i % 10}`,

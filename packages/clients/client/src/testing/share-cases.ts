@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Deserializer, type ShareRecord, text } from '../index.ts';
 import { type Case, type Scene, take } from './scene.ts';
 
-/** Creates a topic with these texts, and returns the options of a share group that reads it from the start. */
+/** Creates a topic with these values, and returns the options of a share group that reads it from the start. */
 async function queue(scene: Scene, name: string, values: readonly string[], { partitions = 1, lockMs = 30_000 } = {}) {
   await using admin = scene.kafka.admin();
   // On a busy machine, short locks expire, and records are rightly handed out again.

@@ -1,4 +1,4 @@
-/** Gives the admin calls of kafkajs access to the underlying admin client, and converts its outcomes to errors of kafkajs. */
+/** Gives the kafkajs admin calls access to the underlying admin client, and converts its outcomes to kafkajs errors. */
 import { KafkaError } from '@skarab/base';
 import { AdminCluster, type Outcomes } from '@skarab/client/admin';
 import { ApiError, type MetadataResponse } from '@skarab/protocol';

@@ -70,7 +70,7 @@ export async function describeGroups(access: AdminAccess, groupIds: readonly str
   }));
 }
 
-/** Describes a group of the protocol `consumer` in the terms of kafkajs. The topics of a member are those that it has partitions of. */
+/** Describes a group of the protocol `consumer` in the terms of kafkajs. A member's topics are derived from its assigned partitions. */
 function asClassic(group: ConsumerGroupDescription): ClassicGroupDescription {
   const members = group.members.map((member) => {
     const byTopic = [...Map.groupBy(member.assignment, ({ topic }) => topic)];
@@ -112,7 +112,7 @@ export interface DeleteGroupsResult {
 /** Deletes groups. Errors: KafkaJSDeleteGroupsError, which lists the groups that could not be deleted. */
 export async function deleteGroups(access: AdminAccess, groupIds: string[]): Promise<DeleteGroupsResult[]> {
   ensure(Array.isArray(groupIds), `Invalid groupIds array ${groupIds}`);
-  // kafkajs prints whether there is an invalid name, instead of the name.
+  // For compatibility, this message copies a quirk of kafkajs: it prints whether there is an invalid name, instead of the name.
   ensure(
     groupIds.every((groupId) => typeof groupId === 'string'),
     'Invalid groupId name: true',

@@ -73,7 +73,7 @@ export async function fetchTopicOffsetsByTimestamp(
   timestamp?: number,
 ): Promise<PartitionOffset[]> {
   required(topic, 'topic');
-  // Messages have their timestamps as strings, and applications pass those here.
+  // Accept a string too, because applications pass the timestamps of messages, which are strings.
   const timestampMs = Number(timestamp ?? LATEST);
   ensure(Number.isInteger(timestampMs), `Invalid timestamp ${timestamp}`);
   return access.repeat('UNKNOWN_TOPIC_OR_PARTITION', async () => {

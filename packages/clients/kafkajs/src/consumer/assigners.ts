@@ -70,7 +70,7 @@ export const roundRobin: PartitionAssigner = ({ cluster }) => ({
   }),
 });
 
-/** The assigners that @skarab/client adds to the one of kafkajs. */
+/** The assigners that @skarab/client offers in addition to the round-robin assigner of kafkajs. */
 export type ClientAssigner = 'range' | 'cooperative-sticky';
 
 /** The built-in assigners. If `cooperativeSticky` is the only one, a rebalance does not interrupt the partitions that stay with their member. */

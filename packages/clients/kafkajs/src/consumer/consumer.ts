@@ -1,6 +1,4 @@
-/**
- * The consumer of kafkajs: joins a group when it runs, and starts again after errors that outlast its retries.
- */
+/** The kafkajs consumer. It joins its group in `run`, and restarts after an error that persists through all retries. */
 import type { OffsetToCommit, TopicPartition } from '@skarab/client';
 import { AdminAccess } from '../admin/admin-access.ts';
 import { describeGroups, type GroupDescription } from '../admin/groups.ts';
@@ -92,7 +90,7 @@ export function createConsumer(deps: ConsumerDependencies): Consumer {
 
   return {
     connect: async () => {
-      // A handler cannot wait for the end of its own run.
+      // Don't wait for a pending disconnect inside a handler, because the disconnect waits for that handler.
       await cluster.connect(runs.current?.isCaller === true ? undefined : disconnecting);
       emit('CONNECT');
     },

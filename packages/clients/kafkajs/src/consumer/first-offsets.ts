@@ -1,8 +1,7 @@
 /**
- * Where a consumer starts in partitions without a committed offset.
+ * Decides where a consumer starts in partitions without a committed offset.
  *
- * kafkajs looks for the end again after each restart until it has committed something, and so skips the messages in between. Here the end that was found
- * first is committed. This consumer also remembers it, because the commit may fail or be turned off.
+ * Until it has committed an offset, kafkajs looks up the end offset again after each restart, and so skips the messages in between. This consumer commits the first end offset that it finds. It also remembers that offset, because the commit may fail or be disabled.
  */
 import type { Consumer, OffsetToCommit, TopicPartition } from '@skarab/client';
 import type { Subscriptions } from './subscriptions.ts';
@@ -24,7 +23,7 @@ export class FirstOffsets {
   /** Moves new partitions to their first offsets. Returns the positions of those that start at the end, for committing. Errors: ClientError. */
   async apply(client: Consumer, partitions: readonly TopicPartition[]): Promise<OffsetToCommit[]> {
     const subscriptions = this.#subscriptions;
-    // The client finds the beginnings itself, unless other topics start at the end.
+    // If all topics start at the beginning, the underlying client finds the positions itself.
     if (subscriptions.fromBeginning === true || partitions.length === 0) return [];
     const committed = new Set((await client.committed(partitions)).map(nameOf));
     for (const name of committed) this.#ends.delete(name);

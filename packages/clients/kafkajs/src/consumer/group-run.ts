@@ -32,7 +32,7 @@ export interface GroupRunDependencies {
   readonly firstOffsets: FirstOffsets;
   readonly logger: Logger;
   readonly emit: EmitConsumerEvent;
-  /** Called once, with the error that has outlasted its retries. */
+  /** Called once, with the error that has persisted through all retries. */
   readonly onCrash: (error: Error) => void;
 }
 
@@ -65,7 +65,7 @@ export class GroupRun implements LocalMember {
   /** The new partitions whose first offsets are being looked up. A seek must wait for that, or the lookup would overwrite it. */
   readonly #positioning = new Set<string>();
 
-  /** Errors: those of the options. */
+  /** Throws if the options are invalid. */
   constructor(deps: GroupRunDependencies) {
     const { cluster, consumer, config, emit, logger, onCrash } = deps;
     this.#deps = deps;
@@ -100,7 +100,7 @@ export class GroupRun implements LocalMember {
     return this.#joined.promise;
   }
 
-  /** True in a handler of this run, and in what it calls. */
+  /** Whether the current code was called, directly or indirectly, by a handler of this run. */
   get isCaller(): boolean {
     return this.#runner.isCaller;
   }
@@ -120,7 +120,7 @@ export class GroupRun implements LocalMember {
     this.commits.onStored(offsets);
   }
 
-  /** Pauses end with their run, so that a timer that resumes a partition afterwards has nothing to do. */
+  /** Pauses or resumes partitions. Pauses end with their run, so a timer that resumes a partition after the run has no effect. */
   setPaused(selection: readonly TopicSelection[], isPaused: boolean): void {
     if (this.#isClosed) return;
     this.#paused.set(selection, isPaused);
@@ -184,7 +184,7 @@ export class GroupRun implements LocalMember {
     const hasStalled = this.client.stalls().some(({ what }) => what === 'heartbeat');
     if (this.membership?.memberId === '' || hasStalled) return;
     emit('HEARTBEAT', this.#member());
-    // kafkajs emits these events even without a partition to fetch, and applications take them as a sign of life.
+    // kafkajs emits these events even without a partition to fetch, and applications use them as a liveness signal.
     if (!this.client.assignment.every(({ topic, partition }) => this.#paused.has(topic, partition))) return;
     for (const nodeId of cluster.getNodeIds().map(String)) {
       emit('FETCH_START', { nodeId });
@@ -202,7 +202,7 @@ export class GroupRun implements LocalMember {
       if (config.commitFirstOffsets === false) return;
       await this.client.commit(ends, POSITION_LIMITS).catch((error: Error) => {
         warn(error);
-        // The next commit includes them.
+        // Mark the end offsets as resolved, so that the next commit includes them.
         for (const end of ends) this.commits.onResolved(end, 0);
       });
     } finally {

@@ -1,6 +1,4 @@
-/**
- * Passes batches to the handler of the application: takes them from the client, marks messages as done, commits, and repeats after errors.
- */
+/** Passes batches to the application's handler: takes them from the client, marks messages as done, commits, and retries after errors. */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Clock } from '@skarab/base';
@@ -28,11 +26,11 @@ export interface RunnerDependencies {
   /** Pauses a partition, and returns a function that resumes it. */
   readonly pause: (partition: TopicPartition) => () => void;
   readonly onBatch: (event: 'START_BATCH_PROCESS' | 'END_BATCH_PROCESS', payload: object) => void;
-  /** Called once, with the error that has outlasted its retries. */
+  /** Called once, with the error that has persisted through all retries. */
   readonly onCrash: (error: Error) => void;
 }
 
-/** The errors that a member gets when the group has moved on without it. */
+/** The errors that a member gets when the group has rebalanced without it. */
 const REBALANCE_ERRORS: ReadonlySet<string> = new Set([
   'REBALANCE_IN_PROGRESS',
   'ILLEGAL_GENERATION',
@@ -95,7 +93,7 @@ export class Runner {
     const { commits, onBatch } = this.#deps;
     const payload = progressOf(new FetchedBatch(range, [], this.#endOf(range)));
     commits.onResolved(range, 0);
-    // The client is in the middle of a step, which a listener must not disturb.
+    // Emit the events in a microtask, because the client is in the middle of a step, and a listener might call it.
     queueMicrotask(() => {
       onBatch('START_BATCH_PROCESS', payload);
       onBatch('END_BATCH_PROCESS', { ...payload, duration: 0 });
@@ -149,7 +147,7 @@ export class Runner {
       if (config.eachMessage !== undefined) await this.#processMessages(received, batch, state);
       else if (config.eachBatch !== undefined)
         await this.#call(state, () => this.#processBatch(received, batch, state));
-      // Without a handler, the same batch would come again and again.
+      // Without a handler, pause the partition, or the same batch would be delivered forever.
       else this.#deps.pause(received);
     } catch (error) {
       this.#logFailure(error, batch);
@@ -213,7 +211,7 @@ export class Runner {
     if (config.eachBatchAutoResolve !== false) resolveOffset(batch.lastOffset());
   }
 
-  /** Resolves an offset after `eachBatch` has returned, as handlers do that pause the partition and finish later. Returns false if it is too late. */
+  /** Resolves an offset after `eachBatch` has returned, for handlers that pause the partition and finish later. Returns false if it is too late. */
   #resolveLate(received: ConsumerBatch, state: BatchState, offset: number): boolean {
     const { client, config, commits, logger } = this.#deps;
     const { topic, partition, nextOffset } = received;

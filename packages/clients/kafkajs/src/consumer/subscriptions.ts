@@ -59,7 +59,7 @@ export class Subscriptions {
     const patterns = this.#patterns.map(({ pattern: { source, ignoreCase } }) =>
       ignoreCase ? `(?i:${source})` : `(?:${source})`,
     );
-    // No topic has an empty name.
+    // Without subscriptions, `^$` matches nothing, because no topic has an empty name.
     return [...names, ...patterns].join('|') || '^$';
   }
 

@@ -123,7 +123,7 @@ export function createProducer(deps: ProducerDependencies): Producer {
       ...retryOptions(retry, cluster.client.settings.requestTimeoutMs),
       acks: acks === -1 ? 'all' : (acks as 0 | 1),
       compression: CODEC_NAMES[compression],
-      // Only the broker limits the size of messages, after compression.
+      // Set no limit in the client: as in kafkajs, only the broker limits the size of messages, after compression.
       maxRequestSize: MAX_INT,
       metadataMaxAgeMs: cluster.metadataMaxAgeMs,
       maxInFlightRequests: Math.min(deps.maxInFlightRequests ?? 5, 5),
@@ -134,7 +134,7 @@ export function createProducer(deps: ProducerDependencies): Producer {
     return producer;
   };
 
-  /** Writes to a transaction, or without one. */
+  /** Writes messages as part of the transaction `target`, or outside a transaction if it is undefined. */
   const sendBatch = async (given: ProducerBatch, target?: Target): Promise<RecordMetadata[]> => {
     const batch = lenient(given);
     checkBatch(batch, idempotent);

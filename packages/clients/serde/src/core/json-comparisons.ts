@@ -32,7 +32,7 @@ function isComposite(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
 }
 
-/** Equal values have the same text, whatever the order of their properties. */
+/** Serializes a value with sorted properties, so that equal values give the same string. */
 function sortedText(value: unknown): string {
   if (!isComposite(value)) return JSON.stringify(value);
   if (Array.isArray(value)) return `[${value.map(sortedText)}]`;

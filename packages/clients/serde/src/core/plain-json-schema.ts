@@ -83,7 +83,7 @@ class Rewriter {
   document(): PlainSchema {
     const root = this.#rewrite(this.#root);
     const $defs: Keywords = {};
-    // Rewriting a target may add further ones.
+    // Rewriting a target may add more targets, which this loop also visits.
     for (const [target, name] of this.#targets) $defs[name] = this.#rewrite(target);
     return typeof root === 'boolean' ? root : { ...root, $defs };
   }
@@ -116,7 +116,7 @@ class Rewriter {
     return { $ref: `#/$defs/${name}` };
   }
 
-  /** Of the schemas that may replace the target of a dynamic reference, only the root and its definitions are considered. */
+  /** Resolves a dynamic reference. Only the root schema and its definitions are considered as replacements for its target. */
   #dynamicTarget(schema: JsonObject): JsonNode | undefined {
     const isRecursive = schema.has('$recursiveRef');
     const target = this.#references.targetOf(schema, isRecursive ? '$recursiveRef' : '$dynamicRef')?.target;
@@ -146,7 +146,7 @@ class Rewriter {
     return plain;
   }
 
-  /** Before 2020-12, `items` could be the tuple, and `additionalItems` was the rest. */
+  /** Rewrites the array keywords. Before 2020-12, `items` could be a tuple, and `additionalItems` described the remaining elements. */
   #elements(schema: JsonObject): Keywords {
     const items = schema.get('items');
     const [tuple, rest] = isJsonArray(items)

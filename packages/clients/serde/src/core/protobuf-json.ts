@@ -1,4 +1,4 @@
-/** The JSON mapping of Protobuf, where the library for Java does more than the one for JavaScript. */
+/** Adds the parts of Protobuf's JSON mapping that the Java library implements and the JavaScript library lacks. */
 import type { DescField, DescMessage } from '@bufbuild/protobuf';
 
 type Convert = (type: number | undefined, value: unknown) => unknown;

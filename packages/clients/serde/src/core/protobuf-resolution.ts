@@ -73,7 +73,7 @@ function isZero(value: unknown): boolean {
   return !isMessage(value) && ['', '0'].includes(textOf(value));
 }
 
-/** Values of different types are equal if they have the same text: 1, 1n and true, or a string and its bytes. */
+/** Converts a value to a string for comparisons across types: 1, 1n and true are equal, and so are a string and its bytes. */
 function textOf(value: unknown): string {
   if (value instanceof Uint8Array) return Buffer.from(value).toString('latin1');
   if (typeof value === 'string') return Buffer.from(value).toString('latin1');

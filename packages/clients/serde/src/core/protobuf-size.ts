@@ -18,7 +18,7 @@ type FieldType =
   | typeof PACKED
   | undefined;
 
-/** A list of numbers. Its length is only estimated, because most numbers have two bytes or more. */
+/** A packed list of numbers. Its length is only estimated, because most numbers have two bytes or more. */
 const PACKED = { kind: 'packed' } as const;
 /** The scalar types string and bytes, whose lists are never packed. */
 const TEXT_TYPES: readonly number[] = [9, 12];
@@ -38,7 +38,7 @@ export function checkDecodedSize(message: DescMessage, bytes: Uint8Array, types?
 function sizeOf(type: DescMessage | DescEnum): number {
   return getOrInsert(sizes, type, () => {
     if (type.kind === 'enum') return type.values.reduce((most, { name }) => Math.max(most, name.length), 0);
-    // A field that is not set shows the name of its enum's first value.
+    // An unset enum field is decoded as the name of the enum's first value, so count these names too.
     const defaults = type.fields.reduce((sum, field) => sum + (field.enum?.values[0]?.name.length ?? 0), 0);
     const names = type.fields.map(({ name, jsonName }) => ({ name: jsonName.length > name.length ? jsonName : name }));
     return decodedSizeOf(names) + defaults;
@@ -94,12 +94,12 @@ class Scan {
     if (field?.fieldKind === 'list' && field.scalar !== undefined && !TEXT_TYPES.includes(field.scalar)) return PACKED;
     const type = field?.message ?? field?.enum;
     if (field?.fieldKind !== 'map' || type === undefined) return type;
-    // An entry without a value gets an empty one.
+    // A map entry without a value is decoded with an empty value, which takes memory too.
     addDecodedSize(sizeOf(type));
     return { kind: 'entry', value: type };
   }
 
-  /** The name of the type may follow the value, and the last occurrence of each counts. */
+  /** Scans a `google.protobuf.Any`. Its type URL may follow its value, and the last occurrence of each field counts. */
   #any(end: number): void {
     const parts = new Map<number, Uint8Array>();
     while (this.#at < end) {
@@ -117,7 +117,7 @@ class Scan {
     if (type !== undefined) checkDecodedSize(type, value, this.#types);
   }
 
-  /** Tags and lengths have 32 bits. */
+  /** Reads a tag or a length, which has at most 32 bits. */
   #varint(): number {
     let value = 0;
     for (let shift = 0; ; shift += 7) {

@@ -108,7 +108,7 @@ function invalidScalar(type: number | undefined, value: unknown): string | undef
   return isNumeric ? undefined : ' is not a number';
 }
 
-/** A Struct holds only what JSON can. */
+/** Checks the value of a `Struct`, which can only hold JSON values. */
 function invalidJson(value: unknown): string | undefined {
   if (value == null || typeof value === 'boolean' || typeof value === 'number') return undefined;
   if (typeof value === 'string') return invalidScalar(STRING, value);

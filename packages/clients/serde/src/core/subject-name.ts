@@ -18,7 +18,7 @@ export const SUBJECT_NAMES: Readonly<Record<SubjectNames, SubjectNameStrategy>> 
   'topic-record': ({ topic }, name) => `${topic}-${named(name)}`,
 };
 
-/** Returns `:.bank:` for the subject `:.bank:orders-value`, and an empty text for a subject that names no context. */
+/** Returns `:.bank:` for the subject `:.bank:orders-value`, and an empty string for a subject that names no context. */
 export function contextPrefixOf(subject = ''): string {
   return /^:\.[^:]*:/.exec(subject)?.[0] ?? '';
 }

@@ -17,7 +17,7 @@ const FIRST_MESSAGE: readonly number[] = [0];
 
 /** What a record says about its schema. */
 export interface SchemaTag {
-  /** The ID, or the GUID as text. */
+  /** The schema ID, or the GUID as a string. */
   readonly schema: number | string;
   /** The message indexes, which locate a Protobuf message in its schema. Empty for Avro and JSON Schema. */
   readonly indexes: readonly number[];

@@ -1,6 +1,4 @@
-/**
- * Sends calls to one of several nodes of a schema registry, and repeats those that may succeed elsewhere or later.
- */
+/** Sends requests to one of several schema registry nodes, and retries those that may succeed on another node or later. */
 
 import { backoffMs, foregroundClock, sleep } from '@skarab/base';
 import { HttpClient, type TlsFiles } from '@skarab/http-client';
@@ -12,9 +10,9 @@ export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 export interface RegistryHttpOptions {
   /** Addresses of one registry, such as `http://localhost:8081`; a list, or separated by commas. */
   readonly url: string | readonly string[];
-  /** How to log in. Default: the user and password in `url`, if it has them. */
+  /** How to authenticate. Default: the user and password in `url`, if it has them. */
   readonly auth?: PasswordAuth | TokenAuth | undefined;
-  /** The certificates of a private authority, and this client's own certificate. */
+  /** The certificates of a private CA, and this client's own certificate. */
   readonly tls?: TlsFiles | undefined;
   /** Further HTTP headers for every request, by name. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
@@ -49,7 +47,7 @@ type Send = (
 ) => Promise<{ readonly ok: boolean; readonly status: number; text(): string | Promise<string> }>;
 
 const DEFAULT_TIMEOUT_MS = 30_000;
-/** The list of all schemas of a large registry fits into this. */
+/** Large enough for the list of all schemas of a large registry. */
 const MAX_RESPONSE_BYTES = 256 << 20;
 const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json';
 const BACKOFF = { initialMs: 100, maxMs: 5000 };
@@ -148,7 +146,7 @@ export function retryDelayMs(attempt: number): number {
   return backoffMs(BACKOFF, attempt);
 }
 
-/** Errors: TypeError without the URL, which may contain a password. */
+/** Parses a registry URL. Errors: TypeError, whose message omits the URL because it may contain a password. */
 function parseUrl(text: string, index: number): URL {
   const url = URL.canParse(text.trim()) ? new URL(text.trim()) : undefined;
   if (url?.protocol === 'http:' || url?.protocol === 'https:') return url;
@@ -172,7 +170,7 @@ function parse(text: string): unknown {
   }
 }
 
-/** `fetch` hides the reason in the cause, which may contain one error for each address of a host. */
+/** Returns why a request has failed. `fetch` puts the reason in the error's cause, which may contain one error for each address of a host. */
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error.name === 'TimeoutError') return 'no response in time';

@@ -1,6 +1,4 @@
-/**
- * The client of a schema registry with the REST API of Confluent's. Schemas are requested once, and kept.
- */
+/** A client for schema registries with Confluent's REST API. Each schema is requested once and then cached. */
 import {
   collectReferences,
   type NamedSchema,
@@ -94,7 +92,7 @@ export class SchemaRegistry {
   /** Registers a schema under a subject, unless it is there already. Errors: RegistryError INCOMPATIBLE_SCHEMA, INVALID_SCHEMA. */
   async register(subject: string, schema: SchemaDefinition, { normalize = false } = {}): Promise<RegisteredSchema> {
     const registered = await this.#identify(subject, '/versions', schema, normalize);
-    // There may be a new version.
+    // The registration may have created a new latest version.
     this.#latest.delete(subject);
     return registered;
   }
@@ -148,7 +146,7 @@ export class SchemaRegistry {
 
   /** Returns one version of a subject, even if it is soft-deleted. Errors: RegistryError SUBJECT_NOT_FOUND, VERSION_NOT_FOUND. */
   version(subject: string, version: number): Promise<RegisteredSchema> {
-    // A schema may still use versions that were deleted since.
+    // A schema may refer to versions that have since been soft-deleted.
     const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
     return this.#versions.load(path, () => this.#get(path, { deleted: true }));
   }

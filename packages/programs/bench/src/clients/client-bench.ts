@@ -1,7 +1,7 @@
 /**
- * `npm run bench -- --clients`: compares client libraries for Node.js on one broker, by turns.
+ * `npm run bench -- --clients`: compares Node.js client libraries on one broker, running them alternately.
  *
- * Each run has a process and a topic of its own. A client that has lost or doubled records has no figure in that row.
+ * Each run has its own process and topic. A client that has lost or duplicated records gets no result in that row.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -20,7 +20,7 @@ import { type ClientName, clientNames } from './client-driver.ts';
 import { type ClientRun, renderClients } from './client-table.ts';
 import { installConfluent } from './confluent-installation.ts';
 
-/** A quick run uses this part of the records. */
+/** The fraction of the records that a quick run uses. */
 const QUICK_PART = 0.1;
 
 export class ClientBench {
@@ -97,7 +97,7 @@ export class ClientBench {
     return name;
   }
 
-  /** Errors: Error if the topic has another number of records. */
+  /** Checks that the topic has exactly the records that were sent. Errors: Error if the count differs. */
   async #checkCount(topic: string, sent: number | undefined): Promise<void> {
     if (sent === undefined) return;
     await using consumer = this.#kafka.consumer();

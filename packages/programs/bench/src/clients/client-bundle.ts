@@ -1,6 +1,4 @@
-/**
- * @skarab/client as it is published: one file, whose compiled code is kept for later processes.
- */
+/** Bundles @skarab/client as it is published: one file, whose compiled code is cached for later processes. */
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCommand } from '../systems/program.ts';
@@ -8,7 +6,7 @@ import { bundler, clientBundleDirectory, clientLoader, clientSource } from '../s
 
 export const clientModule = join(clientBundleDirectory, 'index.cjs');
 
-/** How the published bundle begins, by which the loader knows it. */
+/** The first line of the published bundle, by which the loader recognizes it. */
 const MARK = '"use strict";"skarab";\n';
 
 export async function bundleClient(): Promise<void> {

@@ -10,20 +10,20 @@ import type { ClientDriver, OnValue, OpenDriver } from './client-driver.ts';
 
 export interface CaseOptions {
   readonly address: string;
-  /** Contains `records` records if the case reads, otherwise none. */
+  /** The topic of the run. It contains `records` records if the case reads, and is empty otherwise. */
   readonly topic: string;
   readonly records: number;
-  /** The length of a phase. */
+  /** The duration of each phase of the case. */
   readonly seconds: number;
 }
 
-/** Figures by the names in `figures`, and `sent`: how many records the topic must have afterwards. */
+/** The measured values, keyed as in `results`. `sent` is the number of records that the topic must have afterwards. */
 export type CaseResult = Readonly<Record<string, number>>;
 
 export interface ClientCase {
   readonly name: string;
   readonly about: string;
-  /** How many records it reads or writes in a full run. */
+  /** How many records the case reads or writes in a full run. */
   readonly records: number;
   /** What the topic contains before the case runs. */
   readonly reads?: { readonly bytes: number; readonly compression: CompressionType };
@@ -44,7 +44,7 @@ const RECORDS_PER_SECOND = 1000;
 const READ_BYTES = 50 * 2 ** 20;
 const MIB = 2 ** 20;
 
-/** Returns 1,000 values, half of each random letters, as in the benchmarks of brokers. */
+/** Returns 1,000 values. Half of each value is random letters, as in the broker benchmarks. */
 export function valuesOf(bytes: number): string[] {
   return Array.from({ length: 1000 }, () =>
     randomBytes(bytes / 4)
@@ -54,14 +54,14 @@ export function valuesOf(bytes: number): string[] {
 }
 
 interface WriteLoad {
-  /** The length of a list, or how many single sends are in flight. */
+  /** The number of records in each `sendAll` call, or the number of single sends in flight. */
   readonly atOnce: number;
   readonly areLists: boolean;
   readonly bytes: number;
   readonly compression?: CompressionType;
 }
 
-/** A case that writes `records` records after as many that warm up the process. */
+/** A case that first writes `records` records to warm up the process, and then measures as many again. */
 function write(name: string, about: string, records: number, load: WriteLoad): ClientCase {
   const { atOnce, areLists, bytes, compression = 'none' } = load;
   return {
@@ -127,7 +127,7 @@ function read(name: string, about: string, kind: Read, bytes: number, compressio
   };
 }
 
-/** From a record's scheduled send time until the same process has read it. */
+/** Measures the time from a record's scheduled send time until the same process has read it. */
 const latency: ClientCase = {
   name: 'latency',
   records: 0,

@@ -1,12 +1,10 @@
-/**
- * What the benchmark asks of a client library. Each library has a driver in `drivers/`, which is loaded in a process of its own.
- */
+/** The interface between the benchmark and a client library. Each library has a driver in `drivers/`, which runs in its own process. */
 import type { CompressionType } from '@skarab/records';
 
 export interface DriverOptions {
   /** `host:port` of the broker. */
   readonly address: string;
-  /** It has one partition. */
+  /** A topic with one partition. */
   readonly topic: string;
   readonly compression: CompressionType;
 }
@@ -21,7 +19,7 @@ export interface ClientDriver {
   sendAll(values: readonly string[]): Promise<unknown>;
   /** Joins a new group and passes on each record of the topic, from its beginning, until `close`. */
   readRecords(onValue: OnValue): Promise<unknown>;
-  /** Does the same with the library's batches. Errors: rejects if it has none. */
+  /** Like `readRecords`, but uses the library's batch API. Errors: rejects if the library has none. */
   readBatches(onValue: OnValue): Promise<unknown>;
   close(): Promise<unknown>;
 }

@@ -1,6 +1,4 @@
-/**
- * Renders the figures of client libraries: the median of the rounds, with the best of each row in bold.
- */
+/** Renders the results of client libraries: the median of the rounds, with the best of each row in bold. */
 import { renderGrid } from '../report/grid.ts';
 import { formatValue } from '../report/metrics.ts';
 import { summarize } from '../stats/summary.ts';
@@ -14,7 +12,7 @@ export interface ClientRun {
   readonly error?: string;
 }
 
-/** Returns the lines of a table, and a note for each missing figure. */
+/** Returns the lines of a table, and a note for each missing result. */
 export function renderClients(
   cases: readonly ClientCase[],
   clients: readonly ClientName[],

@@ -6,7 +6,7 @@ import { confluentInstaller } from '../systems/repository.ts';
 
 const VARIABLE = 'SKARAB_BENCH_CLIENTS';
 
-/** Set in the processes of drivers. */
+/** The installation directory. It is set only in driver processes. */
 export const confluentDirectory = process.env[VARIABLE] ?? '';
 
 /** Installs the package unless it is installed, and passes its directory on to child processes. Errors: rejects with the installer's output. */

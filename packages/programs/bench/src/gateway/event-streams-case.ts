@@ -1,6 +1,4 @@
-/**
- * What open event streams cost a gateway: memory, and processor time at rest and for each record that all of them receive.
- */
+/** Measures what open event streams cost a gateway: memory, CPU time while idle, and CPU time for each record that all of them receive. */
 import { Kafka } from '@skarab/client';
 import { now, pause, Samples } from '@skarab/load';
 import { cpuSecondsOf, residentOf } from '../process/proc-stat.ts';
@@ -9,7 +7,7 @@ import { EventStreams } from './event-streams.ts';
 import type { GatewayCase } from './gateway-case.ts';
 
 const STREAMS = 5000;
-/** Each stream sends a sign of life in this time. */
+/** The idle period is long enough for each stream to send a keep-alive. */
 const REST_SECONDS = 15;
 const VALUE = 'x'.repeat(100);
 

@@ -1,10 +1,8 @@
-/**
- * Many clients that read the same topic as server-sent events, at little cost for the machine that the gateway shares.
- */
+/** Many lightweight clients that read the same topic as server-sent events. They must be cheap, because they share the machine with the gateway. */
 import { connect, type Socket } from 'node:net';
 import { FatalError, retry } from '@skarab/load';
 
-/** Connections that are opened at the same time. */
+/** How many connections are opened at the same time. */
 const OPENING = 100;
 const TIMEOUT_MS = 30_000;
 const CHECK_MS = 1;

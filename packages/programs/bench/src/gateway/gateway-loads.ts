@@ -6,7 +6,7 @@ import { HttpConnection } from './http-connection.ts';
 
 export interface LoadTarget {
   readonly bootstrap: string;
-  /** Of the gateway. */
+  /** The URL of the gateway. */
   readonly url: URL;
   readonly clusterId: string;
   readonly topic: string;
@@ -21,9 +21,9 @@ export interface LoadClient {
 
 export interface GatewayLoad {
   readonly name: string;
-  /** Of each write. */
+  /** The number of records in each write. */
   readonly records: number;
-  /** Undefined for requests to a gateway. */
+  /** True if the load uses Kafka's protocol instead of a gateway. */
   readonly isDirect?: boolean;
   open(target: LoadTarget, clients: number): Promise<readonly LoadClient[]>;
 }
@@ -71,7 +71,7 @@ async function kafkaProtocol({ bootstrap, topic }: LoadTarget, clients: number):
   return Array.from({ length: clients }, () => ({ write, close: () => producer.close() }));
 }
 
-/** Those of Confluent's REST Proxy, which others have too. */
+/** The loads for API v2 of Confluent's REST Proxy, which other proxies implement too. */
 export const version2Loads: readonly GatewayLoad[] = [
   { name: 'version 2', records: 1, open: version2(1) },
   { name: 'version 2, lists of 100', records: 100, open: version2(100) },

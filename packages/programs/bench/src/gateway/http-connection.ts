@@ -1,6 +1,4 @@
-/**
- * A connection that sends ready-made HTTP requests one after the other, at little cost for the machine that the server shares.
- */
+/** A connection that sends pre-encoded HTTP requests one after the other. It must be cheap, because it shares the machine with the server. */
 import { connect, type Socket } from 'node:net';
 
 const LENGTH = /\r\ncontent-length: *(\d+)/i;

@@ -1,6 +1,4 @@
-/**
- * Opens TLS connections one after the other on each of several lanes, and closes each once its handshake is complete. No session is resumed.
- */
+/** Opens TLS connections in several concurrent loops, and closes each once its handshake is complete. No session is resumed. */
 
 import { once } from 'node:events';
 import { connect, createSecureContext, type SecureContext } from 'node:tls';
@@ -10,11 +8,11 @@ import { type LaneOptions, repeatOnLanes } from './lanes.ts';
 
 interface HandshakeOptions extends LaneOptions {
   readonly address: Address;
-  /** The PEM text of the broker's authority. */
+  /** The certificate of the broker's CA, in PEM. */
   readonly authority: string;
 }
 
-/** Each request of the result is a handshake. */
+/** In the result, each handshake counts as one request. */
 export function handshakes(options: HandshakeOptions, marks: LoadMarks): Promise<RawLoadResult> {
   const context = createSecureContext({ ca: options.authority });
   return repeatOnLanes(() => shakeHands(options.address, context), options, marks);

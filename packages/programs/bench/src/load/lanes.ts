@@ -1,4 +1,4 @@
-/** Repeats one operation on several concurrent lanes, and measures it. */
+/** Repeats one operation in several concurrent loops (lanes), and measures it. */
 import { type LoadMarks, now, type RawLoadResult, Samples } from '@skarab/load';
 
 export interface LaneOptions {
@@ -7,7 +7,7 @@ export interface LaneOptions {
   readonly seconds: number;
 }
 
-/** Each request of the result is a call of `operation`. One call before the measurement warms it up. */
+/** In the result, each call of `operation` counts as one request. One unmeasured call comes first, as a warm-up. */
 export async function repeatOnLanes(
   operation: () => Promise<void>,
   { connections, seconds }: LaneOptions,

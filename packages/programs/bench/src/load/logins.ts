@@ -1,6 +1,4 @@
-/**
- * Logs in with SASL over one connection after the other on each of several lanes.
- */
+/** Opens connections and authenticates them with SASL, in several concurrent loops. */
 
 import { systemClock, systemRandom } from '@skarab/base';
 import { type Address, ClientConnection, tcpDialer } from '@skarab/connections';
@@ -18,7 +16,7 @@ interface LoginOptions extends LaneOptions {
 
 const TIMEOUT_MS = 20_000;
 
-/** Each request of the result is a connection with ApiVersions and a login. */
+/** In the result, each connection counts as one request, including its ApiVersions request and its authentication. */
 export function logins(options: LoginOptions, marks: LoadMarks): Promise<RawLoadResult> {
   const sasl = clientOf(options);
   const logIn = async (): Promise<void> => {

@@ -6,7 +6,7 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 
-/** The same on every Linux that Node runs on. */
+/** The clock ticks per second of /proc, which are the same on every Linux that Node.js runs on. */
 const TICKS_PER_SECOND = 100;
 
 /** Returns the user and system time of all threads, including exited ones, in seconds; undefined if the process or /proc does not exist. */

@@ -1,5 +1,5 @@
 /**
- * Computes one proposal for an invented cluster, and prints its `ProposalResults` as JSON. It is a process of its own, so that its peak memory is its own.
+ * Computes one proposal for a synthetic cluster, and prints its `ProposalResults` as JSON. It runs in its own process, so that its peak memory can be measured.
  *
  * Usage: node proposal-process.ts BROKERS REPLICAS rebalance|add|remove
  */
@@ -58,7 +58,7 @@ function* timed<Result>(work: Steps<Result>): Steps<Result> {
   }
 }
 
-/** Removing must copy what the brokers have. Adding must bring them to within 10% of the mean, and a rebalance must do that for all. */
+/** Returns the fewest bytes that a proposal could move. Removed brokers must be emptied. Added brokers must come within 10% of the mean, and in a rebalance all brokers must. */
 function lowerBound({ brokers: reports }: Proposal): number {
   const bytes = reports.map(({ before }) => before.diskBytes);
   const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

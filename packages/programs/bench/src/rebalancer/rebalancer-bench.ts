@@ -1,4 +1,4 @@
-/** `npm run bench -- --rebalancer`: measures proposals for large invented clusters, and the time from the start of the service to its first proposal. */
+/** `npm run bench -- --rebalancer`: measures proposals for large synthetic clusters, and the time from the start of the service to its first proposal. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { Kafka } from '@skarab/client';
@@ -69,7 +69,7 @@ async function firstProposal(workDirectory: string): Promise<string> {
   const startMs = performance.now();
   const service = new ServerProcess({ program: skarabProgram, args }, join(workDirectory, 'rebalancer.log'));
   try {
-    // Only soft goals apply, because the machine's disk may be fuller than a broker's may be.
+    // Request only soft goals, because this machine's disk may be fuller than the capacity goal allows.
     const url = `http://${ADDRESS}/kafkacruisecontrol/proposals?goals=ReplicaDistributionGoal,DiskUsageDistributionGoal&skip_hard_goal_check=true`;
     await retry('the first proposal', 60_000, 50, async () => ((await fetch(url)).status === 200 ? true : undefined));
     const seconds = ((performance.now() - startMs) / 1000).toFixed(1);

@@ -68,7 +68,7 @@ interface SummaryRow {
   readonly ratios: Readonly<Record<string, number>>;
 }
 
-/** Returns the warmths of a scenario's runs, cold before warm. */
+/** Returns the warm-up states of a scenario's runs, cold before warm. */
 export function warmupStates(runs: readonly Run[], scenario: string): WarmupState[] {
   const order: readonly WarmupState[] = ['cold', 'warm', 'once'];
   return order.filter((warmth) => runs.some((run) => run.scenario === scenario && run.warmth === warmth));

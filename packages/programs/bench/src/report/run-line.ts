@@ -3,7 +3,7 @@ import { formatValue, metrics } from './metrics.ts';
 import type { Run, ScenarioInfo } from './report.ts';
 
 const SHOWN_METRICS = 3;
-/** With more cores than this busy with other processes, a run's figures are unreliable. */
+/** If other processes keep more cores than this busy, a run's results are unreliable. */
 const DISTURBED_CORES = 0.3;
 
 /** Returns the first figures of a run, or its error. */

@@ -6,12 +6,12 @@ import { type Measurement, type MetricName, metrics } from '../report/metrics.ts
 
 /** The server is warm once this many runs in a row have brought no improvement. */
 const PATIENCE_RUNS = 4;
-/** A figure must be better than all before it by this share to count as an improvement. */
+/** A result must beat all earlier ones by this fraction to count as an improvement. */
 const MIN_GAIN = 0.05;
-/** Processor time falls for as long as the compiler works, also where the clients limit the throughput. */
+/** The broker's CPU time keeps falling while its JIT compiler works, even if the clients limit the throughput. */
 const COSTS: readonly MetricName[] = ['brokerUsPerRecord', 'brokerUsPerRequest'];
 
-/** Returns true if the headline figure or the broker's processor time has improved in one of the last runs, or if there are too few runs to tell. */
+/** Returns true if the headline metric or the broker's CPU time has improved in one of the last runs, or if there are too few runs to tell. */
 export function isImproving(runs: readonly Measurement[], headline: MetricName): boolean {
   if (runs.length <= PATIENCE_RUNS) return true;
   return [headline, ...COSTS].some((name) => {

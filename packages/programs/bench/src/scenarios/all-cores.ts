@@ -19,7 +19,7 @@ const hostOf = (kind: ServerKind, nodes: number): ServerKind => ({
 const aboutHost = (nodes: number): string =>
   `Skarab runs ${nodes === 1 ? 'one node' : `${nodes} nodes; CPU and memory are totals, with their launcher`}.`;
 
-/** The clients need the other half of the cores. */
+/** Returns the scenarios that scale with the machine. They leave half of the cores to the clients. */
 export function allCoresScenarios(cores: number): LoadScenario[] {
   const half = Math.ceil(cores / 2);
   const partitions = 12 * half;

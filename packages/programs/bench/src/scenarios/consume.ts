@@ -9,13 +9,13 @@ import type { LoadScenario, Target } from './scenario.ts';
 const PARTITIONS = 12;
 const FILL_TIMEOUT_MS = 600_000;
 
-/** Otherwise filling a topic with tiny records would take longer than the measurement. */
+/** Limits the record count, because filling a topic with tiny records would take longer than the measurement. */
 const MAX_FILL_RECORDS = 10_000_000;
 
 const recordsOf = ({ fillBytes }: Target, size: number, partitions: number): number =>
   Math.min(MAX_FILL_RECORDS, Math.max(1, Math.floor((fillBytes * partitions) / PARTITIONS / size)));
 
-/** The topic grows with its partitions. */
+/** Returns a scenario that reads a filled topic. The topic's size grows with its partition count. */
 export function catchUp(
   size: number,
   codec: 'none' | 'lz4' | 'zstd',

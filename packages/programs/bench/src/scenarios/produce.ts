@@ -48,7 +48,7 @@ export function produceScenario(variant: Variant, batchedPartitions = 12): LoadS
   const { size, codec, acks, clients, isBatched } = variant;
   const name = nameOf(variant);
   const batching = isBatched ? { linger: 5, batch: 65_536 } : { linger: 0, batch: 0, buffer: SINGLE_BUFFER_BYTES };
-  // With several partitions, a request would have one record of each.
+  // Without batching, use one partition: with several, each request would carry one record per partition.
   const partitions = isBatched ? batchedPartitions : 1;
   return {
     kind: 'load',

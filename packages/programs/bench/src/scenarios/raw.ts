@@ -13,7 +13,7 @@ const CONNECTIONS = [1, 4, 16] as const;
 const MAX_BYTES_IN_FLIGHT = 4 << 20;
 const MAX_WINDOW = 8;
 const MIN_WINDOW = 2;
-/** Otherwise filling a topic with small requests would take longer than the measurement. */
+/** Limits the batch count, because filling a topic with small requests would take longer than the measurement. */
 const MAX_BATCHES = 2000;
 const FILL_TIMEOUT_MS = 600_000;
 

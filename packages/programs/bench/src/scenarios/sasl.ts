@@ -1,6 +1,4 @@
-/**
- * Logins with SASL: connections that are opened, authenticated and closed.
- */
+/** Scenarios for SASL authentication: connections that are opened, authenticated and closed. */
 import { freePort, HOST } from '../systems/node-files.ts';
 import { Server } from '../systems/server.ts';
 import type { ServerKind } from '../systems/server-kind.ts';

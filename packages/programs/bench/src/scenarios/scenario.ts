@@ -22,7 +22,7 @@ export interface RunSize {
   readonly seconds: number;
   /** Duration of a warm-up run. */
   readonly warmupSeconds: number;
-  /** The most warm-up runs of a system. They end earlier once its figures have stopped improving. */
+  /** The maximum number of warm-up runs of a system. The warm-up ends earlier once the results have stopped improving. */
   readonly maxWarmups: number;
   /** Whether a new server first gets the `minWarmupSeconds` of its system. */
   readonly awaitsMinWarmup: boolean;

@@ -1,6 +1,4 @@
-/**
- * The user that loads log in with.
- */
+/** The SCRAM user as which loads authenticate. */
 import { randomBytes } from 'node:crypto';
 import type { ClientConnection } from '@skarab/connections';
 import {

@@ -20,7 +20,7 @@ const formatArgs = ({ propertiesFile, formatOptions }: NodeFiles): string[] => [
   ...formatOptions,
 ];
 
-/** Uses the replacements of Kafka's scripts, as users do. */
+/** Starts Skarab with its replacements for Kafka's scripts, as users do. */
 export const skarabSystem: SystemUnderTest = {
   name: 'skarab',
   storesRecords: true,
@@ -40,7 +40,7 @@ const skarabHost = (name: SystemName, nodes: number): SystemUnderTest => ({
   }),
 });
 
-/** Has the threads of a machine with eight cores, whatever this one has. */
+/** Runs Skarab with the threads that it would use on eight cores, whatever this machine has. */
 const threadedSystem: SystemUnderTest = {
   name: 'skarab-threads',
   storesRecords: true,

@@ -12,7 +12,7 @@ export const skarabScripts = {
   serverStart: join(root, 'bin/kafka-server-start.sh'),
 };
 
-/** Runs like the scripts. */
+/** The `skarab` command. Like the scripts, it runs the bundle or the sources. */
 export const skarabProgram = join(root, 'bin/skarab');
 
 /** Describes what the scripts run, with the build time of the bundle. */

@@ -44,7 +44,7 @@ export class Server {
     return this.securedAccess ?? { bootstrap: this.bootstrap };
   }
 
-  /** With the nodes that a launcher has started. */
+  /** The process IDs of all nodes, including those that a launcher has started. */
   get pids(): readonly number[] {
     return this.nodes.flatMap(({ pid }) => [pid, ...childrenOf(pid)]);
   }

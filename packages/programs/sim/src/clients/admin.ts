@@ -1,6 +1,4 @@
-/**
- * Changes to the cluster with the admin client of @skarab/client, repeated until they succeed.
- */
+/** Changes the cluster with the admin client of @skarab/client, and retries until each change succeeds. */
 import { type Admin as ClientAdmin, ClientError } from '@skarab/client';
 import type { Simulation } from '../cluster/simulation.ts';
 import { portOf } from '../world/network.ts';

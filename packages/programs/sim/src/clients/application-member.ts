@@ -7,7 +7,7 @@ import type { MemberOptions } from './member.ts';
 import type { Owner, Owners } from './owners.ts';
 import { RunningClient } from './running-client.ts';
 
-/** A request may take this long, so that the coordinator's session ends earlier than the client notices. */
+/** The request timeout is so long that the coordinator may end a session before the client notices. */
 const REQUEST_TIMEOUT_MS = 2000;
 const REBALANCE_TIMEOUT_MS = 20_000;
 const MAX_WORK_MS = 50;
@@ -56,7 +56,7 @@ export class ApplicationMember extends RunningClient implements Owner {
     return this.#consumer.groupMetadata?.generationId ?? -1;
   }
 
-  /** The client reports when it has had no response for the session timeout. */
+  /** Ownership needs no time limit here, because the client itself reports its partitions as lost after a session timeout without a response. */
   isOwnerAt(): boolean {
     return !this.#isDead && !this.#consumer.stalls().some(({ what }) => what === 'heartbeat');
   }

@@ -37,7 +37,7 @@ export class ApplicationShareMember extends RunningClient {
       this.#book.deliver(partition, offset, value!, clock.monotonicMs());
       if (random.next() < WORK_SHARE) await this.client.pause(random.int(MAX_WORK_MS));
       if (deliveryCount < MANY_DELIVERIES && random.next() < RELEASE_SHARE) record.release();
-      // The client does not say whether the acceptance has arrived.
+      // Record the acceptance only as sent, because the client does not report whether it has arrived.
       else this.#book.send(partition, offset);
     }
   }

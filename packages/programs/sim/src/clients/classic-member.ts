@@ -27,7 +27,7 @@ import { Member, type MemberOptions } from './member.ts';
 const PROTOCOL_TYPE = 'consumer';
 const EAGER_ASSIGNOR = 'range';
 const COOPERATIVE_ASSIGNOR = 'cooperative-sticky';
-/** Leader of a group with the consumer protocol. */
+/** The leader ID that JoinGroup returns in a group with the consumer protocol. */
 const NO_LEADER = '';
 const REBALANCE_TIMEOUT_MS = 20_000;
 const JOIN_TIMEOUT_MS = REBALANCE_TIMEOUT_MS + 5000;
@@ -35,7 +35,7 @@ const HEARTBEAT_INTERVAL_MS = 2000;
 const BACKOFF_MS = 200;
 const LEAVE_ATTEMPTS = 3;
 
-/** Errors after which it joins as a new member. */
+/** The errors after which the member joins as a new member. */
 const UNKNOWN: ReadonlySet<number> = new Set([ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.GROUP_ID_NOT_FOUND]);
 
 export interface ClassicMemberOptions extends MemberOptions {
@@ -53,7 +53,7 @@ export class ClassicMember extends Member {
   #hasLeader = true;
   /** True after the first assignment. A new coordinator does not know members without one. */
   #isKnown = false;
-  /** True after another member has taken its instance ID. */
+  /** True after another member has taken this member's instance ID. */
   #isReplaced = false;
 
   constructor(simulation: Simulation, process: number, options: ClassicMemberOptions) {
@@ -61,11 +61,7 @@ export class ClassicMember extends Member {
     this.#options = options;
   }
 
-  /**
-   * True until its session expires, with one exception of Kafka: when a group switches from the consumer to the classic protocol, Kafka takes
-   * the target assignment of a member for its partitions. If the group switches back before the member has joined again, its other partitions
-   * are assigned again.
-   */
+  /** Returns true until the member's session expires, except in one case of Kafka. When a group switches from the consumer protocol to the classic one, Kafka treats a member's target assignment as its partitions. If the group switches back before the member has rejoined, the member's other partitions are reassigned. */
   override isOwnerAt(nowMs: number, groupEpoch: number): boolean {
     return nowMs < this.#sessionEndMs && groupEpoch < this.memberEpoch + 2;
   }
@@ -158,7 +154,7 @@ export class ClassicMember extends Member {
     });
     const response = await this.coordinator.send(syncGroupApi, request, JOIN_TIMEOUT_MS);
     if (!this.#isAccepted('SyncGroup', response?.errorCode, sentMs)) return false;
-    // The response was sent before the other member joined.
+    // Ignore a response that was sent before another member with the same instance ID joined.
     if (this.#options.owners.isReplaced(this)) return false;
     this.#isKnown = true;
     this.#sessionEndMs = sentMs + sessionTimeoutMs;
@@ -173,7 +169,7 @@ export class ClassicMember extends Member {
     return revoked.length === 0;
   }
 
-  /** Sends heartbeats until it must join again. */
+  /** Sends heartbeats until the member must join again. */
   async #stay(): Promise<void> {
     while (!this.#isOver) {
       await this.client.pause(HEARTBEAT_INTERVAL_MS);

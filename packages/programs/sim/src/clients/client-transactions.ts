@@ -11,7 +11,7 @@ import {
   type Transactor,
 } from './transactional-producer.ts';
 
-/** Longer than all faults. */
+/** A timeout that is longer than any fault lasts. */
 const PATIENCE_MS = 3_600_000;
 
 export class ClientTransactions implements Transactor {

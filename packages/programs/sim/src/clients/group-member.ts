@@ -27,17 +27,14 @@ const LEAVE_EPOCH = -1;
 const STATIC_LEAVE_EPOCH = -2;
 const LEAVE_ATTEMPTS = 3;
 
-/** Errors after which it joins again. GROUP_ID_NOT_FOUND: the remaining members use the classic protocol. */
+/** The errors after which the member joins again. GROUP_ID_NOT_FOUND means that the remaining members use the classic protocol. */
 const OUTDATED: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.FENCED_MEMBER_EPOCH,
   ErrorCode.GROUP_ID_NOT_FOUND,
 ]);
 
-/**
- * Errors after which a joining member tries again later. The instance ID belongs to a member that has died, or the group has the classic protocol and
- * no generation yet, which Kafka fails on.
- */
+/** The errors after which a joining member tries again later. Either its instance ID still belongs to a dead member, or the group uses the classic protocol and has no generation yet, in which case Kafka fails the request. */
 const TRY_LATER: ReadonlySet<number> = new Set([ErrorCode.UNRELEASED_INSTANCE_ID, ErrorCode.UNKNOWN_SERVER_ERROR]);
 
 export interface GroupMemberOptions extends MemberOptions {
@@ -49,12 +46,12 @@ export class GroupMember extends Member {
   readonly memberId: string;
   memberEpoch = 0;
   readonly #options: GroupMemberOptions;
-  /** The partitions that it should own; undefined once it owns them. */
+  /** The partitions that the member should own; undefined once it owns them. */
   #target: readonly number[] | undefined;
   #isReconciling = false;
-  /** The next heartbeat has all fields. */
+  /** Whether the next heartbeat must contain all fields. */
   #isFull = true;
-  /** Its partitions have changed since the last heartbeat. */
+  /** Whether the member's partitions have changed since the last heartbeat. */
   #hasNews = false;
   #topicId = '';
   #heartbeatIntervalMs = 0;
@@ -68,10 +65,7 @@ export class GroupMember extends Member {
     this.memberId = randomUuid((length) => simulation.random.bytes(length));
   }
 
-  /**
-   * True until its session expires. But the response that was lost may have revoked partitions, and then the member is fenced after its rebalance
-   * timeout.
-   */
+  /** Returns true until the member's session expires. However, a lost response may have revoked partitions, in which case the member is fenced after its rebalance timeout. */
   override isOwnerAt(nowMs: number): boolean {
     const isDue = (lostMs: number): boolean =>
       nowMs >= lostMs + REBALANCE_TIMEOUT_MS && nowMs < lostMs + REBALANCE_TIMEOUT_MS + MAX_DELAY_MS;

@@ -1,8 +1,7 @@
 /**
  * A process that reads old offsets of a tiered topic, from leaders and followers.
  *
- * It must get the batch that it has asked for, from the branch of the replica's log, and nothing of an aborted transaction. It never gets
- * OFFSET_OUT_OF_RANGE within the log.
+ * It checks that it gets the requested batch, that the batch has the same leader epoch history as the replica's log, that aborted transactions stay hidden, and that no offset within the log gives OFFSET_OUT_OF_RANGE.
  */
 import assert from 'node:assert/strict';
 import { toBytes } from '@skarab/base';
@@ -50,7 +49,7 @@ export class HistoryReader extends RunningClient {
     while (!this.isStopped) {
       const node = nodes[random.int(nodes.length)]!;
       const { logStartOffset = 0, localStartOffset = 0 } = this.#logOn(node) ?? {};
-      // Half of the reads begin near the border of the tiers.
+      // Half of the reads begin near the boundary between remote and local storage.
       const span = Math.min(localStartOffset - logStartOffset, random.int(2) === 0 ? 20 : Number.POSITIVE_INFINITY);
       let offset: number | undefined = localStartOffset - random.int(span + 1);
       for (let left = 3; left > 0 && offset !== undefined; left--)

@@ -23,7 +23,7 @@ export class LogAdmin {
 
   /** Deletes the records below an offset. Resolves with true once all replicas have done so, and false if that is unknown. */
   async deleteRecords(topic: string, partition: number, before: number): Promise<boolean> {
-    // Without a leader, no request would be sent, and it must not excuse missing records.
+    // Check for a leader first. Without one, no DeleteRecords request would be sent, and an unsent request must not explain missing records.
     if (!(await succeeds(this.#admin.listOffsets({ topic, partition })))) return false;
     const { deletions } = this.#simulation;
     deletions.onWanted(topic, before);

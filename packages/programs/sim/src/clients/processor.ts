@@ -110,10 +110,7 @@ export class Processor extends RunningClient {
     }
   }
 
-  /**
-   * A replaced coordinator may still respond with old positions until it learns of its successor. It cannot write, so a commit finds the right
-   * one.
-   */
+  /** Finds the current coordinator by committing. A replaced coordinator may still return old positions until it learns of its successor, but it cannot write. */
   async #findCoordinatorThatWrites(): Promise<void> {
     const errorCode = await this.#offsets.commit(this.#task.inputPartition === 0 ? 1 : 0, 0);
     if (errorCode !== ErrorCode.NONE) throw new Error(`commit to ${this.#group}: ${errorName(errorCode)}`);

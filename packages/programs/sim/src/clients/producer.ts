@@ -20,9 +20,9 @@ export interface ProducerOptions {
   readonly maxBatch?: number;
   /** Largest number of bytes added to a record. */
   readonly maxPadding?: number;
-  /** Some requests give the leader no time to wait for its followers. */
+  /** Whether some requests have a timeout that is too short for the leader to wait for its followers. */
   readonly isHasty?: boolean;
-  /** Gives up a batch that is refused, and goes on with a new producer ID. A log that loses records also forgets their sequence numbers. */
+  /** Whether the producer drops a rejected batch and continues with a new producer ID. A log that loses records also forgets their sequence numbers. */
   readonly survivesLosses?: boolean;
   /** Returns the record with a sequence number. By default it has no key, and its value names topic, partition and sequence number. */
   readonly recordOf?: (sequence: number) => SentRecord;

@@ -7,7 +7,7 @@ import type { Simulation } from '../cluster/simulation.ts';
 
 const MAX_PAUSE_MS = 300;
 const SETTLE_LIMIT_MS = 120_000;
-/** The errors with which the client and the adapter for kafkajs refuse a call. */
+/** The errors with which the client and the kafkajs adapter reject a call in the wrong state. */
 const REFUSALS = ['StateError', 'KafkaJSError', 'KafkaJSNonRetriableError'];
 
 /** What handlers throw on purpose. */

@@ -10,7 +10,7 @@ export abstract class RunningClient {
   #isStopped = false;
   #running: Promise<void> | undefined;
 
-  /** `process` identifies it on the network, and `nodes` are its cluster. */
+  /** `process` identifies the client on the network, and `nodes` are its cluster. */
   constructor(simulation: Simulation, process: number, nodes = simulation.nodes) {
     this.simulation = simulation;
     this.client = new SimClient(simulation, process, nodes);

@@ -31,7 +31,7 @@ const MANY_DELIVERIES = 4;
 /** Acknowledgement types of KIP-932. */
 const AcknowledgeType = { ACCEPT: 1, RELEASE: 2 } as const;
 
-/** Errors after which it joins again. */
+/** The errors after which the member joins again. */
 const OUTDATED: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.FENCED_MEMBER_EPOCH,
@@ -64,7 +64,7 @@ export class ShareMember extends RunningClient {
   readonly #memberId: string;
   #memberEpoch = 0;
   #assigned: readonly number[] = [];
-  /** The next heartbeat has the subscription, and its response the assignment. */
+  /** Whether the next heartbeat must contain the subscription, so that its response contains the assignment. */
   #isFull = true;
   /** By node ID. */
   readonly #sessions = new Map<number, ShareSession>();

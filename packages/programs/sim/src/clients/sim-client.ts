@@ -4,7 +4,7 @@
 import { sleep } from '@skarab/base';
 import { ProcessClock } from '@skarab/broker/testing';
 import { Kafka, type KafkaOptions } from '@skarab/client';
-// An admin client loads this with its first call, which would take real time in the middle of a run.
+// Load this module in advance. An admin client would load it on its first call, which takes real time in the middle of a run.
 import '@skarab/client/admin';
 import { ClusterClient } from '@skarab/connections';
 import type { SimNode } from '../cluster/sim-node.ts';
@@ -13,7 +13,7 @@ import { portOf } from '../world/network.ts';
 
 const REQUEST_TIMEOUT_MS = 2000;
 const SETUP_TIMEOUT_MS = 1000;
-/** Short, because runs are short. */
+/** The backoff is short, because simulated runs are short. */
 const BACKOFF = { initialMs: 50, maxMs: 400 };
 
 /** The timeouts and back-offs of all clients for applications. */
@@ -36,7 +36,7 @@ export class SimClient {
   readonly #process: number;
   readonly #clock: ProcessClock;
 
-  /** `process` identifies it on the network, and `nodes` are its cluster. */
+  /** `process` identifies the client on the network, and `nodes` are its cluster. */
   constructor(simulation: Simulation, process: number, nodes = simulation.nodes) {
     this.bootstrapServers = addressesOf(nodes);
     this.simulation = simulation;
@@ -71,7 +71,7 @@ export class SimClient {
     return new Kafka({ ...this.environment, ...CLIENT_TIMES, bootstrapServers, clientId: `client-${this.#process}` });
   }
 
-  /** Kills the process: nothing that it waits for ever happens. What it has sent arrives. */
+  /** Kills the process. Its pending timers and responses never arrive, but what it has already sent does. */
   kill(): void {
     this.#clock.kill();
     this.simulation.network.kill(this.#process);

@@ -5,7 +5,7 @@ import type { Simulation } from '../cluster/simulation.ts';
 import { RunningClient } from './running-client.ts';
 import { ProducerFencedError, TransactionAbortableError, TransactionalProducer } from './transactional-producer.ts';
 
-/** The end of the values of transactions that are never committed. */
+/** The suffix of the values in transactions that will be aborted. */
 export const DOOMED = '-doomed';
 
 const OPTIONS = { timeoutMs: 10_000, transactionVersion: 2 };

@@ -31,7 +31,7 @@ import { buildBatch } from '@skarab/records';
 import { CoordinatorClient } from './coordinator-client.ts';
 import { TRANSIENT_PRODUCE_ERRORS } from './idempotent-producer.ts';
 
-// Later versions are for brokers.
+// Later versions of AddPartitionsToTxn are only for requests between brokers.
 const addPartitionsApi = withVersions(addPartitionsToTxnApi, { max: 3 });
 /** The last versions before transaction version 2. */
 const oldApis = {
@@ -42,10 +42,7 @@ const oldApis = {
 const newApis = { produce: produceApi, commit: txnOffsetCommitApi, end: endTxnApi };
 const ACKS_TIMEOUT_MS = 1500;
 
-/**
- * Another producer has the transactional ID, or the coordinator has aborted the transaction because it took too long. The last two are for a producer
- * that continues a transaction after that.
- */
+/** The errors that mean that another producer has taken the transactional ID, or that the coordinator has aborted the transaction after its timeout. The last two occur if the producer then continues the transaction. */
 const FENCED: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_PRODUCER_EPOCH,
   ErrorCode.PRODUCER_FENCED,

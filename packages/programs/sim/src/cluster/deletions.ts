@@ -1,8 +1,7 @@
 /**
- * Records when and why the start of logs has moved, and checks that missing records were deleted legitimately.
+ * Records when and why log start offsets have moved, and checks that missing records were deleted legitimately.
  *
- * A record may only be deleted by its topic's retention, as its broker knew it at that moment, or by a DeleteRecords request. The latter's
- * records must never come back.
+ * A record may only be deleted by its topic's retention, as its broker knew it at that moment, or by a DeleteRecords request. Records that such a request has deleted must never come back.
  */
 import assert from 'node:assert/strict';
 import { ConfigResourceType } from '@skarab/config';

@@ -16,7 +16,7 @@ export class Invariants {
   readonly #network: SimNetwork;
   /** Nodes that are fenced without a reason, with the controller and the start time. */
   readonly #fenced = new Map<number, { readonly by: number; readonly sinceMs: number }>();
-  /** What each leadership had last. After a restart, its high watermark starts at its checkpoint. */
+  /** The last high watermark and epoch of each leadership. After a restart, a leader's high watermark starts at its checkpoint. */
   readonly #leaderships = new WeakMap<object, { readonly highWatermark: number; readonly leaderEpoch: number }>();
   /** Leader by partition and epoch. */
   readonly #leaders = new Map<string, number>();

@@ -44,7 +44,7 @@ export class SimNode {
   readonly id: number;
   readonly storage: FaultyStorage;
   disk: DiskSpeed = { maxLatencyMs: 1 };
-  /** One of several directories that completes no write before this time of the simulation. */
+  /** A hanging log directory, which completes no write before the simulated time `untilMs`. */
   hang: { readonly directory: string; readonly untilMs: number } | undefined;
   /** Difference between the machine's wall clock and the right time. */
   wallOffsetMs = 0;

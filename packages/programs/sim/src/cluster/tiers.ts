@@ -1,8 +1,7 @@
 /**
- * The invariants of tiered storage, judged by the bytes in the bucket.
+ * The invariants of tiered storage, checked against the bytes in the bucket.
  *
- * Every batch below the local start offset of a replica is in a complete copy, with the epoch that the replica knows for it. At the end, the bucket
- * has exactly the objects that the metadata names.
+ * Every batch below a replica's local start offset is in a complete remote segment, with the epoch that the replica knows for it. At the end, the bucket has exactly the objects that the metadata names.
  */
 import assert from 'node:assert/strict';
 import type { PartitionLog } from '@skarab/log';
@@ -103,7 +102,7 @@ export function findViolation({ nodes, bucket }: Simulation): string | undefined
       for (const segment of remote.table.all()) {
         const keys = tiering.store.keysOf(segment);
         const missing = keys.filter((key) => !stored.delete(key));
-        // The copy of a lost branch waits until the log has passed it.
+        // An unfinished copy from a diverged log is only cleaned up once the current log has passed its offsets.
         if (segment.state === COPY_STARTED && segment.nextOffset > replica.log.logEndOffset) continue;
         if (segment.state !== COPY_FINISHED) return `${keys[0]} has the state ${segment.state}`;
         if (segment.nextOffset <= replica.log.logStartOffset) return `${keys[0]} is below the log start offset`;

@@ -48,7 +48,7 @@ export const connectSweeps = BOUNDARIES.map(
   (boundary): Sweep => ({
     name: nameOf(boundary),
     workload: (simulation, admin) => new Pipeline(simulation, admin, { workers: 2, boundary, isVaried: false }),
-    // What the workers themselves change does not depend on the boundary.
+    // The workers' own changes do not depend on the transaction boundary, so some sweeps omit them.
     omits: boundary === 'interval' || boundary === 'connector' ? / of skarab$/ : undefined,
   }),
 );

@@ -45,7 +45,7 @@ export function mislead({ storage }: SimNode, directory: string, random: Random)
     if (random.int(6) === 0) storage.delete(`${directory}/${log.name}/leader-epoch-checkpoint`);
   }
 
-  // A wrong digit leaves the checkpoint well-formed. Only after a clean shutdown can the node know better.
+  // A wrong digit leaves the checkpoint well-formed, so a node can only detect it after a clean shutdown.
   if (storage.status(`${directory}/.kafka_cleanshutdown`) === null || random.int(2) === 0) return;
   const logs = storage.list(directory).filter(({ name }) => /^[a-z]+-\d+$/.test(name));
   const lines = logs.map(({ name }) => `${name.replace('-', ' ')} ${1000 + random.int(1000)}\n`);

@@ -1,7 +1,4 @@
-/**
- * A cluster with a random configuration, whose nodes restart into a world that has changed: a disk is not mounted, dead
- * or restored from a backup, auxiliary files are damaged, or the metadata loads late.
- */
+/** A cluster with a random configuration, whose nodes restart under changed conditions: a disk is not mounted, dead or restored from a backup, auxiliary files are damaged, or the metadata loads late. */
 import type { Storage } from '@skarab/storage';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { Simulation } from '../cluster/simulation.ts';
@@ -21,7 +18,7 @@ interface Outage {
   readonly backup: Storage;
 }
 
-/** Changes the world while a node is down. The node may run meanwhile, and is started afterwards. */
+/** Changes a node's environment while the node is down. The fault may start the node temporarily; the scenario starts it afterwards. */
 type Fault = (outage: Outage) => Promise<void>;
 
 const ROUNDS = 3;

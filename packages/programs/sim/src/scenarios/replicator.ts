@@ -35,10 +35,7 @@ const withThreeBrokers: Scenario<Replication> = {
   disrupt: (stage) => disturbService(stage, () => causeFaults(stage.simulation, [someNode], 1), 1),
 };
 
-/**
- * A frozen process wakes up and copies a few stale records. Its successor has copied far more, and crashed after it stored its offsets, but before it wrote
- * its runs. The group has stopped among those records, so that the stale copies must not become its translation.
- */
+/** A frozen replicator wakes up and copies a few stale records. Its successor has copied far more, and crashed after storing its offsets but before writing its offset runs. The group's position is among those records, and must not be translated to the stale copies. */
 const superseded: Scenario<Replication> = {
   name: 'replicator-superseded',
   nodes: 1,

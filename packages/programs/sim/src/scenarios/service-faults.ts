@@ -29,7 +29,7 @@ export const SERVICE_BROKERS = {
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
 };
 
-/** One broker costs a third of the time, and its death is the worst case for a client. */
+/** A cluster with one broker simulates three times as fast, and the death of that broker is the worst case for a client. */
 export const ONE_BROKER = {
   ...SERVICE_BROKERS,
   'default.replication.factor': '1',
@@ -60,7 +60,7 @@ export const serviceFaults = {
       process.thaw();
     });
   },
-  /** Strikes only a broker that is alone, and so serves everything. */
+  /** Applies only to a cluster with one broker, which serves all partitions and coordinators. */
   'kill-broker'({ simulation }, _process, durationMs) {
     const node = simulation.node(1);
     if (simulation.nodes.length > 1) return;
@@ -95,10 +95,7 @@ const randomFaults: readonly ServiceFault[] = [
   ({ workload }, process) => workload.fleet.shutDown(process),
 ];
 
-/**
- * In each round, random faults strike the service and operators meddle with it, for as long as `meanwhile` takes. Then it must recover without help, because
- * the next change could hide what went wrong.
- */
+/** In each round, random faults hit the service and operators change it, for as long as `meanwhile` takes. Then the service must recover by itself, because the next change could hide what went wrong. */
 export async function disturbService(
   stage: Stage,
   meanwhile = () => stage.simulation.pass(ROUND_MS),

@@ -21,10 +21,7 @@ export interface Sweep extends Pick<Scenario<ServiceWorkload>, 'name' | 'remoteN
 
 const BROKER_PORT = portOf(1, 0);
 
-/**
- * The steps of each fault. A victim that dies after one change leaves the same behind as one that dies before the next. So a worker is struck before each
- * change, which is then lost or late, and a system after each of its changes, whose response is then lost.
- */
+/** Selects the steps at which each fault is injected. A crash after one change has the same effect as a crash before the next. So a worker fails before each change, which is then lost or late, and an external system fails after each of its changes, whose response is then lost. */
 const STEPS: Record<SweepFault, (step: Step) => boolean> = {
   'kill-worker': ({ isDone }) => !isDone,
   'freeze-worker': ({ isDone }) => !isDone,

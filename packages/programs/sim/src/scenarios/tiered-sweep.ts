@@ -21,7 +21,7 @@ export type TieredFault = (typeof TIERED_FAULTS)[number];
 /** Longer than a session, so that another broker takes over. */
 const ABSENCE_MS = 5000;
 
-/** Resolves when the process may go on, which a dead one never does. */
+/** Injects the fault. Resolves when the process may continue, and never if it was killed. */
 function strike({ clock }: Simulation, node: SimNode, fault: TieredFault): Promise<void> {
   return new Promise((resolve) => {
     clock.after(0, () => node[({ kill: 'kill', freeze: 'pause', 'power-loss': 'crash' } as const)[fault]]());
@@ -33,7 +33,7 @@ function strike({ clock }: Simulation, node: SimNode, fault: TieredFault): Promi
   });
 }
 
-/** `isStruck` is called at each step. The only broker loses power, and one of three is killed or frozen. */
+/** `isStruck` is called at each step. A power loss hits a cluster with one broker; a kill or a freeze hits one of three brokers. */
 function sweepRun(name: string, fault: TieredFault, isStruck: () => boolean): Scenario<Archive> {
   const isAlone = fault === 'power-loss';
   const nodes = isAlone ? 1 : 3;
@@ -47,7 +47,7 @@ function sweepRun(name: string, fault: TieredFault, isStruck: () => boolean): Sc
         if (change.includes('skarab-check')) return undefined;
         if (isAlone && logsOf(simulation, 'brief', 0).size === 0) stepsWithoutTopic++;
         if (!isStruck()) return undefined;
-        // After its restart, the broker merely does not know the topic, and must keep the segments.
+        // After its restart, the broker has no record of the topic's deletion, so it must keep the segments.
         if (stepsWithoutTopic === 1) simulation.bucket.abandonObjects();
         return strike(simulation, simulation.node(id), fault);
       };

@@ -89,7 +89,7 @@ const createAgain: Change = async ({ simulation, admin, workload }) => {
   await simulation.run('tiering begins', admin.configureTopic('switched', ENABLED), CHANGE_MS);
 };
 
-/** Each round has a state of the store, some changes, and a fault of nodes. */
+/** Each round chooses a state of the object store, some changes by operators, and a node fault. */
 function tiered(
   name: string,
   options: Omit<ArchiveOptions, 'duringDeletion'>,
@@ -134,7 +134,7 @@ async function strikeAll(simulation: Simulation): Promise<void> {
   await simulation.pass(between(simulation, 4000, 7000));
 }
 
-/** Lets the leader write alone, and then replaces it by the replica that has missed those records. */
+/** Forces an unclean election: lets the leader write alone, and then replaces it with the replica that has missed those records. */
 async function flipBranch(simulation: Simulation): Promise<void> {
   const { leader = -1, replicas = [] } = registrations(simulation, 'forever')[0] ?? {};
   if (leader < 0) return simulation.pass(1000);

@@ -41,7 +41,7 @@ export class Database {
     return { id, partition: id % ROWS_PARTITIONS, rows: 0, confirmed: [] };
   });
   readonly #simulation: Simulation;
-  /** A connection ends when this changes. */
+  /** The number of crashes so far. A connection ends when it changes. */
   #crashes = 0;
   #downUntilMs = 0;
   #isInserting = true;
@@ -122,7 +122,7 @@ async function* read(context: Context, positions: Map<Table, number>, check: () 
     check();
     const batch: SourceItem[] = [];
     for (const [table, position] of positions) {
-      // A task that writes exactly once trusts its stored offset alone, so that an old offset shows as a doubled row.
+      // An exactly-once task relies only on its stored offset, so that a stale offset shows up as a duplicate row.
       const from = isExactlyOnce ? position : Math.max(position, table.confirmed.length);
       const to = Math.min(table.rows, from + MAX_BATCH_LENGTH);
       batch.push(...itemsOf(table, from, to, random.int(2) === 0));

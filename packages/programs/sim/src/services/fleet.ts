@@ -14,7 +14,7 @@ export interface Service {
 
 export interface Incarnation<Running> {
   readonly process: SimProcess;
-  /** It is undefined while the process starts or shuts down. */
+  /** The running service; undefined while the process starts or shuts down. */
   service: Running | undefined;
   /** The requests that it has received, and not yet responded to. */
   pending: number;
@@ -32,7 +32,7 @@ const FIRST_MACHINE = 200;
 const RESTART_MS = 500;
 const REQUEST_TIMEOUT_MS = 4000;
 const MAX_LATENCY_MS = 5;
-/** The time in which a process that is back notices that it has been superseded. */
+/** How long a process that has resumed takes to notice that it has been superseded. */
 const LATE_MS = 2000;
 const MAX_SHUTDOWN_MS = 60_000;
 
@@ -76,7 +76,7 @@ export class Fleet<Running extends Service = Service> {
     );
   }
 
-  /** Calls `strike` after so many more events, with the process that has the last one. */
+  /** Calls `strike` after `count` more events, with the process in which the last of them happens. */
   afterEvents(count: number, strike: FaultAction): void {
     this.#traps.set(this.#events + count, strike);
   }

@@ -1,6 +1,4 @@
-/**
- * The connectors and tasks whose plugins run, as the plugins themselves report it, and the comparison with what the workers say.
- */
+/** Tracks the connectors and tasks that are running, as their plugins report it, and compares that with the status that the workers report. */
 import { ConnectError, type Herder } from '@skarab/connect';
 import type { ConnectorContext, PluginSettings, Properties } from '@skarab/connector';
 import type { SimProcess } from '../world/sim-process.ts';
@@ -9,7 +7,7 @@ import { hostOf } from './fleet.ts';
 interface Run {
   readonly process: SimProcess;
   readonly connector: string;
-  /** It is undefined for the connector itself. */
+  /** The task ID; undefined for the connector itself. */
   readonly task: number | undefined;
   /** Each configuration that a user sends has a label of its own. */
   readonly label: string | undefined;
@@ -27,13 +25,13 @@ export class RunningJobs {
     return () => void this.#runs.delete(run);
   }
 
-  /** Is the `tasks` of a plugin: all tasks get the connector's configuration. */
+  /** Implements a plugin's `tasks` method: all tasks get the connector's configuration. */
   tasks(process: SimProcess, context: Context, count: number): Properties[][] {
     if (!context.signal.aborted) context.signal.addEventListener('abort', this.add(process, context));
     return [Array.from({ length: count }, () => context.properties)];
   }
 
-  /** Returns what is wrong, unless each job of the connector runs on exactly one worker, or rests as a user wants it, and the herder says so. */
+  /** Checks that each job of the connector runs on exactly one worker, or is paused or stopped as requested, and that the herder reports this. Returns what is wrong, if anything. */
   mismatch(herder: Herder, name: string): string | undefined {
     const runs = [...this.#runs].filter(({ process, connector }) => process.isAlive && connector === name);
     const found = runs.map(({ task = 'connector', process, label }) => `${task} on ${hostOf(process.id)} as ${label}`);

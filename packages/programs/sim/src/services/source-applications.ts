@@ -14,13 +14,13 @@ export const EVENTS_GROUP = 'readers';
 const APPLICATIONS = 197;
 const MAX_BURST = 6;
 const RETRY_MS = 100;
-/** Longer than all faults. */
+/** A timeout that is longer than any fault lasts. */
 const PATIENCE_MS = 600_000;
 
 export class SourceApplications {
   /** For each partition, the offset before which the group has read all records. It commits no other offsets. */
   readonly positions: number[] = [];
-  /** Whether the group reads on. In the end, it reads everything nevertheless. */
+  /** Whether the group keeps reading. Even if not, it reads everything when the run ends. */
   isReading = true;
   readonly #simulation: Simulation;
   readonly #client: SimClient;
@@ -52,7 +52,7 @@ export class SourceApplications {
     this.#loops.push(this.#consume());
   }
 
-  /** Adds partitions to the topic until it has so many. */
+  /** Adds partitions to the topic until it has `total`. */
   async grow(total: number): Promise<void> {
     await this.#insist(() => this.#admin.createPartitions({ topic: EVENTS_TOPIC, total }), 'INVALID_PARTITIONS');
     while (this.partitions < total && !this.#isStopped) this.#addProducer();

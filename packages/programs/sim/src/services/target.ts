@@ -96,7 +96,7 @@ export class Target {
     };
   }
 
-  /** Makes all records durable but the last `kept` ones, and returns how far that is. */
+  /** Makes all records durable except the last `kept` ones, and returns the offset that has been flushed. */
   #flush({ partition, offset }: PartitionOffset, { epoch, records }: Session, kept: number): PartitionOffset {
     if (epoch !== this.#epochs[partition]) throw new RetriableError('the target has lost the session');
     this.records[partition]!.push(...records.splice(0, Math.max(0, records.length - kept)));

@@ -14,9 +14,9 @@ const INTERVAL_MS = 200;
 
 interface Translation {
   readonly partition: number;
-  /** The offset in the target. */
+  /** The committed offset in the target cluster. */
   readonly here: number;
-  /** How far the group had read in the source when this offset was first seen. */
+  /** How far the group had read in the source cluster when the target offset was first seen. */
   readonly there: number;
 }
 
@@ -54,7 +54,7 @@ export class Translations extends RunningClient {
         if (!(error instanceof ClientError)) throw error;
       });
       if (listed === undefined) continue;
-      // Kafka cannot refuse the commit of a superseded process. It only makes the group read records again.
+      // Kafka cannot reject the commit of a superseded process. Such a commit only makes the group read records again.
       const mayGoBack = lastMs < this.#fleet.lateUntilMs;
       for (const { partition, offset } of listed.offsets) this.#see(partition, offset, mayGoBack);
       lastMs = sentMs;

@@ -1,6 +1,4 @@
-/**
- * The users of a cluster of workers. They send each request to any worker, and follow it to the one that can serve it, as the REST API does.
- */
+/** The users of a Connect cluster. They send each request to any worker, and follow redirects to the worker that can serve it, as the REST API does. */
 import { KafkaError, sleep } from '@skarab/base';
 import { ConnectError, type ConnectWorker, type Herder, WrongWorkerError } from '@skarab/connect';
 import type { Properties } from '@skarab/connector';

@@ -101,7 +101,7 @@ export class Counting implements ServiceWorkload {
     await this.#untilProgress();
   }
 
-  /** The next process of that machine starts without state, and with a new identity. */
+  /** Sometimes wipes a machine's disk, so that its next process starts without state and with a new identity. */
   meddle(): void {
     const { random } = this.#simulation;
     const { machines } = this.fleet;
@@ -123,7 +123,7 @@ export class Counting implements ServiceWorkload {
     const expected = new Map(
       [...Map.groupBy(written, ({ word }) => word)].map(([word, those]) => [word, those.length]),
     );
-    // Without transactions, nothing refuses the late changelog records of a member that was replaced, and they may lower a count. Java's library is the same.
+    // Without transactions, late changelog records of a replaced member are not fenced, and they may lower a count. Kafka Streams behaves the same.
     if (this.#options.guarantee === 'at-least-once' && this.fleet.lateUntilMs > 0) expected.clear();
     await this.#untilStored(expected);
     await simulation.run(

@@ -28,11 +28,11 @@ import { RECOVERY_MS } from './workload.ts';
 export interface ReplicationOptions {
   readonly processes: number;
   readonly isExactlyOnce: boolean;
-  /** Whether the seed chooses where the offset runs are, whether batches are merged, and whether there are heartbeats. */
+  /** Whether the seed chooses the cluster that stores the offset runs, whether batches are merged, and whether there are heartbeats. */
   readonly isVaried: boolean;
   /** The longest pause of a producer. Default: 400. */
   readonly maxPauseMs?: number;
-  /** More properties of the file. */
+  /** Additional properties for the replicator's configuration file. */
   readonly properties?: Properties;
 }
 
@@ -116,7 +116,7 @@ export class Replication implements ServiceWorkload {
     await untilRight(this.#simulation, () => (latest.size > 0 ? undefined : 'no offset is translated'));
   }
 
-  /** A new partition gives the source connector new tasks. */
+  /** Sometimes adds a partition, which gives the source connector new tasks. */
   meddle(): void {
     if (this.#simulation.random.int(5) > 0) return;
     const { applications } = this;
@@ -182,7 +182,7 @@ export class Replication implements ServiceWorkload {
     );
   }
 
-  /** Returns the copies once they have the last records, or at the latest after the time for a recovery. */
+  /** Returns the copied records once they include the last source records, or after the recovery timeout. */
   async #readCopies(sources: readonly CommittedRecord[][]): Promise<CommittedRecord[][]> {
     const simulation = this.#simulation;
     const endMs = simulation.clock.monotonicMs() + RECOVERY_MS;
@@ -193,7 +193,7 @@ export class Replication implements ServiceWorkload {
     }
   }
 
-  /** The last records were copied without a fault, and so their translation must be exact. */
+  /** Describes an offset that is translated wrongly. The last records were copied without a fault, so their translation must be exact. */
   #untranslated(sources: readonly CommittedRecord[][], copies: readonly CommittedRecord[][]): string | undefined {
     const { latest } = this.#translations;
     const ends = sources.map((records, partition) => lastCopyOf(records, copies[partition]!)!.offset + 1);

@@ -15,7 +15,7 @@ export interface ServiceWorkload extends Workload {
   begin(): Promise<void>;
   /** Changes how the work is divided, while records flow. */
   redivide(): Promise<void>;
-  /** Does something at random that an operator may do at any time. */
+  /** Performs a random action that an operator may perform at any time. */
   meddle(): void;
   /** Waits until all faults have ended and the service has recovered by itself. Errors: rejects with what is wrong. */
   settle(): Promise<void>;
@@ -65,7 +65,7 @@ export async function readCommitted(
   return found;
 }
 
-/** Without exactly once, a value may come again, but the first copies must be complete and in order. Errors: AssertionError. */
+/** Checks the copies against the source. Without exactly-once, duplicates are allowed, but the first copies must be complete and in order. Errors: AssertionError. */
 export function checkCopies(
   what: string,
   found: readonly string[],

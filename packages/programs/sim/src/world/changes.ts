@@ -4,7 +4,7 @@
 import { Buffer } from 'node:buffer';
 import { apiInfo } from '@skarab/protocol';
 
-/** An API that is not listed counts as a change. */
+/** Matches the read-only APIs. Any other API counts as a change. */
 const CHANGES_NOTHING =
   /^(ApiVersions$|Metadata$|Fetch$|OffsetFetch$|OffsetFor|Find|List|Describe|Heartbeat$|StreamsGroupDescribe$|Get)/;
 const SIZE_BYTES = 4;
@@ -14,7 +14,7 @@ const CLIENT_ID = 14;
 export class Changes {
   /** The changes in flight, by their correlation IDs. */
   readonly #inFlight = new Map<number, string>();
-  /** The beginning of a response. */
+  /** The bytes of a response that is still incomplete. */
   #received = Buffer.alloc(0);
 
   /** Takes whole requests, and returns the changes among them, such as `Produce of CLIENT_ID`. */
@@ -22,7 +22,7 @@ export class Changes {
     for (let rest = Buffer.concat(chunks); rest.length > 0; rest = rest.subarray(SIZE_BYTES + rest.readInt32BE(0))) {
       const { name } = apiInfo(rest.readInt16BE(4))!;
       const idEnd = CLIENT_ID + rest.readInt16BE(CLIENT_ID - 2);
-      // After the header's tags comes the transactional ID. Without one, the broker only hands out a number.
+      // InitProducerId without a transactional ID changes nothing: the broker only hands out a producer ID. The transactional ID follows the header's tags.
       if (CHANGES_NOTHING.test(name) || (name === 'InitProducerId' && rest[idEnd + 1] === 0)) continue;
       const change = `${name} of ${rest.toString('utf8', CLIENT_ID, idEnd)}`;
       this.#inFlight.set(rest.readInt32BE(8), change);

@@ -39,7 +39,7 @@ export class SimDns {
     return this.#staleForMs(host) > 0;
   }
 
-  /** Nothing responds at an old address. The attempt ends when the name has moved, as with the real dialers. */
+  /** Dials an old address, where nothing responds. As with the real dialers, the attempt ends once the name resolves to the new address. */
   dialStale(host: string, events: SocketEvents): SocketChannel {
     let isClosed = false;
     const close = (): void => {

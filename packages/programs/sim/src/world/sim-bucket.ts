@@ -59,15 +59,12 @@ export class SimBucket {
     for (const writer of this.#writers.values()) if (writer.node === node) writer.isDead = true;
   }
 
-  /** Call it when the only broker that has seen the deletion of the topics dies before it has recorded that. */
+  /** Call this when the only broker that has seen the deletion of the topics dies before it has recorded the deletion. */
   abandonObjects(): void {
     this.#abandoned = new Set(this.memory.objects.keys());
   }
 
-  /**
-   * True if no broker has evidence to delete the object: it was abandoned, or a former leader wrote it after its successor
-   * had deleted the segment, and then died.
-   */
+  /** Returns true if no broker can know that the object should be deleted. Either it was abandoned, or a former leader wrote it after its successor had deleted the segment, and then died. */
   isForgotten(key: string): boolean {
     return this.#abandoned.has(key) || (this.#late.has(key) && this.#writers.get(key)!.isDead);
   }

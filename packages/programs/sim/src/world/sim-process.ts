@@ -1,7 +1,7 @@
 /**
- * One life of a service's process, with its clock and its connections. It can be frozen and killed, also in the middle of a turn.
+ * One run of a service's process, with its clock and its connections. It can be frozen and killed, even in the middle of a turn of the event loop.
  *
- * An event is a timer that fires, bytes that the process has sent, or what it is about to receive from a connection.
+ * An event is a timer that fires, a write of the process, or an arrival on one of its connections.
  */
 import type { Clock } from '@skarab/base';
 import { ProcessClock } from '@skarab/broker/testing';
@@ -11,7 +11,7 @@ import type { SimNetwork } from './network.ts';
 
 /** A moment just before or after a process changes something outside itself. */
 export interface Step {
-  /** Such as `Produce of CLIENT_ID`. */
+  /** Names the change, such as `Produce of CLIENT_ID`. */
   readonly change: string;
   readonly isDone: boolean;
   /** The port of the broker, if the change is made by one. */
@@ -32,7 +32,7 @@ export class SimProcess {
   readonly #network: SimNetwork;
   readonly #timers: ProcessClock;
   readonly #watcher: ProcessWatcher;
-  /** What has happened to a frozen process, in order. It is undefined once the process has caught up. */
+  /** The events that are queued for a frozen process, in order. Undefined once the process has caught up. */
   #held: (() => void)[] | undefined;
   #isFrozen = false;
   #isAlive = true;
@@ -59,7 +59,7 @@ export class SimProcess {
     };
   }
 
-  /** The promises of a dead process still settle until the end of the turn, so whatever has an effect outside must ask this. */
+  /** The promises of a dead process still settle until the end of the turn, so code with external effects must check this first. */
   get isAlive(): boolean {
     return this.#isAlive;
   }
@@ -68,7 +68,7 @@ export class SimProcess {
     return this.#isFrozen;
   }
 
-  /** What the process has sent still arrives. */
+  /** Kills the process. What it has already sent still arrives. */
   kill(): void {
     if (!this.#isAlive) return;
     this.#isAlive = false;
@@ -82,7 +82,7 @@ export class SimProcess {
     this.#held ??= [];
   }
 
-  /** Each event that has waited gets a turn of its own. */
+  /** Resumes the process. Each queued event gets its own turn of the event loop. */
   thaw(): void {
     const held = this.#held;
     if (held === undefined || !this.#isFrozen) return;
@@ -99,7 +99,7 @@ export class SimProcess {
     this.#timers.after(0, next);
   }
 
-  /** The process may be dead afterwards. */
+  /** Reports a step to the watcher, which may kill or freeze the process. */
   takeStep(step: Step): void {
     if (this.#isAlive) this.#watcher.onStep(this, step);
   }

@@ -14,10 +14,9 @@ export interface BrokerClock {
   /** Returns the time of the brokers, in milliseconds like `Date.now()`. */
   now(): number;
   /**
-   * Moves the time of the brokers forward, by milliseconds or a text such as '30s', '2h' or '7d'.
+   * Moves the time of the brokers forward, by milliseconds or by a string such as '30s', '2h' or '7d'.
    *
-   * When the promise resolves, retention has deleted old segments, lost members have left their groups, timed-out transactions are aborted, unused
-   * producer IDs have expired, and waiting requests have ended. Compaction and rebalances start then, and take their usual time.
+   * When the promise resolves, retention has deleted old segments, lost members have left their groups, timed-out transactions are aborted, unused producer IDs have expired, and waiting requests have ended. Compaction and rebalances start then, and take their usual time.
    */
   advance(duration: Duration, options?: AdvanceOptions): Promise<void>;
 }

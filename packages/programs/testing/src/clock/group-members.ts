@@ -31,7 +31,7 @@ interface ModernMember {
   readonly memberEpoch: number;
 }
 
-/** Create a heartbeat that changes nothing. */
+/** For each heartbeat API, a function that builds a heartbeat which changes nothing. */
 const MODERN_HEARTBEATS = new Map<number, (member: ModernMember) => object>([
   [ApiKey.CONSUMER_GROUP_HEARTBEAT, newConsumerGroupHeartbeatRequest],
   [ApiKey.SHARE_GROUP_HEARTBEAT, newShareGroupHeartbeatRequest],
@@ -76,7 +76,7 @@ export class GroupMembers {
     await Promise.allSettled(heartbeats);
   }
 
-  /** Members of modern groups learn their ID and epoch from the response. */
+  /** Watches heartbeat responses, from which members of consumer, share and streams groups learn their ID and epoch. */
   #observeResponses(
     handler: AnyApiHandler,
     newHeartbeat: (member: ModernMember) => object,

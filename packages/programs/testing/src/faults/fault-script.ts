@@ -65,7 +65,7 @@ export class FaultScript implements Faults {
             apiKey === context.apiKey && matches(filter, context, request, brokerId, this.#nameOf),
         );
       } catch (error) {
-        // From the function `when`: the request fails, and the broker's logger gets the error.
+        // The filter's `when` function has thrown. Fail the request, so that the broker's logger gets the error.
         return { ...handler, handle: () => Promise.reject(error) };
       }
       if (fault === undefined) return handler;

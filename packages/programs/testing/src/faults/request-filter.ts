@@ -51,7 +51,7 @@ export function partsOf(filter: RequestFilter, request: object, nameOf: TopicNam
   const others = selectTopics(request, { isSelected: isOther, keepsOthers: true, nameOf }).value;
   return {
     failing: selectTopics(request, { isSelected, keepsOthers: false, nameOf }).value,
-    // As in Kafka, a Fetch responds immediately if a partition has an error. Its session would lack that partition, so there must be none.
+    // As in Kafka, a Fetch responds immediately if a partition has an error. It must not open a fetch session, which would lack the failed partition.
     others: { ...others, ...('maxWaitMs' in others && { maxWaitMs: 0 }), ...('sessionEpoch' in others && NO_SESSION) },
   };
 }

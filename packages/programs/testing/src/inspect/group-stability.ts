@@ -15,7 +15,7 @@ export interface GroupStableOptions extends WaitOptions {
   readonly members?: number;
 }
 
-/** After this time in a stable group, its consumers are not expected to fetch: they may be busy or paused. */
+/** How long to wait for fetches once the group is stable. Consumers that are busy or paused may never fetch. */
 const MAX_FETCH_DELAY_MS = 500;
 
 export async function untilGroupStable(
@@ -54,10 +54,7 @@ export class ObservedFetches {
     this.#brokers = brokers;
   }
 
-  /**
-   * Returns whether the consumers of the group have waited in all their partitions. Fetches don't name a group, so that a partition must have as many
-   * of them as groups.
-   */
+  /** Returns whether the group's consumers have fetched from all their partitions. Fetches don't name a group, so a partition needs as many fetching consumers as it has groups. */
   include(group: Group, groups: ReadonlyMap<string, Group>): boolean {
     const replicas = [...this.#brokers.servers().values()].map((server) => server.replicas);
     const partitions = assignedPartitions(group);

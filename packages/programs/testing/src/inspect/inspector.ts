@@ -1,6 +1,4 @@
-/**
- * Looks inside running brokers for a test, without a client: none of this pauses, needs authorization or uses up a fault.
- */
+/** Looks inside running brokers for a test, without a client. So it never backs off, needs no authorization, and does not use up a scripted fault. */
 import { keepingAlive } from '@skarab/base';
 import { untilConsumed } from './group-lag.ts';
 import { type GroupStableOptions, untilGroupStable } from './group-stability.ts';

@@ -47,7 +47,7 @@ const RETRIED: ReadonlySet<ErrorCode> = new Set([
 
 export class MessageWriter {
   readonly #brokers: LocalBrokers;
-  /** Selects the partition of messages without a key. */
+  /** Counts the calls, to select the partition of messages without a key. */
   #calls = 0;
 
   constructor(brokers: LocalBrokers) {

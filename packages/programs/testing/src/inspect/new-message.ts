@@ -3,12 +3,12 @@
  */
 import type { SimpleRecord } from '@skarab/records';
 
-/** Text and bytes are stored as they are; `null` is a tombstone; everything else becomes JSON. */
+/** Strings and bytes are stored as they are; `null` is a tombstone; everything else becomes JSON. */
 export type NewValue = string | Uint8Array | number | boolean | object | null;
 
 /** A message for `produce()`. */
 export interface NewMessage {
-  /** Text and bytes are stored as they are, null is a tombstone, and any other value becomes JSON. */
+  /** Strings and bytes are stored as they are, null is a tombstone, and any other value becomes JSON. */
   readonly value: NewValue;
   /** Messages with the same key go to the same partition. Default: no key. */
   readonly key?: string | Uint8Array | null;
@@ -16,13 +16,13 @@ export interface NewMessage {
   readonly headers?: Readonly<Record<string, string | Uint8Array | null>>;
   /** The number of the partition. Default: the partition that Kafka's Java producer selects for the key. */
   readonly partition?: number;
-  /** A date, milliseconds since the epoch, or a text that `new Date()` can read. Default: now. */
+  /** A date, milliseconds since the epoch, or a string that `new Date()` can parse. Default: now. */
   readonly timestamp?: Date | number | string;
 }
 
 const FIELDS = new Set(['value', 'key', 'headers', 'partition', 'timestamp']);
 
-/** Returns a message with a value only as `NewMessage`. Errors: TypeError for an object that is no message. */
+/** Converts a bare value to a `NewMessage`. Errors: TypeError for an object that is not a message. */
 export function toNewMessage(given: string | Uint8Array | NewMessage): NewMessage {
   if (typeof given === 'string' || isBytes(given)) return { value: given };
   const isMessage = typeof given === 'object' && given !== null && given.value !== undefined;
@@ -51,7 +51,7 @@ function toMs(timestamp: Date | number | string): number {
   return timeMs;
 }
 
-/** Unlike `instanceof`, also recognizes arrays that come from the context of a test runner. */
+/** Unlike `instanceof`, this also recognizes byte arrays from the VM context of a test runner. */
 function isBytes(value: unknown): value is Uint8Array {
   return ArrayBuffer.isView(value);
 }

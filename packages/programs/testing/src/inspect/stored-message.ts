@@ -4,7 +4,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { DecodedRecord } from '@skarab/records';
 
-/** Text if the bytes are UTF-8 without NUL characters, otherwise the bytes. */
+/** A string if the bytes are UTF-8 without NUL characters, otherwise the bytes. */
 export type StoredField = string | Uint8Array | null;
 
 /** A message as it is stored in a topic, decoded for the assertions of a test. */
@@ -17,11 +17,11 @@ export class StoredMessage {
   readonly offset: number;
   /** The time that the producer has set, or the broker if the topic uses LogAppendTime. */
   readonly timestamp: Date;
-  /** The key as text if it is text, and otherwise as bytes. It is null if the message has no key. */
+  /** The key as a string if it is UTF-8 text, and otherwise as bytes. It is null if the message has no key. */
   readonly key: StoredField;
-  /** The value as text if it is text, and otherwise as bytes. It is null for a tombstone. */
+  /** The value as a string if it is UTF-8 text, and otherwise as bytes. It is null for a tombstone. */
   readonly value: StoredField;
-  /** By name. The values of a header that occurs more than once are in an array. */
+  /** The headers by name. The values of a header that occurs more than once are in an array. */
   readonly headers: Readonly<Record<string, StoredField | readonly StoredField[]>>;
   readonly #key: Uint8Array | null;
   readonly #value: Uint8Array | null;
@@ -77,12 +77,12 @@ export class StoredMessage {
 
 const MAX_LENGTH = 80;
 
-/** The stored bytes are views of memory that belongs to the broker. */
+/** Copies the bytes, because they are views of memory that belongs to the broker. */
 function copyOf(bytes: Uint8Array | null): Uint8Array | null {
   return bytes === null ? null : Buffer.from(bytes);
 }
 
-/** Binary formats such as Avro can be valid UTF-8 by chance, but they almost always contain a zero. */
+/** Returns a string only for UTF-8 without a zero byte. Binary formats such as Avro can be valid UTF-8 by chance, but they almost always contain a zero. */
 function decode(bytes: Uint8Array | null): StoredField {
   return bytes === null || !isUtf8(bytes) || bytes.includes(0) ? bytes : Buffer.from(bytes).toString();
 }

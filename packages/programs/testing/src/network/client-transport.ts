@@ -7,7 +7,7 @@ import { clientIdOf } from './client-id.ts';
 import { Line, type LineConditions } from './line.ts';
 
 interface ClientTransportEvents {
-  /** The client ID is known; the broker has not received the first request yet. */
+  /** Called once the client ID is known, before the broker receives the first request. */
   onIdentified(transport: ClientTransport): void;
   onClosed(transport: ClientTransport): void;
 }
@@ -85,7 +85,7 @@ export class ClientTransport implements Transport {
           this.#events.onClosed(this);
           events.onClosed(error);
         };
-        // The broker learns that the client has closed the connection after its last bytes.
+        // Report the client's close to the broker only after the client's last bytes.
         if (this.#isClosing) this.#end();
         else this.#toBroker.send(0, this.#end);
       },

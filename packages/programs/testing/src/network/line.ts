@@ -4,7 +4,7 @@
 import { type Clock, systemClock, type Timer } from '@skarab/base';
 
 export interface LineConditions {
-  /** Whether nothing arrives. Like TCP, the line delivers later what was sent meanwhile. */
+  /** Whether delivery is suspended. As with TCP, the bytes that were sent meanwhile arrive later. */
   readonly isSilent: boolean;
   readonly latencyMs: number;
   /** `Infinity` for no limit. */

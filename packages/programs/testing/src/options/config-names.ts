@@ -4,7 +4,7 @@ import { brokerConfigDef, isBrokerConfig, topicConfigDef } from '@skarab/config'
 
 type Configs = Readonly<Record<string, unknown>>;
 
-/** The broker checks these itself. */
+/** Matches the configurations of the tiered storage plugins, which the broker validates itself. */
 const OF_TIERED_STORAGE = /^(rsm|rlmm)\.config\./;
 
 /** Errors: TypeError for the first name that no broker configuration has. */

@@ -18,7 +18,7 @@ const WILDCARDS: ReadonlySet<string> = new Set(['0.0.0.0', '::', '']);
 
 export class TestListeners {
   readonly #listeners: ReadonlyMap<string, TestListener>;
-  /** By listener. They stay the same after a restart. */
+  /** The bound port of each listener. The ports stay the same after a restart. */
   readonly #boundPorts = new Map<string, number>();
 
   /** Errors: TypeError for an invalid name. */
@@ -32,7 +32,7 @@ export class TestListeners {
     for (const name of this.#listeners.keys()) this.#boundPorts.set(name, portOf(name));
   }
 
-  /** Returns the port of a listener: the one to bind until it is bound. */
+  /** Returns the bound port of a listener, or its configured port before it is bound. */
   portOf(name: string): number {
     return this.#boundPorts.get(name) ?? this.#listeners.get(name)?.port ?? 0;
   }

@@ -54,7 +54,7 @@ export class AssignedPartition {
   /** The high watermark, or the last stable offset with read_committed. -1 until the first fetch. */
   endOffset = -1;
   logStartOffset = -1;
-  /** When a broker last responded to a request for this partition. Without an error, `endOffset` was current then. */
+  /** When a broker last responded to a fetch for this partition. Unless the response had an error, `endOffset` was up to date at that time. */
   respondedAtMs: number = Number.NEGATIVE_INFINITY;
   /** The follower in the same rack to fetch from (KIP-392), and when to ask the leader again. */
   replica: { readonly nodeId: number; readonly untilMs: number } | undefined;
@@ -193,7 +193,7 @@ export class AssignedPartition {
     return undefined;
   }
 
-  /** Like `take` for a caller that keeps its own account of the records: they are done at once. */
+  /** Like `take`, but marks the records as done at once. It is for callers that track their progress themselves. */
   takeFinished(max: number): readonly AnyRecord[] {
     const delivery = this.take(max);
     if (delivery === undefined) return [];

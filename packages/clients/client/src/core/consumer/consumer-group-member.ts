@@ -45,7 +45,7 @@ interface OwnedPartition extends TopicPartition {
 type Target = ConsumerGroupHeartbeatRequest['topicPartitions'] & object;
 
 const FIRST_PAUSE_MS = 300;
-/** The coordinator may remove members a moment after their session has ended. */
+/** Added to the session timeout, because the coordinator may remove a member slightly after its session has expired. */
 const SESSION_MARGIN_MS = 5000;
 const LEAVE_EPOCH = -1;
 const STATIC_LEAVE_EPOCH = -2;

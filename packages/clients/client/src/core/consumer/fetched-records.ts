@@ -33,7 +33,7 @@ interface Checkpoint {
   readonly abortedProducers: readonly number[];
 }
 
-/** Smaller responses are cheap to copy. */
+/** Only responses below this size are merged, because they are cheap to copy. */
 const JOINED_BELOW_BYTES = 64 * 1024;
 
 export class FetchedRecords {
@@ -47,7 +47,7 @@ export class FetchedRecords {
   readonly #aborted: AbortedProducer[];
   /** The producers whose transaction is aborted at the current batch, so that their records are skipped. */
   #abortedProducers = new Set<number>();
-  /** How many of `#aborted` have begun. */
+  /** How many of the transactions in `#aborted` begin at or before the current batch. */
   #abortedCount = 0;
   #checkpoint: Checkpoint = { at: 0, abortedCount: 0, abortedProducers: [] };
   /** The end of the batches whose bytes the application may have seen. */

@@ -56,13 +56,13 @@ export interface FetchStep {
 }
 
 export interface FetchEvents {
-  /** The application cannot read this partition. */
+  /** Called when the partition has an error that the application must receive. */
   onError(partition: AssignedPartition, error: ClientError): void;
-  /** The offset is not in the log. The position must be found again. */
+  /** Called when the offset is not in the log, so that the position must be reset. */
   onOutOfRange(partition: AssignedPartition): void;
-  /** The topic was deleted and created again. */
+  /** Called when the topic was deleted and created again. */
   onRecreated(partition: AssignedPartition): void;
-  /** Records before the position have been lost in an unclean election. The position is now `to`. */
+  /** Called when an unclean election has lost records before the position. The position is now `to`. */
   onTruncated(partition: AssignedPartition, to: Position): void;
 }
 
@@ -190,7 +190,7 @@ export class Fetcher {
         partition,
         currentLeaderEpoch,
         fetchOffset: one.position.offset,
-        // A follower that lags refuses an epoch that it has not reached.
+        // Send the epoch only to the leader, because a lagging follower rejects an epoch that it has not reached.
         lastFetchedEpoch: broker.nodeId === one.leader.nodeId ? one.position.epoch : -1,
         logStartOffset: -1,
         maxBytes: this.#settings.maxPartitionFetchBytes,
@@ -240,7 +240,7 @@ export class Fetcher {
     }
     broker.failures = 0;
     this.waitingSinceMs = nowMs;
-    // A fetch session leaves out the partitions that have not changed.
+    // The response counts for all requested partitions, because an incremental fetch response omits those that have not changed.
     for (const { partition } of requested.values()) partition.respondedAtMs = nowMs;
     for (const { topic, topicId, partitions } of response.responses) {
       for (const data of partitions) {

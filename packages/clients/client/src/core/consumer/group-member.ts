@@ -59,7 +59,7 @@ export interface ClassicGeneration {
   readonly assignor: string;
 }
 
-/** What a member needs from the outside. */
+/** The dependencies of a group member. */
 export interface MemberPorts extends MembershipPorts {
   readonly random: Random;
 }

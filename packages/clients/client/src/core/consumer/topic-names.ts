@@ -13,7 +13,7 @@ import {
   withVersions,
 } from '@skarab/protocol';
 
-/** Topic IDs can be looked up since this version. */
+/** Metadata requests can look up topics by ID from version 12 on. */
 const metadataById = withVersions(metadataApi, { min: 12 });
 
 export class TopicNames {

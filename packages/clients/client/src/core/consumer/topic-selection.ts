@@ -30,7 +30,7 @@ export function selectTopics(names: Iterable<string>, selection: RegExp | TopicF
   }
 }
 
-/** Looks for the topics of a filter again and again, because brokers cannot apply it. */
+/** Periodically lists all topics and applies the filter function to them, because brokers cannot evaluate it. */
 export class FilteredTopics {
   /** Undefined until the first response. */
   names: readonly string[] | undefined;

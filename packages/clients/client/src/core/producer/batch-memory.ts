@@ -5,7 +5,7 @@ import { Buffer } from 'node:buffer';
 
 /** The smallest buffer, for partitions that send few records at a time. */
 const SMALL_BYTES = 512;
-/** The record that fills a batch may be larger than estimated. */
+/** Spare room in each buffer, because the record that fills a batch may be larger than estimated. */
 const MARGIN_BYTES = 512;
 
 export class BatchMemory {

@@ -29,7 +29,7 @@ export class PartitionQueue {
   readonly #sent: ProducerBatch[] = [];
   /** Batches that were never sent. The last one may accept more records. */
   readonly #unsent: ProducerBatch[] = [];
-  /** The identity that the sequence numbers began with. */
+  /** The producer ID and epoch under which the current sequence numbers were assigned. */
   #identity = NO_IDENTITY;
   #epoch = NO_IDENTITY.producerEpoch;
   #nextSequence = 0;

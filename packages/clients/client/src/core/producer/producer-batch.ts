@@ -108,7 +108,7 @@ export class ProducerBatch {
     this.#recordCount++;
   }
 
-  /** Takes records that are already encoded, instead of `append`. Only the producer state in their header changes afterwards. */
+  /** Takes records that are already encoded, instead of `append`. Only the producer ID, epoch and sequence in the batch header change afterwards. */
   protected adopt(bytes: Uint8Array, recordCount: number): void {
     this.#builder = undefined;
     this.#bytes = bytes;

@@ -180,7 +180,7 @@ export class Sender {
   onFailure(call: ProduceCall, error: KafkaError, nowMs: number): void {
     this.#endRequest(call);
     for (const sent of call.batches) {
-      // On a retry, even an error such as a failed login does not prove that the batch was not written: an earlier response may have been lost.
+      // On a retry, even an error such as failed authentication does not prove that the batch was not written: an earlier response may have been lost.
       if (error.retriable || sent.batch.attempts > 1) this.#retry(sent, error, nowMs);
       else this.#fail(sent, error);
     }

@@ -16,7 +16,7 @@ export interface PartitionerSettings {
   readonly adaptivePartitioning: boolean;
 }
 
-/** Receives the bytes of string keys, to hash them. */
+/** A reused buffer into which string keys are encoded for hashing. */
 const scratch = Buffer.allocUnsafeSlow(3 * 256);
 
 export class TopicQueues {

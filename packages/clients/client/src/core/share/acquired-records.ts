@@ -9,7 +9,7 @@ import { AcknowledgeType, ShareRecord } from './share-record.ts';
 
 export interface Acquired {
   readonly records: readonly ShareRecord<unknown, unknown>[];
-  /** Acquired offsets without a readable record, with their acknowledgement: gaps and damaged records. */
+  /** The acquired offsets that have no readable record (gaps and corrupt records), each with the acknowledgement to send. */
   readonly others: ReadonlyMap<number, AcknowledgeType>;
 }
 

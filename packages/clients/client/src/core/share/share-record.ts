@@ -4,7 +4,7 @@ import type { RecordPositions } from '@skarab/records';
 import { ConsumerRecord, type RecordSource } from '../consumer/consumer-record.ts';
 import { Lifetime } from '../consumer/lifetime.ts';
 
-/** What becomes of a record. Source: org.apache.kafka.clients.consumer.AcknowledgeType. */
+/** The ways to acknowledge a record. Source: org.apache.kafka.clients.consumer.AcknowledgeType. */
 export const AcknowledgeType = { GAP: 0, ACCEPT: 1, RELEASE: 2, REJECT: 3, RENEW: 4 } as const;
 export type AcknowledgeType = (typeof AcknowledgeType)[keyof typeof AcknowledgeType];
 

@@ -4,7 +4,7 @@
 import { Buffer } from 'node:buffer';
 import { addDecodedItems, CorruptDataError } from '@skarab/base';
 
-/** Seven bytes of seven bits fit into a number. */
+/** Seven varint bytes (49 bits) always fit into a JavaScript number exactly. */
 const MAX_FACTOR = 2 ** 49;
 
 /** The limit on items that take no bytes, such as nulls. Without it, a few bytes could demand all memory. */
@@ -45,7 +45,7 @@ export class AvroInput {
     if (written < 0) this.long();
     const length = Math.abs(written);
     this.#items += length;
-    // Each item that is not empty has a byte of its own.
+    // Every non-empty item takes at least one byte, so a larger count is corrupt or malicious.
     if (this.#items > this.#buffer.length + MAX_EMPTY_ITEMS)
       throw new CorruptDataError(`The record has ${this.#items} items, more than its bytes allow`);
     addDecodedItems(length);
@@ -60,7 +60,7 @@ export class AvroInput {
     return Number(this.long());
   }
 
-  /** Returns a bigint if a number would lose digits. */
+  /** Reads a long. Returns a bigint if a number would lose precision. */
   long(): number | bigint {
     const buffer = this.#buffer;
     let at = this.#at;

@@ -52,7 +52,7 @@ export class AvroOutput {
     this.#at += value.length;
   }
 
-  /** Writes the length in bytes and the text. */
+  /** Writes a string as its length in bytes, followed by its UTF-8. */
   text(value: string): void {
     const size = Buffer.byteLength(value);
     this.long(size);

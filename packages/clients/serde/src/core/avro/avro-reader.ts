@@ -1,7 +1,7 @@
 /**
- * Compiles the type of the writer and that of the reader into a function that reads values: schema resolution.
+ * Implements schema resolution: compiles the writer's type and the reader's type into a function that reads values.
  *
- * Types that cannot be resolved are an error when such a value is read, since other branches of a union may still be readable.
+ * A type that cannot be resolved only fails when such a value is read, since other branches of a union may still be readable.
  * Source: "Schema Resolution" in the Avro specification; org.apache.avro.Resolver where it leaves a choice.
  */
 import { type Buffer, isUtf8 } from 'node:buffer';

@@ -18,7 +18,7 @@ export type Fields = Readonly<Record<string, unknown>>;
 const MIN_LONG = -(2n ** 63n);
 const MAX_LONG = 2n ** 63n - 1n;
 
-/** Excludes objects whose content is not in their properties, such as arrays, Maps and Dates: they would be written as empty. */
+/** Whether a value can be written as a record or map. Arrays, Maps and Dates cannot: their content is not in their properties, so they would be written as empty. */
 export function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !(Symbol.iterator in value) && !(value instanceof Date);
 }
@@ -37,7 +37,7 @@ export function isObject({ type }: AvroType): boolean {
   return type === 'record' || type === 'map';
 }
 
-/** Excludes strings with half of a surrogate pair, which UTF-8 cannot hold. */
+/** Whether a value is a string that UTF-8 can encode, which excludes strings with an unpaired surrogate. */
 export function isText(value: unknown): boolean {
   return typeof value === 'string' && value.isWellFormed();
 }
@@ -51,7 +51,7 @@ export function isLong(value: unknown): boolean {
   return typeof value === 'number' && Number.isSafeInteger(value);
 }
 
-/** Excludes numbers that would become infinite. */
+/** Whether a value is a number that does not overflow to infinity as a 32-bit float. */
 export function isFloat(value: unknown): boolean {
   return typeof value === 'number' && Number.isFinite(value) === Number.isFinite(Math.fround(value));
 }
@@ -70,7 +70,7 @@ export function fieldOf(record: Fields, name: string): unknown {
 export function namedBranchOf(union: AvroUnion, value: unknown): number {
   const [name, other] = isFields(value) ? Object.keys(value) : [];
   if (name === undefined || other !== undefined) return -1;
-  // The only record or map of a union is not wrapped, and the name may be one of its keys.
+  // If the union has only one record or map, its values are not wrapped, so the name may be a field or key instead of a branch name.
   const hasKey = (branch: AvroType): boolean =>
     branch.type === 'map' || (branch.type === 'record' && branch.fields.some((field) => field.name === name));
   if (!isWrapped(union) && union.branches.some(hasKey)) return -1;
@@ -84,7 +84,7 @@ export function branchOf(union: AvroUnion, value: unknown, logicalTypes: Logical
   for (const [index, branch] of union.branches.entries()) {
     if ((wrapped && isObject(branch)) || mismatch(branch, value, logicalTypes) !== undefined) continue;
     if (isKeptBy(branch, value, logicalTypes)) return index;
-    // A float rounds the value, while the others only change its form.
+    // Prefer any other branch to a float, which would round the value.
     if (best < 0 || union.branches[best]!.type === 'float') best = index;
   }
   return best;

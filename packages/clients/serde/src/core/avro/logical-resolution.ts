@@ -28,7 +28,7 @@ export function conversionOf(writer: AvroType, reader: AvroType, known: LogicalT
   const refuse = (what: string): never => {
     throw new SchemaError(`Cannot read ${what} of the type ${written ?? writer.type} as ${wanted ?? reader.type}`);
   };
-  // The digits of a decimal are not text.
+  // The bytes of a decimal cannot be read as a string, nor the other way round.
   const isTextAndDecimal = [written, wanted].includes('decimal') && [writer.type, reader.type].includes('string');
   if (isTextAndDecimal) return () => refuse('a value');
   if (written === undefined || wanted === undefined) return logical && ((raw) => logical.fromAvro(raw, reader));

@@ -1,6 +1,4 @@
-/**
- * The port of assignors: they distribute partitions among the members of a group with the classic protocol. The leader of the group calls them.
- */
+/** The interface of assignors, which distribute partitions among the members of a classic group. The group leader calls them. */
 import type { TopicPartition } from '../assignment.ts';
 
 export interface MemberSubscription {
@@ -55,7 +53,7 @@ export interface CustomAssignor {
   ): void;
 }
 
-/** Static members come first, so that they keep their place. Source: org.apache.kafka.clients.consumer.internals.AbstractPartitionAssignor.MemberInfo. */
+/** Sorts the members. Static members come first, so that they keep their partitions. Source: org.apache.kafka.clients.consumer.internals.AbstractPartitionAssignor.MemberInfo. */
 export function inOrder(members: readonly MemberSubscription[]): MemberSubscription[] {
   const rankOf = ({ instanceId, memberId }: MemberSubscription): string =>
     instanceId === null ? `1${memberId}` : `0${instanceId}`;
