@@ -15,7 +15,7 @@ export function assertFasterThan(limitMs: number, tookMs: number, what: string):
   if (isTimedRun) assert.ok(tookMs < limitMs, `${what} took ${Math.round(tookMs)} ms; the limit is ${limitMs} ms`);
 }
 
-/** Starts to measure the processor time of this process. Returns a function that reads it, in milliseconds. */
+/** Starts to measure the CPU time of this process. Returns a function that reads it, in milliseconds. */
 export function cpuTimer(): () => number {
   const start = process.cpuUsage();
   return () => {

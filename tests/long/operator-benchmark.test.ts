@@ -1,4 +1,4 @@
-/** Measures the operator on one machine, and prints the figures. They mean something only if that machine is quiet. */
+/** Measures the operator on one machine, and prints the results. They mean something only if that machine is quiet. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulateDelay } from '../harness/delays.ts';

@@ -1,4 +1,4 @@
-/** One life of the kinds beside a Kafka, on a real Kubernetes and with the rights of the chart. */
+/** An end-to-end scenario for the resource kinds other than Kafka, on a real Kubernetes and with the RBAC rules of the chart. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -133,7 +133,7 @@ async function services(cluster: OperatedCluster): Promise<void> {
   assert.match(await firstRecordOf(cluster, 'lines'), /Kubernetes/);
 }
 
-async function noRights({ kubernetes }: OperatedCluster): Promise<void> {
+async function hasNoPermissions({ kubernetes }: OperatedCluster): Promise<void> {
   for (const account of ['gateway', 'schema-registry', 'connect', 'mirrormaker2']) {
     const as = `--as=system:serviceaccount:${kubernetes.namespace}:shop-${account}`;
     assert.equal((await kubernetes.attempt(['kubectl', 'auth', 'can-i', 'get', 'secrets', as])).stdout.trim(), 'no');
@@ -209,7 +209,7 @@ test('the kinds beside a Kafka on Kubernetes', { timeout: 3_000_000 }, async (t)
   await t.test('the gateway, the registry, a connector and a mirror work with the credentials of those users', () =>
     services(cluster),
   );
-  await t.test('their pods have no RBAC permissions', () => noRights(cluster));
+  await t.test('their pods have no RBAC permissions', () => hasNoPermissions(cluster));
   await t.test('a new password restarts the services, and a fix reaches a broken pod', () =>
     newPasswordAndFix(cluster),
   );

@@ -1,4 +1,4 @@
-/** The long lives of a cluster under the operator, on three machines, with the rights of the chart, and under load. */
+/** Long end-to-end scenarios of a cluster under the operator, on three machines, with the RBAC rules of the chart, and under load. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulateDelay } from '../harness/delays.ts';

@@ -19,7 +19,7 @@ const LIMIT = 1.2;
 const NODE = 'dev --temporary --listen-addr 127.0.0.1:0 --log-level info --log-format kafka'.split(' ');
 
 interface Cost {
-  /** The processor time of all threads until the node has started. */
+  /** The CPU time of all threads until the node has started. */
   readonly startMs: number;
   readonly residentMiB: number;
 }

@@ -34,10 +34,10 @@ const SERVICES: LoadableService[] = await Promise.all(
 );
 const CONNECT = SERVICES.find(({ name }) => name === 'connect')!;
 const { bootstrapServers } = broker;
-const surroundings = { env: {}, clock: systemClock, logger: silentLogger };
+const environment = { env: {}, clock: systemClock, logger: silentLogger };
 const launch = (service: LoadableService, properties: object, more: object = {}) =>
   startService(service, {
-    ...surroundings,
+    ...environment,
     bootstrapServers,
     file: new Map(Object.entries(properties)),
     port: 0,
@@ -45,7 +45,7 @@ const launch = (service: LoadableService, properties: object, more: object = {})
   });
 const replicate = (more: object) =>
   startReplication({
-    ...surroundings,
+    ...environment,
     address: { host: '127.0.0.1', port: 0 },
     properties: {
       clusters: 'A,B',

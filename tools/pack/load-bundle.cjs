@@ -1,7 +1,7 @@
 /**
  * The entry point of a bundled library: loads `bundle.js`, and keeps its compiled code for later processes, since each test file has its own.
  *
- * This halves the processor time of the import and of the first broker. Node's own compile cache would also contain the modules of the application,
+ * This halves the CPU time of the import and of the first broker. Node's own compile cache would also contain the modules of the application,
  * which makes measurements of test coverage less precise. Compiled code is only kept beside the bundle, where nobody else can replace it.
  */
 // Not `require`, which is missing once a bundler has turned this file into an ECMAScript module. The same holds for `__dirname`.

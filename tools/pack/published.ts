@@ -6,7 +6,7 @@
 import { type Manifest, manifestOf } from './workspaces.ts';
 
 /** How a package differs from the usual library. */
-interface Peculiarities {
+interface PackageOverrides {
   /** The page that becomes its README, if its own README is only for contributors. */
   readonly manual?: string;
   /** The package bundles the published libraries too, because it uses more of them than they export. */
@@ -23,7 +23,7 @@ interface Peculiarities {
 
 export const PROGRAM = 'skarab';
 
-export const PUBLISHED: Readonly<Record<string, Peculiarities>> = {
+export const PUBLISHED: Readonly<Record<string, PackageOverrides>> = {
   [PROGRAM]: { containsAll: true },
   '@skarab/client': { hasModules: true },
   '@skarab/kafkajs': { containsAll: true, replacesKafkajs: true },

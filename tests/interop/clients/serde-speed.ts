@@ -1,5 +1,5 @@
 /**
- * Measures serializers by turns: `node tests/interop/clients/serde-speed.ts`. Prints the processor time for writing and for reading a record, in microseconds:
+ * Measures serializers by turns: `node tests/interop/clients/serde-speed.ts`. Prints the CPU time for writing and for reading a record, in microseconds:
  * the median of all turns.
  */
 import { createRequire } from 'node:module';
@@ -113,7 +113,7 @@ async function ofKafkajs(topic: string, type: string, schema: string): Promise<L
   return { write: (value) => kafkajs.encode(id, value), read: (bytes) => kafkajs.decode(bytes) };
 }
 
-/** Returns microseconds of processor time for each call. */
+/** Returns microseconds of CPU time for each call. */
 async function measure(call: () => unknown): Promise<number> {
   const startMs = performance.now();
   const before = process.cpuUsage();

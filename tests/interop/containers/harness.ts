@@ -1,4 +1,4 @@
-/** Starts podman with our images, and runs Compose files and a foreign client against it. */
+/** Starts podman with our images, and runs Compose files and a third-party client against it. */
 import assert from 'node:assert/strict';
 import { chmodSync, cpSync } from 'node:fs';
 import type { TestContext } from 'node:test';

@@ -107,7 +107,7 @@ test('Helm and the charts', async (t) => {
     assert.equal(await pathsOf({ 'connector.allowed.paths': '/data' }), '/data');
   });
 
-  await t.test("the operator's rights end at its namespaces, and include none over roles or definitions", async () => {
+  await t.test("the operator's permissions end at its namespaces, and include none over roles or definitions", async () => {
     const { stdout } = await render('skarab-operator', { watchNamespaces: ['shop'], readNodes: false });
     assert.doesNotMatch(stdout, /kind: ClusterRole|^rules: .*(\*|rolebindings|customresourcedefinitions)/m);
     assert.match(stdout, /kind: Role\nmetadata: .*"namespace":"shop"/);

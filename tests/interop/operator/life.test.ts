@@ -44,7 +44,7 @@ test('the operator on Kubernetes', { timeout: 1_700_000 }, async (t) => {
       await cluster.untilReady(
         async () => !(await cluster.secret('shop-cluster-ca-cert', 'ca.crt')).includes(oldCaCert),
       );
-      // This client has its old certificate, and only trusts the old authority.
+      // This client has its old certificate, and only trusts the old CA.
       assert.match(await cluster.tool('configs', '--describe --broker-defaults'), /log\.retention\.ms=86400000/);
       assert.deepEqual(await uids(), before);
       assert.deepEqual(await cluster.pods('.status.containerStatuses[0].restartCount'), ['0', '0', '0']);

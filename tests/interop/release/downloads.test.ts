@@ -28,8 +28,8 @@ test('a build in another directory, time zone and umask gives the same files', o
     const { buildDownloads } = await import('./tools/release/downloads.ts');
     const { targetNamed } = await import('./tools/release/targets.ts');
     await buildDownloads(targetNamed(), 'out', 0);`;
-  const surroundings = { cwd: copy.path, env: { TZ: 'Asia/Tokyo', LC_ALL: 'tr_TR.UTF-8' }, timeoutMs: 600_000 };
-  const { code, stderr } = await runProgram(process.execPath, ['--input-type=module', '-e', script], surroundings);
+  const environment = { cwd: copy.path, env: { TZ: 'Asia/Tokyo', LC_ALL: 'tr_TR.UTF-8' }, timeoutMs: 600_000 };
+  const { code, stderr } = await runProgram(process.execPath, ['--input-type=module', '-e', script], environment);
   assert.equal(code, 0, stderr);
   for (const file of files)
     assert.equal(await sha256Of(join(copy.path, 'out', basename(file))), await sha256Of(file), basename(file));

@@ -24,7 +24,7 @@ export interface TokenChanges {
 
 export class IdentityProvider {
   /** Has signed the certificate of `securedUrl`. */
-  readonly ca = new CertificateAuthority('authority');
+  readonly ca = new CertificateAuthority('ca');
   readonly #server: Server;
   readonly #securedServer: Server;
   /** Verifies assertions; undefined accepts only the secret. */

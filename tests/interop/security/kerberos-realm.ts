@@ -1,5 +1,5 @@
 /**
- * A realm of MIT Kerberos with a key distribution centre of its own, for tests.
+ * A realm of MIT Kerberos with a KDC of its own, for tests.
  *
  * The service is `kafka/localhost`, which brokers use and log in to each other with. `alice` belongs to its realm, and `bob@OTHER.LOCAL` to another one,
  * whose users it trusts.

@@ -1,4 +1,4 @@
-/** Tests logins with OAUTHBEARER: Kafka's Java client and ours with client credentials, and kafkajs with tokens of every kind. The provider has an authority of its own. */
+/** Tests authentication with OAUTHBEARER: Kafka's Java client and ours with client credentials, and kafkajs with tokens of every kind. The provider has its own CA. */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -40,7 +40,7 @@ testOnBoth('clients log in with signed tokens', async (t, start) => {
   const provider = await IdentityProvider.start(t);
   const [jwks, tokens] = [`${provider.securedUrl}/jwks`, `${provider.securedUrl}/token`];
   const files = await scratchDirectory(t);
-  const [keyFile, caFile] = [join(files, 'client.pem'), join(files, 'authority.pem')];
+  const [keyFile, caFile] = [join(files, 'client.pem'), join(files, 'ca.pem')];
   await writeFile(caFile, provider.ca.cert);
   const trustingModule = `${MODULE} ssl.truststore.type="PEM" ssl.truststore.location="${caFile}";`;
   const { privateKey, publicKey } = await generateKeyPair('ES256', { extractable: true });

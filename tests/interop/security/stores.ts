@@ -20,15 +20,15 @@ export interface IdentityFiles {
 
 export class StoreDirectory {
   readonly #directory: string;
-  readonly #ca = new CertificateAuthority('authority');
+  readonly #ca = new CertificateAuthority('ca');
 
   constructor(directory: string) {
     this.#directory = directory;
   }
 
-  /** Writes the authority's certificate and returns the path. */
+  /** Writes the CA certificate and returns the path. */
   async caPem(): Promise<string> {
-    return this.#write('authority.pem', this.#ca.cert);
+    return this.#write('ca.pem', this.#ca.cert);
   }
 
   /** Writes a certificate for `CN=name`, which is valid for loopback. */
@@ -58,7 +58,7 @@ export class StoreDirectory {
   /** Writes a trust store with keytool. */
   async trustStore(type: 'JKS' | 'PKCS12'): Promise<string> {
     const path = join(this.#directory, `trust.${type.toLowerCase()}`);
-    const from = `-alias authority -file ${await this.caPem()}`;
+    const from = `-alias ca -file ${await this.caPem()}`;
     await run(
       'keytool',
       `-importcert -noprompt ${from} -keystore ${path} -storetype ${type} -storepass ${STORE_PASSWORD}`,

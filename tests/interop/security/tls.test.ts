@@ -1,5 +1,5 @@
 /**
- * Tests TLS listeners with foreign clients, beside listeners of the other three security protocols. Each TLS listener has a store in another format
+ * Tests TLS listeners with third-party clients, beside listeners of the other three security protocols. Each TLS listener has a store in another format
  * and another kind of client authentication.
  */
 import assert from 'node:assert/strict';

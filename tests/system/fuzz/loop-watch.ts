@@ -1,7 +1,7 @@
 /**
  * Prints the stack of a node's main thread when one turn of its event loop takes more than a second. Loaded with `node --import`.
  *
- * A second thread watches a counter of turns and interrupts the main thread through the debugger. It measures the processor time of the main
+ * A second thread watches a counter of turns and interrupts the main thread through the debugger. It measures the CPU time of the main
  * thread, so that neither a busy machine nor the garbage collector's threads cause false alarms.
  */
 import { readFileSync, writeSync } from 'node:fs';
@@ -49,7 +49,7 @@ function debuggerOfMainThread(): Session {
   return session;
 }
 
-/** Returns the processor time that the main thread has used. */
+/** Returns the CPU time that the main thread has used. */
 function cpuMs(): number {
   const nanoseconds = readFileSync(`/proc/self/task/${process.pid}/schedstat`, 'latin1').split(' ')[0];
   return Number(nanoseconds) / 1e6;

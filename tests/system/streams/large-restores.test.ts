@@ -66,7 +66,7 @@ test('has every entry after three members have joined one by one while the store
   assert.ok(streams.metrics().find(({ name }) => name.endsWith('task.restore.total'))!.value < keys);
 });
 
-test('no turn of the event loop takes 50 ms of processor time while 64 large tasks are restored and revoked', async (t) => {
+test('no turn of the event loop takes 50 ms of CPU time while 64 large tasks are restored and revoked', async (t) => {
   const { start } = await withChangelog(t, 64, 128_000);
   const streams = await start({ checkpointIntervalMs: 600_000 });
   const threadMs = (): number => (process.threadCpuUsage().user + process.threadCpuUsage().system) / 1000;

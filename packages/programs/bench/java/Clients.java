@@ -43,13 +43,13 @@ final class Clients {
         return new KafkaConsumer<>(p, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
-    /** Uses TLS if the option {@code authority} names a PEM file with the broker's authority, and then SCRAM if there is a {@code user}. */
+    /** Uses TLS if the option {@code caFile} names a PEM file with the broker's CA certificate, and then SCRAM if there is a {@code user}. */
     private static void secure(Properties p, Options o) {
-        String authority = o.text("authority", "");
-        if (authority.isEmpty()) return;
+        String caFile = o.text("caFile", "");
+        if (caFile.isEmpty()) return;
         p.put("security.protocol", "SSL");
         p.put("ssl.truststore.type", "PEM");
-        p.put("ssl.truststore.location", authority);
+        p.put("ssl.truststore.location", caFile);
         String user = o.text("user", "");
         if (user.isEmpty()) return;
         p.put("security.protocol", "SASL_SSL");

@@ -1,5 +1,5 @@
 /**
- * `npm run bench`: runs each scenario on all systems alternately. Progress goes to stderr, tables to stdout, and all figures to a JSON file.
+ * `npm run bench`: runs each scenario on all systems alternately. Progress goes to stderr, tables to stdout, and all results to a JSON file.
  *
  * The file is written after every scenario, so an interrupted benchmark keeps its results. Exit code 1 if a run failed.
  */
@@ -37,7 +37,7 @@ import {
 import type { SystemUnderTest } from './systems/system.ts';
 
 const QUICK_NOTE =
-  'This was a quick run. Its servers had little warm-up, which hurts the JVM more than Skarab: quote figures only from a full run.';
+  'This was a quick run. Its servers had little warm-up, which hurts the JVM more than Skarab: quote results only from a full run.';
 
 const print = (lines: readonly string[]): void => void process.stdout.write(lines.map((line) => `${line}\n`).join(''));
 
@@ -174,7 +174,7 @@ async function main(): Promise<void> {
   }
   const selected = selectScenarios(scenarios, options.scenarios, options.isQuick);
   const hasSucceeded = await new Bench(options, progress).run(selected);
-  progress.print(`all figures: ${resolve(options.jsonFile)}`);
+  progress.print(`all results: ${resolve(options.jsonFile)}`);
   if (!hasSucceeded) process.exitCode = 1;
 }
 

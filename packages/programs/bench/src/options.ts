@@ -57,7 +57,7 @@ export const usage = `Usage: npm run bench -- [options]
   --rounds N         measured runs per scenario and system; default 3, with --quick 2 (1 if the scenario starts servers itself)
   --seconds N        length of a measured run; default 5, with --quick 1.2
   --work DIR         parent of the servers' data directories; default: the system's temporary directory
-  --json FILE        write all figures to FILE; default bench-results/TIME.json
+  --json FILE        write all results to FILE; default bench-results/TIME.json
   --list             list the scenarios and exit
 `;
 

@@ -53,8 +53,8 @@ async function runAll({
   return total;
 }
 
-function textOf(figures: object): string {
-  return Object.entries(figures)
+function textOf(results: object): string {
+  return Object.entries(results)
     .map(([name, value]) => `${name} ${value}`)
     .join(', ');
 }

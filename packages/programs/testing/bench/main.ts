@@ -1,5 +1,5 @@
 /**
- * Measures the cost of a broker in a test process: processor time and resident memory of the import and of the first broker, then the times to
+ * Measures the cost of a broker in a test process: CPU time and resident memory of the import and of the first broker, then the times to
  * start, restart and close.
  *
  * Usage: node packages/programs/testing/bench/main.ts [MODULE]
@@ -26,12 +26,12 @@ async function timed<T>(what: string, action: () => Promise<T>): Promise<T> {
   return result;
 }
 
-/** Prints the processor time of an action, and the memory that the process has gained since its start. */
+/** Prints the CPU time of an action, and the memory that the process has gained since its start. */
 async function costed<T>(what: string, action: () => Promise<T>): Promise<T> {
   const before = process.cpuUsage();
   const result = await action();
   const { user, system } = process.cpuUsage(before);
-  print(`${what}: processor time`, (user + system) / 1000, 'ms');
+  print(`${what}: CPU time`, (user + system) / 1000, 'ms');
   print(`${what}: resident memory so far`, (process.memoryUsage.rss() - memoryAtStart) / MIB, 'MiB', 1);
   return result;
 }

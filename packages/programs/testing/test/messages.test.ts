@@ -1,4 +1,4 @@
-/** `produce`, `messages` and `waitForMessages`, with foreign clients on the other side. */
+/** `produce`, `messages` and `waitForMessages`, with third-party clients on the other side. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type StartBrokerOptions, startBroker, startCluster, type TestBroker } from '@skarab/testing';

@@ -1,4 +1,4 @@
-/** Logins, TLS, rights, validation, and the guard of the slot. */
+/** Authentication, TLS, permissions, validation, and the guard of the slot. */
 import assert from 'node:assert/strict';
 import { createPrivateKey } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';

@@ -20,7 +20,7 @@ import { mirrorCases } from './mirror-cases.ts';
 import { sinkCases } from './sink-cases.ts';
 import { sourceCases } from './source-cases.ts';
 
-/** A JVM's processor time for a record falls for about a minute. The cases share most of its code, so the later ones need less. */
+/** A JVM's CPU time for a record falls for about a minute. The cases share most of its code, so the later ones need less. */
 const [FIRST_WARM_UP_MS, WARM_UP_MS] = [60_000, 20_000];
 /** The flags of Kafka's own script. */
 const JVM_FLAGS = { KAFKA_HEAP_OPTS: '-Xms256M -Xmx2G', KAFKA_JVM_PERFORMANCE_OPTS: '' };

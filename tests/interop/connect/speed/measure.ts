@@ -1,4 +1,4 @@
-/** What the cases of Connect's benchmark share: their surroundings, and the measurement of one run. */
+/** What the cases of Connect's benchmark share: their context, and the measurement of one run. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuSecondsOf, type Results, resetPeak, residentOf } from '@skarab/bench';
 import type { Admin, Kafka } from '@skarab/client';
@@ -33,7 +33,7 @@ export interface ConnectCase {
 const MAX_RUN_MS = 8000;
 
 /**
- * Measures until `total` is reached, or for 8 s. The rate counts from the first progress. Processor time counts from the moment at which the task runs,
+ * Measures until `total` is reached, or for 8 s. The rate counts from the first progress. CPU time counts from the moment at which the task runs,
  * because a worker does much of its work before anything arrives.
  */
 export async function throughput(
@@ -59,7 +59,7 @@ export async function throughput(
   }
   return {
     'records/s': (1000 * (last - first)) / (performance.now() - startMs),
-    'records for each processor second': (last - before) / (cpuSecondsOf(worker.pid)! - startCpu),
+    'records per CPU second': (last - before) / (cpuSecondsOf(worker.pid)! - startCpu),
     'peak MiB': residentOf(worker.pid)!.peakMiB,
   };
 }

@@ -1,5 +1,5 @@
 // Command franz tests a broker with franz-go: franz BOOTSTRAP [--STEP…], where the flags enable optional steps. It prints a line for each successful step and exits
-// at the first failure. The environment variable TLS_CA names a PEM file with the authority of a broker with TLS.
+// at the first failure. The environment variable TLS_CA names a PEM file with the CA certificate of a broker with TLS.
 package main
 
 import (
@@ -45,20 +45,20 @@ func quickly() (context.Context, context.CancelFunc) {
 
 func client(opts ...kgo.Opt) *kgo.Client {
 	common := []kgo.Opt{kgo.SeedBrokers(bootstrap)}
-	if authority := os.Getenv("TLS_CA"); authority != "" {
-		common = append(common, kgo.DialTLSConfig(trusting(authority)))
+	if caFile := os.Getenv("TLS_CA"); caFile != "" {
+		common = append(common, kgo.DialTLSConfig(trusting(caFile)))
 	}
 	c, err := kgo.NewClient(append(common, opts...)...)
 	check(err, "client")
 	return c
 }
 
-// trusting returns a TLS configuration with one authority, from a PEM file.
-func trusting(authority string) *tls.Config {
-	text, err := os.ReadFile(authority)
+// trusting returns a TLS configuration with one CA, from a PEM file.
+func trusting(caFile string) *tls.Config {
+	text, err := os.ReadFile(caFile)
 	check(err, "TLS_CA")
 	roots := x509.NewCertPool()
-	expect(roots.AppendCertsFromPEM(text), "%s has no certificate", authority)
+	expect(roots.AppendCertsFromPEM(text), "%s has no certificate", caFile)
 	return &tls.Config{RootCAs: roots}
 }
 

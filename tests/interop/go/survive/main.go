@@ -1,6 +1,6 @@
 // Command survive writes numbers to a cluster that loses nodes, and then checks the log: survive LIBRARY BOOTSTRAP TOPIC, with franz-go or kafka-go as the library. It
 // writes until its standard input ends, and prints "acked N" after every hundred acknowledgements. In the end, it prints its findings as a line of JSON.
-// With three more arguments USER PASSWORD AUTHORITY, franz-go logs in with SCRAM-SHA-512 over TLS; AUTHORITY is a file in PEM format.
+// With three more arguments USER PASSWORD CA_FILE, franz-go authenticates with SCRAM-SHA-512 over TLS; CA_FILE is a file in PEM format.
 package main
 
 import (
@@ -37,10 +37,10 @@ var (
 func connect(options ...kgo.Opt) *kgo.Client {
 	options = append(options, kgo.SeedBrokers(bootstrap...))
 	if len(os.Args) > 4 {
-		authority, err := os.ReadFile(os.Args[6])
-		check(err, "authority")
+		caCert, err := os.ReadFile(os.Args[6])
+		check(err, "caCert")
 		trusted := x509.NewCertPool()
-		trusted.AppendCertsFromPEM(authority)
+		trusted.AppendCertsFromPEM(caCert)
 		login := scram.Auth{User: os.Args[4], Pass: os.Args[5]}.AsSha512Mechanism()
 		options = append(options, kgo.DialTLSConfig(&tls.Config{RootCAs: trusted}), kgo.SASL(login))
 	}

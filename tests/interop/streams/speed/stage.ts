@@ -20,7 +20,7 @@ export interface StreamsCase {
   readonly about: string;
   /** Writes the input. */
   prepare?(stage: Stage): Promise<void>;
-  /** Returns the figures of each round. */
+  /** Returns the results of each round. */
   run(stage: Stage, system: string): Promise<Results[]>;
 }
 

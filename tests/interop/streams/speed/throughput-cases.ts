@@ -39,7 +39,7 @@ async function prepare(stage: Stage, backlog: Backlog): Promise<void> {
   await load(kafka, admin, backlog.topics, backlog.records(countOf(stage, backlog)));
 }
 
-/** Measures until the last offset is committed. The processor time includes the start, because some tasks work before all run. */
+/** Measures until the last offset is committed. The CPU time includes the start, because some tasks work before all run. */
 async function drain(
   stage: Stage,
   system: string,
@@ -62,7 +62,7 @@ async function drain(
   );
   const count = countOf(stage, backlog);
   return {
-    'records per processor second': count / cpuSeconds,
+    'records per CPU second': count / cpuSeconds,
     'records per second': count / seconds,
     'MiB at the peak': peakMiB,
     'offsets of output': ends.reduce((sum, { offset }) => sum + offset, 0),
@@ -116,7 +116,7 @@ const restoreCase: StreamsCase = {
     await application.start(member);
     const results = {
       seconds: (performance.now() - startMs) / 1000,
-      'processor seconds': cpuSecondsOf(member.pid)! - startSeconds,
+      'CPU seconds': cpuSecondsOf(member.pid)! - startSeconds,
       'MiB at the peak': residentOf(member.pid)!.peakMiB,
     };
     await member.run('stop', {}, TIMEOUT_MS);

@@ -79,7 +79,7 @@ async function backlog(stage: Stage, runSize: Effort): Promise<Results[]> {
     'ms of p99 without copying': before[round]!.p99,
     'ms of p99 while copying': p99,
     'copied MB/s': copied,
-    'processor ms for each copied MB': (1000 * (cores - before[round]!.cores)) / copied,
+    'CPU ms for each copied MB': (1000 * (cores - before[round]!.cores)) / copied,
     ...peakOf(stage),
   }));
 }
@@ -95,7 +95,7 @@ async function read(stage: Stage, runSize: Effort): Promise<Results[]> {
     const { bytes, seconds } = await stage.load('consume', topic, { records });
     return {
       'MB/s': bytes! / 1e6 / seconds!,
-      'processor ms for each MB': (1e9 * (stage.cpuSeconds - startCpu)) / bytes!,
+      'CPU ms for each MB': (1e9 * (stage.cpuSeconds - startCpu)) / bytes!,
       'requests for each GiB': ((stage.store.counts['GET']! - startRequests) * 1024 * MIB) / bytes!,
       ...peakOf(stage),
     };

@@ -25,7 +25,7 @@ import { brokerCases } from './broker-cases.ts';
 import { startsWith } from './many-segments.ts';
 import { MIB, pluginSystem, Stage, type System } from './stage.ts';
 
-/** A JVM's processor time for a record falls for about a minute, and it has that much load before the first measurement. */
+/** A JVM's CPU time for a record falls for about a minute, and it has that much load before the first measurement. */
 const WARM_UP_MS = { skarab: 5000, jvm: 20_000 };
 const startCase = { name: 'start', about: 'Skarab starts with a million remote segments in 100 partitions' };
 

@@ -79,7 +79,7 @@ export async function startsWith(stage: Stage, segmentCount: number, rounds: num
     return {
       'ms until local records are served': startedMs,
       'ms until remote records are served': readyMs,
-      'processor ms': cpuMs,
+      'CPU ms': cpuMs,
       'MiB a second later': nowMiB,
       'peak MiB': peakMiB,
     };

@@ -36,8 +36,8 @@ export interface KafkaOptions extends ConnectionOptions, ClientEnvironment {
   readonly sasl?: SaslOptions | undefined;
 }
 
-const SURROUNDINGS = ['dialer', 'clock', 'random', 'logger', 'tracing'];
-const OWN_OPTIONS = ['bootstrapServers', 'tls', 'sasl', ...SURROUNDINGS];
+const ENVIRONMENT_OPTIONS = ['dialer', 'clock', 'random', 'logger', 'tracing'];
+const OWN_OPTIONS = ['bootstrapServers', 'tls', 'sasl', ...ENVIRONMENT_OPTIONS];
 /** The settings of all clients, whose names a property file may contain. */
 const TABLES = [connectionSettings, producerSettings, consumerSettings];
 

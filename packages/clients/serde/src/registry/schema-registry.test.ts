@@ -101,7 +101,7 @@ test('retries wait at most some seconds', () => {
   assert.deepEqual([retryDelayMs(0), retryDelayMs(2), retryDelayMs(50)], [100, 400, 5000]);
 });
 
-test('certificates of a private authority, and of the client', async (t) => {
+test('certificates of a private CA, and of the client', async (t) => {
   const ca = new CertificateAuthority('acme');
   const options = { ...ca.issue('registry', ['localhost']), ca: ca.cert, requestCert: true };
   const server = createServer(options, (_, response) => response.end('["a"]'));

@@ -9,12 +9,12 @@ import { type LaneOptions, repeatOnLanes } from './lanes.ts';
 interface HandshakeOptions extends LaneOptions {
   readonly address: Address;
   /** The certificate of the broker's CA, in PEM. */
-  readonly authority: string;
+  readonly caCert: string;
 }
 
 /** In the result, each handshake counts as one request. */
 export function handshakes(options: HandshakeOptions, marks: LoadMarks): Promise<RawLoadResult> {
-  const context = createSecureContext({ ca: options.authority });
+  const context = createSecureContext({ ca: options.caCert });
   return repeatOnLanes(() => shakeHands(options.address, context), options, marks);
 }
 

@@ -3,7 +3,7 @@
  *
  *   raw-produce bootstrap=HOST:PORT topic=NAME partitions=12 size=65536 connections=1 window=8 seconds=5 acks=-1 [requests=N]
  *   raw-fetch   … batches=N (the batches per partition, which raw-produce must have written with the same size)
- *   handshakes  bootstrap=HOST:PORT authority=PEM-FILE connections=16 seconds=5
+ *   handshakes  bootstrap=HOST:PORT caFile=PEM-FILE connections=16 seconds=5
  *   logins      bootstrap=HOST:PORT mechanism=PLAIN user=NAME password=TEXT connections=16 seconds=5
  *
  * The broker at `bootstrap` must lead all partitions; `skarab load` finds the leaders itself. It is one process: on more than two cores a multi-threaded broker can be faster than this generator.
@@ -54,7 +54,7 @@ async function run(load: string, options: Options): Promise<RawLoadResult> {
   if (load === 'handshakes') {
     const handshakeOptions = {
       address: parseAddress(options.text('bootstrap')),
-      authority: readFileSync(options.text('authority'), 'utf8'),
+      caCert: readFileSync(options.text('caFile'), 'utf8'),
       connections: options.number('connections', 1),
       seconds: options.number('seconds', 5),
     };

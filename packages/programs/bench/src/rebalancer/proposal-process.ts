@@ -17,7 +17,7 @@ export interface ProposalResults {
   readonly seconds: number;
   readonly cpuSeconds: number;
   readonly peakMiB: number;
-  /** The processor time of the longest step that cannot be interrupted, including garbage collection. */
+  /** The CPU time of the longest step that cannot be interrupted, including garbage collection. */
   readonly longestStepMs: number;
   readonly moves: number;
   readonly problemsBefore: number;
@@ -43,7 +43,7 @@ const operation: Operation =
 
 let longestStepMs = 0;
 
-/** Reading the processor time is a system call, so it is read only after a millisecond has passed. */
+/** Reading the CPU time is a system call, so it is read only after a millisecond has passed. */
 function* timed<Result>(work: Steps<Result>): Steps<Result> {
   let [wallMs, usage] = [performance.now(), process.threadCpuUsage()];
   for (;;) {

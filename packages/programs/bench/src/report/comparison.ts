@@ -6,7 +6,7 @@ import { formatValue } from './metrics.ts';
 /** The results of a run by their labels. */
 export type Results = Readonly<Record<string, number>>;
 
-/** Returns one line with all figures of a run. */
+/** Returns one line with all results of a run. */
 export function describeResults(results: Results): string {
   return Object.entries(results)
     .map(([label, value]) => `${formatValue(value)} ${label}`)

@@ -6,7 +6,7 @@ const SHOWN_METRICS = 3;
 /** If other processes keep more cores than this busy, a run's results are unreliable. */
 const DISTURBED_CORES = 0.3;
 
-/** Returns the first figures of a run, or its error. */
+/** Returns the first results of a run, or its error. */
 export function runLine(info: ScenarioInfo, run: Run): string {
   const results = info.metrics.slice(0, SHOWN_METRICS).flatMap((name) => {
     const value = run.measurement[name];

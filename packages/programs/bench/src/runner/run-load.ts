@@ -1,5 +1,5 @@
 /**
- * Runs a load scenario. Each system has a cold run, and is warmed up until its figures have stopped improving. Then the systems alternate in the
+ * Runs a load scenario. Each system has a cold run, and is warmed up until its results have stopped improving. Then the systems alternate in the
  * measured rounds; every other round reverses their order.
  *
  * Each run uses a new topic and deletes it afterwards; scenarios that only read fill one topic and use it for all runs.
@@ -18,7 +18,7 @@ export interface LoadContext {
   readonly loads: LoadProcesses;
   readonly runSize: RunSize;
   readonly onRun: (run: Run) => void;
-  /** Called after the warm-up of a system. `hasSettled` is false if its figures were still improving. */
+  /** Called after the warm-up of a system. `hasSettled` is false if its results were still improving. */
   readonly onWarm?: (system: SystemUnderTest, runs: number, hasSettled: boolean) => void;
 }
 

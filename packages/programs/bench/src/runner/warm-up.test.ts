@@ -10,7 +10,7 @@ test('a server is warm after four runs without an improvement', () => {
   assert.equal(isImproving(latencies(120, 40, 9, 12, 9, 10, 8.8), 'p99Ms'), false);
 });
 
-test('rising throughput and falling processor time are improvements', () => {
+test('rising throughput and falling CPU time are improvements', () => {
   const runs = (recordsPerSecond: number, brokerUsPerRecord: number) => [
     ...Array.from({ length: 4 }, () => ({ recordsPerSecond: 100, brokerUsPerRecord: 10 })),
     { recordsPerSecond, brokerUsPerRecord },

@@ -13,11 +13,11 @@ import { variantOf } from './variant.ts';
 function securedServer(protocol: 'SSL' | 'SASL_SSL'): ServerKind {
   return {
     async create(system, workDirectory) {
-      const authority = new CertificateAuthority('benchmark');
-      const { cert, key } = authority.issue('broker', [HOST]);
+      const ca = new CertificateAuthority('benchmark');
+      const { cert, key } = ca.issue('broker', [HOST]);
       const port = await freePort();
-      const caFile = join(workDirectory, `authority-${port}.pem`);
-      await writeFile(caFile, authority.cert);
+      const caFile = join(workDirectory, `ca-${port}.pem`);
+      await writeFile(caFile, ca.cert);
       const inline = (pem: string): string => pem.trim().replaceAll('\n', ' ');
       const server = await Server.create(system, workDirectory, 1, (listeners) => ({
         listeners: `${listeners},SECURED://${HOST}:${port}`,
@@ -31,7 +31,7 @@ function securedServer(protocol: 'SSL' | 'SASL_SSL'): ServerKind {
         'ssl.keystore.certificate.chain': inline(cert),
       }));
       const login = protocol === 'SASL_SSL' && { user: USER, password: PASSWORD };
-      server.securedAccess = { bootstrap: `${HOST}:${port}`, authority: caFile, ...login };
+      server.securedAccess = { bootstrap: `${HOST}:${port}`, caFile, ...login };
       return server;
     },
     prepare: (server) => createUser(server.client),

@@ -1,7 +1,7 @@
 /**
  * Summarizes repeated measurements and compares two systems. Pure functions.
  *
- * There is no mean or standard deviation: for three to ten runs they would suggest a precision that the figures don't have.
+ * There is no mean or standard deviation: for three to ten runs they would suggest a precision that the results don't have.
  */
 
 export interface Summary {

@@ -89,7 +89,7 @@ export class Database {
     const crashes = this.#crashes;
     const check = (): void => {
       if (!process.isAlive || crashes !== this.#crashes || context.clock.monotonicMs() < this.#downUntilMs)
-        throw new RetriableError('the database is away');
+        throw new RetriableError('the database is unavailable');
     };
     check();
     const positions = new Map(tables.map((table, i) => [table, Number(stored[i]?.['row'] ?? 0)]));

@@ -63,7 +63,7 @@ export class Target {
     const travel = (): Promise<void> => sleep(clock, random.int(MAX_LATENCY_MS));
     const reach = async (): Promise<void> => {
       await travel();
-      if (clock.monotonicMs() < this.#downUntilMs) throw new RetriableError('the target is away');
+      if (clock.monotonicMs() < this.#downUntilMs) throw new RetriableError('the target is unavailable');
     };
     return {
       onAssigned: async (partitions) => {

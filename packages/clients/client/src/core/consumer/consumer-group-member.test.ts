@@ -187,7 +187,7 @@ test('waits for an instance ID until the session of its former owner must have e
   assert.equal(scene.member.error?.code, 'UNRELEASED_INSTANCE_ID');
 });
 
-test('reports a refusal that repetition cannot mend', () => {
+test('reports an error that retries cannot fix', () => {
   const scene = new Scene();
   scene.exchange({ errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED, errorMessage: 'no' });
   assert.equal(scene.member.error?.code, 'GROUP_AUTHORIZATION_FAILED');

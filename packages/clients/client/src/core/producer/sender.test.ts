@@ -471,8 +471,8 @@ function runRandom(seed: number): void {
     // Brokers respond in order, but each at its own pace.
     const call = inFlight.find((candidate) => random.next() < 0.5 || candidate === inFlight.at(-1));
     if (call !== undefined && inFlight.find(({ nodeId }) => nodeId === call.nodeId) === call) {
-      const fate = isOver ? 1 : random.next();
-      if (fate < 0.1) {
+      const outcome = isOver ? 1 : random.next();
+      if (outcome < 0.1) {
         // The connection breaks: no later request of it gets a response either, and some requests arrive late.
         for (const broken of inFlight.filter(({ nodeId }) => nodeId === call.nodeId)) {
           const arrival = random.int(4);
