@@ -6,10 +6,10 @@ import { test } from 'node:test';
 import { requireThirdParty, runProgram } from './harness.ts';
 
 test('actionlint finds no fault in the workflows', async (t) => {
-  const foreign = await requireThirdParty(t, 'actionlint');
-  if (foreign === undefined) return;
+  const software = await requireThirdParty(t, 'actionlint');
+  if (software === undefined) return;
   const cwd = join(import.meta.dirname, '../..');
-  const { code, stdout, stderr } = await runProgram(foreign.actionlint, globSync('.github/workflows/*', { cwd }), {
+  const { code, stdout, stderr } = await runProgram(software.actionlint, globSync('.github/workflows/*', { cwd }), {
     cwd,
   });
   assert.equal(code, 0, stdout + stderr);

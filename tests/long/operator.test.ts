@@ -32,7 +32,7 @@ const SPEC = {
 };
 
 /** Each life runs under load. `isGraceful` is false if a node ends without warning, because writes then pause until its session has expired. */
-type Life = readonly [name: string, run: (cluster: OperatedCluster) => Promise<void>, isGraceful?: boolean];
+type Scenario = readonly [name: string, run: (cluster: OperatedCluster) => Promise<void>, isGraceful?: boolean];
 
 const uidsOf = (cluster: OperatedCluster) => cluster.pods('.metadata.uid');
 const statusOf = async (cluster: OperatedCluster, field: string) =>
@@ -169,7 +169,7 @@ async function restartApiServer(cluster: OperatedCluster): Promise<void> {
   assert.deepEqual(await cluster.pods('.status.containerStatuses[0].restartCount'), ['0', '0', '0']);
 }
 
-const LIVES: readonly Life[] = [
+const SCENARIOS: readonly Scenario[] = [
   ['a wrong image is corrected, and the image, the metadata and the volumes are upgraded', upgrade],
   ['a volume is emptied, and removed in a roll that ends with the active controller', removeVolume],
   ['the volumes grow without a restart, and cannot shrink', growVolumes],
@@ -208,10 +208,10 @@ test('long end-to-end scenarios of the operator', { timeout: 3_400_000 }, async 
     },
   );
 
-  for (const [name, run, isGraceful = true] of LIVES) {
-    await t.test(name, async (life) => {
+  for (const [name, run, isGraceful = true] of SCENARIOS) {
+    await t.test(name, async (scenarioTest) => {
       const { failures, pauseMs } = await cluster.underLoad(() => run(cluster));
-      life.diagnostic(`longest pause of writes: ${pauseMs} ms`);
+      scenarioTest.diagnostic(`longest pause of writes: ${pauseMs} ms`);
       assert.deepEqual(failures, []);
       await cluster.checkRecords();
       if (isGraceful) assertFasterThan(2000, pauseMs, 'the slowest write');

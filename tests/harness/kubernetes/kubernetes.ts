@@ -41,11 +41,11 @@ export class Kubernetes {
 
   /** Returns undefined if the test is skipped. A cluster that is started here has `nodeCount` nodes. All is removed when the test ends. */
   static async start(t: TestContext, nodeCount = 1): Promise<Kubernetes | undefined> {
-    const foreign = (await requireThirdParty(t, 'debian')) && (await requireThirdParty(t, 'kubernetes'));
-    if (foreign === undefined) return undefined;
+    const software = (await requireThirdParty(t, 'debian')) && (await requireThirdParty(t, 'kubernetes'));
+    if (software === undefined) return undefined;
     const isGiven = process.env['KUBECONFIG'] !== undefined;
     const kubernetes = new Kubernetes(
-      isGiven ? { run: await useGiven(foreign.kubernetes) } : await startLocal(t, foreign.kubernetes, nodeCount),
+      isGiven ? { run: await useGiven(software.kubernetes) } : await startLocal(t, software.kubernetes, nodeCount),
     );
     const { namespace } = kubernetes;
     const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };

@@ -6,7 +6,7 @@
  * `classPath` is the field `aiven` of `requireThirdParty(t, 'aiven')`, and `store` has more settings of the plugin, without `rsm.config.`.
  *
  * @example
- * const properties = aivenBrokerProperties(foreign.aiven, directory, { 'compression.enabled': 'true' });
+ * const properties = aivenBrokerProperties(software.aiven, directory, { 'compression.enabled': 'true' });
  * const broker = await jvm.startBroker({ properties });
  */
 export function aivenBrokerProperties(

@@ -15,7 +15,7 @@ const ABORT = 6;
 const PAUSE_MS = 60;
 const random = seededRandom(SEED);
 
-const [bootstrap, bank, slot, life, ...settings] = process.argv.slice(2) as [string, string, string, string];
+const [bootstrap, bank, slot, incarnation, ...settings] = process.argv.slice(2) as [string, string, string, string];
 const transactionalId = `${bank}-${slot}`;
 const kafka = Kafka.fromProperties({
   'bootstrap.servers': bootstrap,
@@ -36,7 +36,7 @@ async function partitionCount(): Promise<number> {
 }
 
 async function execute(batch: ConsumerBatch<Buffer, string>, producer: Producer, partitions: number): Promise<void> {
-  const attempt = `${transactionalId}-${life}-${attempts++}`;
+  const attempt = `${transactionalId}-${incarnation}-${attempts++}`;
   const topic = `entries-${bank}`;
   tell('began', attempt);
   try {
@@ -82,11 +82,11 @@ async function run(): Promise<void> {
     try {
       for await (const batch of consumer.batches()) await execute(batch, producer, partitions);
     } catch (error) {
-      process.stderr.write(`${transactionalId}-${life}: ${error}\n`);
+      process.stderr.write(`${transactionalId}-${incarnation}: ${error}\n`);
       if (error instanceof ClientError && error.fatal) return;
     }
   }
 }
 
 while (!stop.signal.aborted)
-  await run().catch((error: unknown) => process.stderr.write(`${transactionalId}-${life} starts again: ${error}\n`));
+  await run().catch((error: unknown) => process.stderr.write(`${transactionalId}-${incarnation} starts again: ${error}\n`));

@@ -16,8 +16,8 @@ let started: Promise<S3Server> | undefined;
 after(async () => (await started)?.stop());
 
 async function s3Server(t: TestContext): Promise<S3Server | undefined> {
-  const foreign = await requireThirdParty(t, 'seaweedfs');
-  if (foreign !== undefined) started ??= startS3Server(foreign.weed);
+  const software = await requireThirdParty(t, 'seaweedfs');
+  if (software !== undefined) started ??= startS3Server(software.weed);
   return started;
 }
 
@@ -116,12 +116,12 @@ test('validation says what is wrong with the secret key or the bucket, without t
 });
 
 test('DuckDB reads every value of the Parquet files, with each codec', async (t) => {
-  const [server, foreign] = [await s3Server(t), await requireThirdParty(t, 'duckdb')];
-  if (server === undefined || foreign === undefined) return;
+  const [server, software] = [await s3Server(t), await requireThirdParty(t, 'duckdb')];
+  if (server === undefined || software === undefined) return;
   const codecs = ['none', 'snappy', 'gzip', 'brotli', 'zstd'];
   const directory = await written(t, server, 'parquet', codecs);
   const query = `select columns(* exclude ("at"))::varchar, epoch_ms("at") from read_parquet('${directory}/*/*/*.parquet', hive_partitioning = false)`;
-  const { stdout, stderr } = await runProgram(foreign.duckdb, ['-list', '-noheader', '-c', query], {});
+  const { stdout, stderr } = await runProgram(software.duckdb, ['-list', '-noheader', '-c', query], {});
   const rows = [
     "9223372036854775807|-128|0.5|Zoë 🐞|AB|-123456789012345678901234567890123456.78|1969-12-31|[a, NULL]|{x=1, y=NULL}|[{'ok': true}, NULL]|{'city': Oslo}|1798718400123",
     '-9223372036854775808|NULL|NULL|NULL|NULL|NULL|NULL|NULL|NULL|[]|NULL|NULL',
@@ -135,14 +135,14 @@ test('DuckDB reads every value of the Parquet files, with each codec', async (t)
 });
 
 test('fastavro reads every value of the Avro files', async (t) => {
-  const [server, foreign] = [await s3Server(t), await requireThirdParty(t, 'python')];
-  if (server === undefined || foreign === undefined) return;
+  const [server, software] = [await s3Server(t), await requireThirdParty(t, 'python')];
+  if (server === undefined || software === undefined) return;
   const codecs = ['deflate', 'null'];
   const directory = await written(t, server, 'avro', codecs);
   const program = `import fastavro, glob
 for path in sorted(glob.glob('${directory}/*/*/*.avro')):
     for row in fastavro.reader(open(path, 'rb')): print(*row.values(), sep='|')`;
-  const { stdout, stderr } = await runProgram(foreign.python, ['-c', program], { env: { PYTHONUTF8: '1' } });
+  const { stdout, stderr } = await runProgram(software.python, ['-c', program], { env: { PYTHONUTF8: '1' } });
   const rows = [
     "9223372036854775807|-128|0.5|Zoë 🐞|b'AB'|-123456789012345678901234567890123456.78|1969-12-31|2026-12-31 12:00:00.123000+00:00|['a', None]|{'x': 1, 'y': None}|[{'ok': True}, None]|{'city': 'Oslo'}",
     '-9223372036854775808|None|None|None|None|None|None|None|None|None|[]|None',

@@ -35,9 +35,9 @@ const REFUSED: readonly (readonly [string, object, RegExp])[] = [
 ];
 
 test('Helm and the charts', async (t) => {
-  const foreign = await requireThirdParty(t, 'kubernetes');
-  if (foreign === undefined) return;
-  const run = withKubernetesTools(foreign.kubernetes);
+  const software = await requireThirdParty(t, 'kubernetes');
+  if (software === undefined) return;
+  const run = withKubernetesTools(software.kubernetes);
   const charts = await buildCharts(await scratchDirectory(t));
   const render = (chart: string, values: object) =>
     run(['helm', 'template', chart, charts.get(chart)!, '--values=-'], JSON.stringify(values));

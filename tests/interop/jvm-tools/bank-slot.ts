@@ -6,7 +6,7 @@ import type { Step } from './bank-events.ts';
 const STEP_TIMEOUT_MS = 5000;
 
 /** Starts a processor, which reports its steps to the listener. */
-export type StartProcessor = (life: number, listener: (what: string) => void) => Promise<ProgramProcess>;
+export type StartProcessor = (incarnation: number, listener: (what: string) => void) => Promise<ProgramProcess>;
 
 export class BankSlot {
   kills = 0;
@@ -17,7 +17,7 @@ export class BankSlot {
   stalls = 0;
   readonly #start: StartProcessor;
   #process: ProgramProcess | undefined;
-  #lives = 0;
+  #startCount = 0;
   /** The last reported step. */
   #last: string | undefined;
   /** Called for the next step. */
@@ -29,7 +29,7 @@ export class BankSlot {
 
   async start(): Promise<void> {
     this.#last = undefined;
-    this.#process = await this.#start(this.#lives++, (what) => {
+    this.#process = await this.#start(this.#startCount++, (what) => {
       this.#last = what;
       this.#onStep(what);
     });

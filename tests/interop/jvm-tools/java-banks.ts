@@ -46,8 +46,8 @@ export class JavaBanks {
     this.banks = Object.entries(options.banks).map(([name, settings]) => {
       const words = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
       const startIn = (slot: number): StartProcessor => {
-        return (life, listener) => {
-          const args = [name, String(slot), String(life), ...words];
+        return (incarnation, listener) => {
+          const args = [name, String(slot), String(incarnation), ...words];
           if (options.client === 'java') return this.#start('BankProcessor', args, listener);
           const program = join(import.meta.dirname, '../clients/bank-processor.ts');
           const started = new ProgramProcess(t, process.execPath, [program, options.bootstrapServers, ...args]);

@@ -8,8 +8,8 @@ import { pollUntil } from '../cluster/harness.ts';
 import { requireThirdParty, runProgram } from '../harness.ts';
 
 test("Cruise Control's client reads the state, waits for proposals, and removes a broker", async (t) => {
-  const foreign = await requireThirdParty(t, 'cccli');
-  if (foreign === undefined) return;
+  const software = await requireThirdParty(t, 'cccli');
+  if (software === undefined) return;
   await using cluster = await startCluster({
     brokers: 3,
     topics: [{ topic: 'orders', partitions: 6, replicationFactor: 2 }],
@@ -20,7 +20,7 @@ test("Cruise Control's client reads the state, waits for proposals, and removes 
   await using service = await RebalancerServer.start({ kafka: (await cluster.client()) as Kafka, port: 0, settings });
   const cccli = async (words: string): Promise<string> => {
     const { code, stdout, stderr } = await runProgram(
-      foreign.cccli,
+      software.cccli,
       ['-a', new URL(service.url).host, ...words.split(' ')],
       {},
     );

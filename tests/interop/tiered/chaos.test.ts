@@ -97,10 +97,10 @@ async function audit(cluster: ProcessCluster, server: S3Server) {
 }
 
 test('every acknowledged record is read from S3 after kills, and the bucket has only what the metadata names', async (t) => {
-  const foreign = await requireThirdParty(t, 'seaweedfs');
-  if (foreign === undefined) return;
+  const software = await requireThirdParty(t, 'seaweedfs');
+  if (software === undefined) return;
   t.diagnostic(`SEED=${SEED}`);
-  const server = await startS3Server(foreign.weed);
+  const server = await startS3Server(software.weed);
   t.after(server.stop);
   const settings = Object.entries(storeProperties(server)).map(([name, value]) => [`rsm.config.${name}`, value]);
 

@@ -50,8 +50,8 @@ function startConsumers(t: TestContext, jvm: KafkaJvm, address: string) {
 }
 
 test('consumers miss nothing while records leave the disk and while the store is down, and retry slowly', async (t) => {
-  const [foreign, jvm] = [await requireThirdParty(t, 'kcat'), await requireKafkaJvm(t)];
-  if (foreign === undefined || jvm === undefined) return;
+  const [software, jvm] = [await requireThirdParty(t, 'kcat'), await requireKafkaJvm(t)];
+  if (software === undefined || jvm === undefined) return;
   using store = await DistantStore.start(20, 80e6);
   const broker = await startBrokerProcess(skarab, {
     listeners: { COUNTED: { advertisedHost: '127.0.0.2' } },

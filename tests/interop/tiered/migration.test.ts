@@ -20,12 +20,12 @@ function logKeyOf({ topic, topicId, partition, startOffset, id }: RemoteSegment)
 }
 
 async function migrate(t: TestContext, format: Record<string, string>, kinds: readonly Kind[]): Promise<void> {
-  const [foreign, tools] = [await requireThirdParty(t, 'aiven'), await requireTools(t)];
-  if (foreign === undefined || tools === undefined) return;
+  const [software, tools] = [await requireThirdParty(t, 'aiven'), await requireTools(t)];
+  if (software === undefined || tools === undefined) return;
   const root = await scratchDirectory(t);
   const cluster = await startCluster(t, {
     nodes: [{ id: 1, roles: 'broker,controller', distribution: tools[kinds[0]!] }],
-    properties: aivenBrokerProperties(foreign.aiven, root, format),
+    properties: aivenBrokerProperties(software.aiven, root, format),
   });
   const node = cluster.node(1);
   const kafka = new Kafka({ bootstrapServers: cluster.bootstrapServers });

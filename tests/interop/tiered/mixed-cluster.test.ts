@@ -72,15 +72,15 @@ async function handOver(admin: Admin, topic: TieredTopic, nodes: NodeProcess[], 
 }
 
 test('followers of each kind start from the remote segments of the other, and leadership moves both ways', async (t) => {
-  const [foreign, tools] = [await requireThirdParty(t, 'aiven'), await requireTools(t)];
-  if (foreign === undefined || tools === undefined) return;
+  const [software, tools] = [await requireThirdParty(t, 'aiven'), await requireTools(t)];
+  if (software === undefined || tools === undefined) return;
   const cluster = await startCluster(t, {
     nodes: [
       { id: 1, roles: 'broker,controller', distribution: tools.ours },
       { id: 2, roles: 'broker', distribution: tools.jvm },
     ],
     properties: {
-      ...aivenBrokerProperties(foreign.aiven, await scratchDirectory(t), { 'chunk.size': '4096' }),
+      ...aivenBrokerProperties(software.aiven, await scratchDirectory(t), { 'chunk.size': '4096' }),
       ...SECURED,
       'rlmm.config.remote.log.metadata.topic.replication.factor': '2',
       'rlmm.config.remote.log.metadata.topic.num.partitions': '2',

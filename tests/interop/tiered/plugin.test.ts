@@ -44,8 +44,8 @@ async function prepare(directory: string, format: Record<string, string>, sample
 }
 
 test('the plugin reads our objects with their checksums, and we read its objects: plain, compressed, encrypted and both', async (t) => {
-  const [foreign, jvm] = [await requireThirdParty(t, 'aiven'), await requireKafkaJvm(t)];
-  if (foreign === undefined || jvm === undefined) return;
+  const [software, jvm] = [await requireThirdParty(t, 'aiven'), await requireKafkaJvm(t)];
+  if (software === undefined || jvm === undefined) return;
   const root = await scratchDirectory(t);
   const cases: Awaited<ReturnType<typeof prepare>>[] = [];
   // Several chunks with a short last one, exactly one chunk, and chunks of several pages.
@@ -61,7 +61,7 @@ test('the plugin reads our objects with their checksums, and we read its objects
     { 'custom.metadata.fields.include': 'REMOTE_SIZE' },
     sampleSegment(100_000),
   );
-  const classes = `${await jvm.compile(join(import.meta.dirname, 'java/PluginExchange.java'))}:${foreign.aiven}`;
+  const classes = `${await jvm.compile(join(import.meta.dirname, 'java/PluginExchange.java'))}:${software.aiven}`;
   const { code, stdout, stderr } = await jvm.runClass(
     'PluginExchange',
     [...cases, sized].map(({ directory }) => directory),

@@ -45,9 +45,9 @@ function halfUpload(store: ObjectStore, key: string): Promise<void> {
 }
 
 test('S3', async (t) => {
-  const foreign = await requireThirdParty(t, 'seaweedfs');
-  if (foreign === undefined) return;
-  const server = await startS3Server(foreign.weed);
+  const software = await requireThirdParty(t, 'seaweedfs');
+  if (software === undefined) return;
+  const server = await startS3Server(software.weed);
   const store = new S3Store({ ...server, usesPathStyle: true, clock });
   t.after(() => store.close());
   t.after(server.stop);
@@ -74,9 +74,9 @@ test('S3', async (t) => {
 });
 
 test('Azure Blob Storage', async (t) => {
-  const foreign = await requireThirdParty(t, 'azurite');
-  if (foreign === undefined) return;
-  const { endpoint, account, accountKey, client, stop } = await startAzurite(foreign.azurite);
+  const software = await requireThirdParty(t, 'azurite');
+  if (software === undefined) return;
+  const { endpoint, account, accountKey, client, stop } = await startAzurite(software.azurite);
   t.after(stop);
   const store = await AzureStore.open({ container: 'data', endpoint, account, accountKey, clock });
   await objectStoreContract(t, store);
@@ -112,9 +112,9 @@ test('Azure Blob Storage', async (t) => {
 });
 
 test('Google Cloud Storage', async (t) => {
-  const foreign = await requireThirdParty(t, 'gcs');
-  if (foreign === undefined) return;
-  const { endpoint, stop } = await startGcsEmulator(foreign.gcs);
+  const software = await requireThirdParty(t, 'gcs');
+  if (software === undefined) return;
+  const { endpoint, stop } = await startGcsEmulator(software.gcs);
   const store = new GcsStore({ bucket: 'data', endpoint, usesDefaultCredentials: false, clock });
   t.after(() => store.close());
   t.after(stop);

@@ -67,7 +67,7 @@ const FULL: RunSize = {
   maxWarmups: 36,
   awaitsMinWarmup: true,
   rounds: 3,
-  lifeRounds: 3,
+  lifecycleRounds: 3,
   fillBytes: 1_000_000_000,
   pauseMs: 1000,
   freshServers: true,
@@ -79,7 +79,7 @@ const QUICK: RunSize = {
   maxWarmups: 2,
   awaitsMinWarmup: false,
   rounds: 2,
-  lifeRounds: 1,
+  lifecycleRounds: 1,
   fillBytes: 200_000_000,
   pauseMs: 100,
   freshServers: false,
@@ -114,7 +114,7 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
   const base = values.quick ? QUICK : FULL;
   const rounds = parsePositive('--rounds', values.rounds, base.rounds);
   if (!Number.isInteger(rounds)) throw new Error(`--rounds must be an integer, not '${values.rounds}'`);
-  const lifeRounds = values.rounds === undefined ? base.lifeRounds : rounds;
+  const lifecycleRounds = values.rounds === undefined ? base.lifecycleRounds : rounds;
   const seconds = parsePositive('--seconds', values.seconds, base.seconds);
   return {
     systems: values.systems === undefined ? defaultSystems(values.quick) : parseSystems(values.systems),
@@ -132,7 +132,7 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
     runSize: {
       ...base,
       rounds,
-      lifeRounds,
+      lifecycleRounds,
       seconds,
       warmupSeconds: Math.min(base.warmupSeconds, seconds),
       freshServers: base.freshServers && !values['keep-servers'],

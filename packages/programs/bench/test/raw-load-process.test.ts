@@ -21,7 +21,7 @@ const runSize: RunSize = {
   maxWarmups: 1,
   awaitsMinWarmup: false,
   rounds: 2,
-  lifeRounds: 2,
+  lifecycleRounds: 2,
   fillBytes: 2_000_000,
   pauseMs: 1,
   freshServers: false,

@@ -17,7 +17,7 @@ for (const [what, name] of [
   ['transactions', 'bank'],
   ['transactions of version 0', 'bank-version-0'],
   ['share groups', 'share'],
-  ['compaction, retention and long turns', 'upkeep'],
+  ['compaction, retention and long turns', 'log-cleanup'],
 ] as const)
   test(`runs with ${what} are deterministic`, async () => {
     const scenario = scenarioNamed(name);

@@ -99,7 +99,7 @@ test('acts with delegation tokens in the names of callers whose credentials Kafk
 });
 
 test('a caller can write once the gateway may create tokens for it', async () => {
-  const limited = kafka.withLogin({ mechanism: 'PLAIN', username: 'bob', password: 'bob-secret' });
+  const limited = kafka.withSasl({ mechanism: 'PLAIN', username: 'bob', password: 'bob-secret' });
   const cluster = { kafka: limited, producers: limited, admins: limited };
   const clients = openClients(new ManualClock(0), { cluster, tokenMechanism: 'SCRAM-SHA-256' });
   const write = () => clients.of(knownByName('alice')).producer().send({ topic: 'orders', value: 'x' });

@@ -160,7 +160,7 @@ const systems = new Map([
 ]);
 const runs = new Map([...systems.keys()].map((name) => [name, [] as Results[]]));
 // Round 0 brings the files into the page cache, and does not count.
-for (let round = 0; round <= runSize.lifeRounds; round++) {
+for (let round = 0; round <= runSize.lifecycleRounds; round++) {
   for (const [name, start] of systems) {
     const results = await measure(start);
     progress.print(`round ${round} ${name}: ${describeResults(results)}`);

@@ -69,5 +69,5 @@ if (selected.includes(startCase) && systems.includes('skarab')) {
   const title = `${startCase.name}: ${startCase.about}`;
   progress.print(title);
   await using stage = await Stage.start(ours, driver);
-  console.log(renderComparison(title, await startsWith(stage, 1_000_000, runSize.lifeRounds)));
+  console.log(renderComparison(title, await startsWith(stage, 1_000_000, runSize.lifecycleRounds)));
 }

@@ -122,7 +122,7 @@ export class Cluster {
   }
 
   /** Returns a copy with the same options, whose clients authenticate with other credentials. Errors: `ConfigError`. */
-  withLogin(sasl: SaslOptions): this {
+  withSasl(sasl: SaslOptions): this {
     const Self = this.constructor as new (options: KafkaOptions) => this;
     const cluster = new Self({ bootstrapServers: [], ...this.#environment });
     cluster.#endpoint = { ...this.#endpoint, sasl: createSaslClient(sasl) };

@@ -45,7 +45,7 @@ export class Commits {
   }
 
   /** Makes the next step commit, if commits are automatic. */
-  heartbeatNow(): void {
+  commitSoon(): void {
     if (this.isAutomatic) this.#dueAtMs = Number.NEGATIVE_INFINITY;
   }
 

@@ -91,7 +91,7 @@ export class RecordSupply {
       onError: (partition, error) => this.#onPositionError(partition, error),
       onFound: () => loop.schedule(),
       // Commit a reset position soon. Otherwise, a consumer that crashes before its first commit would skip the records that have arrived meanwhile.
-      onReset: () => this.commits.heartbeatNow(),
+      onReset: () => this.commits.commitSoon(),
     });
     const resets = positionResets(settings, context, (partition, error) => this.#fail(error, partition));
     this.#fetcher = new Fetcher(config.fetcher, cluster.metadata, assignment, random, resets);

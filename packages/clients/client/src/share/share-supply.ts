@@ -66,7 +66,7 @@ export class ShareSupply {
   #fetching = 0;
   #waiting: (() => void)[] = [];
   /** The error of the last fetch. It is kept until the application has received it. */
-  #refusal: ClientError | undefined;
+  #fetchError: ClientError | undefined;
   #isStarted = false;
   #isStopped = false;
   /** Set once the consumer is closing and no longer waits for the application. Until then, heartbeats continue and locks are extended. */
@@ -225,8 +225,8 @@ export class ShareSupply {
   }
 
   #throwError(): void {
-    const error = this.#member.error ?? this.#refusal;
-    this.#refusal = undefined;
+    const error = this.#member.error ?? this.#fetchError;
+    this.#fetchError = undefined;
     if (error !== undefined) throw error;
     this.#loop.checkContact();
   }
@@ -334,7 +334,7 @@ export class ShareSupply {
         this.wake();
       },
       onRefused: (error) => {
-        this.#refusal = clientError(`cannot read the records of the share group ${this.#config.groupId}`, error);
+        this.#fetchError = clientError(`cannot read the records of the share group ${this.#config.groupId}`, error);
       },
       onReset: () => {
         const lost = this.#held.lose(session);

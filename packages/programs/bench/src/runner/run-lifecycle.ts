@@ -6,16 +6,16 @@ import type { LifecycleContext, LifecycleScenario } from '../scenarios/scenario.
 import type { SystemUnderTest } from '../systems/system.ts';
 import { settle } from './settle.ts';
 
-/** Runs the scenario `lifeRounds` times on each system, after an unmeasured round if `hasWarmup`. A system whose run fails is skipped from then on. */
+/** Runs the scenario `lifecycleRounds` times on each system, after an unmeasured round if `hasWarmup`. A system whose run fails is skipped from then on. */
 export async function runLifecycle(
   scenario: LifecycleScenario,
   systems: readonly SystemUnderTest[],
   context: Omit<LifecycleContext, 'system'>,
   onRun: (run: Run) => void,
 ): Promise<void> {
-  const { lifeRounds, pauseMs } = context.runSize;
+  const { lifecycleRounds, pauseMs } = context.runSize;
   const failed = new Set<SystemUnderTest>();
-  for (let round = scenario.hasWarmup ? 0 : 1; round <= lifeRounds; round++) {
+  for (let round = scenario.hasWarmup ? 0 : 1; round <= lifecycleRounds; round++) {
     for (const system of systems) {
       if (failed.has(system)) continue;
       const run = await runOnce(scenario, system, round, context);

@@ -29,7 +29,7 @@ export interface RunSize {
   /** Number of measured runs of a load scenario. */
   readonly rounds: number;
   /** Number of measured runs of a lifecycle scenario. */
-  readonly lifeRounds: number;
+  readonly lifecycleRounds: number;
   /** Size of the topic that is filled for a scenario that only reads. */
   readonly fillBytes: number;
   /** Pause after each run. */

@@ -15,12 +15,12 @@ const MANY_DELIVERIES = 4;
 
 export class ApplicationShareMember extends RunningClient {
   readonly #consumer: ShareConsumer<Buffer, string>;
-  readonly #book: ShareDeliveryTracker;
+  readonly #tracker: ShareDeliveryTracker;
   readonly #stop = new AbortController();
 
-  constructor(simulation: Simulation, process: number, { groupId, topic, book }: ShareMemberOptions) {
+  constructor(simulation: Simulation, process: number, { groupId, topic, tracker }: ShareMemberOptions) {
     super(simulation, process);
-    this.#book = book;
+    this.#tracker = tracker;
     const options = { groupId, topics: topic, value: text, maxPollRecords: 20, signal: this.#stop.signal };
     this.#consumer = this.client.kafka().shareConsumer(options);
   }
@@ -34,11 +34,11 @@ export class ApplicationShareMember extends RunningClient {
     const { random, clock } = this.simulation;
     for await (const record of this.#consumer) {
       const { partition, offset, value, deliveryCount } = record;
-      this.#book.deliver(partition, offset, value!, clock.monotonicMs());
+      this.#tracker.deliver(partition, offset, value!, clock.monotonicMs());
       if (random.next() < WORK_SHARE) await this.client.pause(random.int(MAX_WORK_MS));
       if (deliveryCount < MANY_DELIVERIES && random.next() < RELEASE_SHARE) record.release();
       // Record the acceptance only as sent, because the client does not report whether it has arrived.
-      else this.#book.send(partition, offset);
+      else this.#tracker.send(partition, offset);
     }
   }
 

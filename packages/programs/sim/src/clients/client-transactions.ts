@@ -12,7 +12,7 @@ import {
 } from './transactional-producer.ts';
 
 /** A timeout that is longer than any fault lasts. */
-const PATIENCE_MS = 3_600_000;
+const LONG_TIMEOUT_MS = 3_600_000;
 
 export class ClientTransactions implements Transactor {
   readonly #kafka: Kafka;
@@ -40,8 +40,8 @@ export class ClientTransactions implements Transactor {
     this.#producer = this.#kafka.producer({
       transactionalId: this.#transactionalId,
       transactionTimeoutMs: this.#timeoutMs,
-      deliveryTimeoutMs: PATIENCE_MS,
-      maxBlockMs: PATIENCE_MS,
+      deliveryTimeoutMs: LONG_TIMEOUT_MS,
+      maxBlockMs: LONG_TIMEOUT_MS,
     });
     // Fences the predecessor before this process reads committed offsets.
     await this.#translated(this.#producer.beginTransaction().then((transaction) => transaction.abort()));

@@ -52,7 +52,7 @@ export class GroupMember extends Member {
   /** Whether the next heartbeat must contain all fields. */
   #isFull = true;
   /** Whether the member's partitions have changed since the last heartbeat. */
-  #hasNews = false;
+  #hasChanged = false;
   #topicId = '';
   #heartbeatIntervalMs = 0;
   #sessionEndMs = 0;
@@ -90,7 +90,7 @@ export class GroupMember extends Member {
 
   #isDue(lastMs: number): boolean {
     const isOver = this.nowMs >= lastMs + this.#heartbeatIntervalMs;
-    return isOver || this.#isFull || this.#hasNews || this.isStopped;
+    return isOver || this.#isFull || this.#hasChanged || this.isStopped;
   }
 
   /** Sends one heartbeat. Returns false if there is no response or a transient error. */
@@ -98,7 +98,7 @@ export class GroupMember extends Member {
     const sentMs = this.nowMs;
     const request = this.#request();
     this.#isFull = false;
-    this.#hasNews = false;
+    this.#hasChanged = false;
     const response = await this.coordinator.send(consumerGroupHeartbeatApi, request);
     if (response === undefined || TRANSIENT_ERRORS.has(response.errorCode)) {
       this.coordinator.forget();
@@ -116,7 +116,7 @@ export class GroupMember extends Member {
     const request = newConsumerGroupHeartbeatRequest({ groupId, memberId, memberEpoch, instanceId });
     if (memberEpoch < 0) return request;
     const isFull = this.#isFull || memberEpoch === 0;
-    if (isFull || this.#hasNews) request.topicPartitions = this.#topicPartitions;
+    if (isFull || this.#hasChanged) request.topicPartitions = this.#topicPartitions;
     if (!isFull) return request;
     return {
       ...request,
@@ -172,7 +172,7 @@ export class GroupMember extends Member {
       if (this.#target !== target) continue;
       this.#target = undefined;
       this.partitions.take(target);
-      this.#hasNews = true;
+      this.#hasChanged = true;
     }
     this.#isReconciling = false;
   }

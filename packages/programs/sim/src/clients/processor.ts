@@ -30,7 +30,7 @@ export interface Task {
 }
 
 export interface ProcessorOptions {
-  readonly book: TransferTracker;
+  readonly tracker: TransferTracker;
   readonly transactionVersion: number;
   /** Whether the producer is that of @skarab/client. */
   readonly usesClient: boolean;
@@ -47,7 +47,7 @@ export class Processor extends RunningClient {
   /** True once its successor exists or is about to start. */
   isSuperseded = false;
   readonly #task: Task;
-  readonly #book: TransferTracker;
+  readonly #tracker: TransferTracker;
   readonly #producer: Transactor;
   readonly #fetcher: PartitionFetcher;
   readonly #offsets: GroupOffsets;
@@ -57,12 +57,12 @@ export class Processor extends RunningClient {
     simulation: Simulation,
     process: number,
     task: Task,
-    { book, transactionVersion, usesClient }: ProcessorOptions,
+    { tracker, transactionVersion, usesClient }: ProcessorOptions,
   ) {
     const { inputTopic, inputPartition } = task;
     super(simulation, process);
     this.#task = task;
-    this.#book = book;
+    this.#tracker = tracker;
     this.#group = `processors of ${inputTopic}-${inputPartition}`;
     const options = { timeoutMs: TRANSACTION_TIMEOUT_MS, transactionVersion };
     this.#producer = usesClient
@@ -91,11 +91,11 @@ export class Processor extends RunningClient {
     await this.#producer.initialize();
     await this.#findCoordinatorThatWrites();
     const input = `${inputTopic}-${inputPartition}`;
-    const atLeast = this.#book.committedEnd(input);
+    const atLeast = this.#tracker.committedEnd(input);
     const { errorCode, offset } = await this.#offsets.committed(inputPartition);
     if (errorCode !== ErrorCode.NONE) throw new Error(`position of ${this.#group}: ${errorName(errorCode)}`);
     let committed = Math.max(0, offset);
-    if (!this.isSuperseded) this.#book.foundPosition(input, committed, atLeast);
+    if (!this.isSuperseded) this.#tracker.foundPosition(input, committed, atLeast);
     this.position = committed;
     while (!this.isStopped) {
       const data = await this.#fetcher.fetch(this.position);
@@ -121,7 +121,7 @@ export class Processor extends RunningClient {
     const { inputTopic, inputPartition, outputTopic, process } = this.#task;
     const producer = this.#producer;
     await producer.begin();
-    const transaction = this.#book.begin(`${inputTopic}-${inputPartition}`, from, to);
+    const transaction = this.#tracker.begin(`${inputTopic}-${inputPartition}`, from, to);
     const output = records.flatMap(({ value }) => process(value));
     for (const [partition, entries] of Map.groupBy(output, (entry) => entry.partition)) {
       const values = entries.map(({ value }) => `${transaction.id} ${value}`);

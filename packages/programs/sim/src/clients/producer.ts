@@ -21,7 +21,7 @@ export interface ProducerOptions {
   /** Largest number of bytes added to a record. */
   readonly maxPadding?: number;
   /** Whether some requests have a timeout that is too short for the leader to wait for its followers. */
-  readonly isHasty?: boolean;
+  readonly hasShortTimeouts?: boolean;
   /** Whether the producer drops a rejected batch and continues with a new producer ID. A log that loses records also forgets their sequence numbers. */
   readonly survivesLosses?: boolean;
   /** Returns the record with a sequence number. By default it has no key, and its value names topic, partition and sequence number. */
@@ -54,8 +54,8 @@ export class Producer extends RunningClient implements Writer {
 
   protected async run(): Promise<void> {
     const { random, clock } = this.simulation;
-    const { maxPauseMs = MAX_PAUSE_MS, maxBatch = MAX_BATCH, isHasty = false } = this.#options;
-    const acksTimeoutMs = isHasty ? () => (random.int(4) === 0 ? random.int(3) : undefined) : undefined;
+    const { maxPauseMs = MAX_PAUSE_MS, maxBatch = MAX_BATCH, hasShortTimeouts = false } = this.#options;
+    const acksTimeoutMs = hasShortTimeouts ? () => (random.int(4) === 0 ? random.int(3) : undefined) : undefined;
     while (!this.isStopped) {
       const { sequence } = this.#producer;
       const records = Array.from({ length: 1 + random.int(maxBatch) }, (_, i) => this.#recordOf(sequence + i));

@@ -8,7 +8,7 @@ import type { Simulation } from '../cluster/simulation.ts';
 const MAX_PAUSE_MS = 300;
 const SETTLE_LIMIT_MS = 120_000;
 /** The errors with which the client and the kafkajs adapter reject a call in the wrong state. */
-const REFUSALS = ['StateError', 'KafkaJSError', 'KafkaJSNonRetriableError'];
+const STATE_ERRORS = ['StateError', 'KafkaJSError', 'KafkaJSNonRetriableError'];
 
 /** What handlers throw on purpose. */
 export const HANDLER_ERROR: Error = new Error('the handler has failed');
@@ -47,7 +47,7 @@ export class RandomCalls {
     const settled: Promise<void> = (async () => void (await call()))()
       .catch((error: unknown) => {
         const isAllowed =
-          error === HANDLER_ERROR || error instanceof ClientError || REFUSALS.includes((error as Error).name);
+          error === HANDLER_ERROR || error instanceof ClientError || STATE_ERRORS.includes((error as Error).name);
         if (!isAllowed || (error as ClientError).code === 'UNEXPECTED')
           this.simulation.violation(new Error(`${name} has failed: ${error}`, { cause: error }));
       })

@@ -55,7 +55,7 @@ const NOTHING_DONE: ReadonlySet<number> = new Set([ErrorCode.INVALID_RECORD_STAT
 export interface ShareMemberOptions {
   readonly groupId: string;
   readonly topic: string;
-  readonly book: ShareDeliveryTracker;
+  readonly tracker: ShareDeliveryTracker;
 }
 
 export class ShareMember extends RunningClient {
@@ -178,7 +178,7 @@ export class ShareMember extends RunningClient {
       if (types === undefined) continue;
       acknowledged.set(partition, types);
       this.#pending.delete(partition);
-      for (const offset of acceptedOf(types)) this.#options.book.send(partition, offset);
+      for (const offset of acceptedOf(types)) this.#options.tracker.send(partition, offset);
     }
     return acknowledged;
   }
@@ -194,12 +194,12 @@ export class ShareMember extends RunningClient {
 
   /** Without a response, or after any other error, the acknowledgement may have been persisted. */
   #settleOne(partition: number, types: Acknowledgements, errorCode: number | undefined): void {
-    const { book } = this.#options;
+    const { tracker } = this.#options;
     const isRefused = errorCode !== undefined && NOTHING_DONE.has(errorCode);
     if (!isRefused) check('an acknowledgement', errorCode);
     for (const offset of acceptedOf(types)) {
-      if (isRefused) book.refuse(partition, offset);
-      else if (errorCode === ErrorCode.NONE) book.accept(partition, offset, this.simulation.clock.monotonicMs());
+      if (isRefused) tracker.refuse(partition, offset);
+      else if (errorCode === ErrorCode.NONE) tracker.accept(partition, offset, this.simulation.clock.monotonicMs());
     }
   }
 
@@ -214,7 +214,7 @@ export class ShareMember extends RunningClient {
       for (const { offset, value } of batch.records()) values.set(offset, Buffer.from(value!).toString());
     for (const { firstOffset, lastOffset, deliveryCount } of acquiredRecords) {
       for (let offset = Number(firstOffset); offset <= Number(lastOffset); offset++) {
-        this.#options.book.deliver(partitionIndex, offset, values.get(offset) ?? 'nothing', sentMs);
+        this.#options.tracker.deliver(partitionIndex, offset, values.get(offset) ?? 'nothing', sentMs);
         this.#decide(partitionIndex, offset, deliveryCount);
       }
     }

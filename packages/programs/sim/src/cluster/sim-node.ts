@@ -55,7 +55,7 @@ export class SimNode {
   readonly #options: SimNodeOptions;
   readonly #diskRandom: Random;
   #process: { readonly clock: ProcessClock; kafka?: KafkaNode } | undefined;
-  #lives = 0;
+  #startCount = 0;
   #isPaused = false;
 
   constructor(options: SimNodeOptions) {
@@ -91,7 +91,7 @@ export class SimNode {
   async format(): Promise<void> {
     const { id, clusterId, controllers, features, network, seed } = this.#options;
     const { config } = this;
-    const random = seededRandom(seed * 17 + id + this.#lives * 1_000_003);
+    const random = seededRandom(seed * 17 + id + this.#startCount * 1_000_003);
     const environment = { storage: this.storage, clock: network.clock, random };
     const isVoter = controllers.some((controller) => controller.id === id);
     const request = {
@@ -116,7 +116,7 @@ export class SimNode {
     const clock = new ProcessClock(network.clock, () => this.wallOffsetMs);
     const process: { readonly clock: ProcessClock; kafka?: KafkaNode } = { clock };
     this.#process = process;
-    this.#lives++;
+    this.#startCount++;
     this.#trace('start');
     network.dns.onStart(id);
     const fail = (error: unknown): void => {
@@ -129,7 +129,7 @@ export class SimNode {
       configProviders: (...provider) => this.configProviders(...provider),
       storage: this.#openStorage(clock),
       clock,
-      random: seededRandom(seed * 1009 + id * 101 + this.#lives),
+      random: seededRandom(seed * 1009 + id * 101 + this.#startCount),
       ...bucket.clientOf(id, clock, network.createDialer(id)),
       nameService: network.dns.serviceOf(id),
       listen: network.listenerOf(id),

@@ -29,7 +29,7 @@ import { streamsScenarios, streamsSweeps } from './streams.ts';
 import { type Sweep, sweepNamed } from './sweep.ts';
 import { tieredScenarios } from './tiered.ts';
 import { tieredSweepNamed } from './tiered-sweep.ts';
-import { damagedFiles, directoryMoves, unsyncedDirectoryMoves, upkeep } from './upkeep.ts';
+import { damagedFiles, directoryMoves, unsyncedDirectoryMoves, logCleanup } from './log-cleanup.ts';
 
 export const scenarios: readonly Scenario[] = [
   steady,
@@ -49,7 +49,7 @@ export const scenarios: readonly Scenario[] = [
   fullDisk,
   logDirFailure,
   hangingDisk,
-  upkeep,
+  logCleanup,
   directoryMoves,
   unsyncedDirectoryMoves,
   damagedFiles,

@@ -20,7 +20,7 @@ const CACHES = [
   { 'rsm.config.fetch.manifest.cache.size': '1', 'rsm.config.fetch.indexes.cache.size': '200' },
 ];
 
-const UPKEEP = {
+const CLEANUP_PROPERTIES = {
   'log.retention.check.interval.ms': '300',
   'log.initial.task.delay.ms': '50',
   'log.segment.delete.delay.ms': '500',
@@ -46,7 +46,7 @@ export const drawProductionShape: NonNullable<Scenario<Retained>['draw']> = (ran
     voters: replicas,
     racks: pick(random, [0, 2, 3]),
     hasLongTurns: random.int(2) === 0,
-    properties: { ...pick(random, DISKS), ...(isTiered && tiering), ...UPKEEP },
+    properties: { ...pick(random, DISKS), ...(isTiered && tiering), ...CLEANUP_PROPERTIES },
     workload: (simulation, admin) => new Retained(simulation, admin, topics),
   };
 };

@@ -51,7 +51,7 @@ export class Fleet<Running extends Service = Service> {
   lateUntilMs = 0;
   readonly #simulation: Simulation;
   readonly #launch: (process: SimProcess, logger: Logger) => Promise<Running>;
-  readonly #lives = new Map<number, Incarnation<Running>>();
+  readonly #incarnations = new Map<number, Incarnation<Running>>();
   #events = 0;
   readonly #traps = new Map<number, FaultAction>();
   #atStep: ((process: SimProcess, step: Step) => void) | undefined;
@@ -64,15 +64,15 @@ export class Fleet<Running extends Service = Service> {
 
   /** The services that have started. */
   get services(): Running[] {
-    return [...this.#lives.values()].flatMap(({ service }) => service ?? []);
+    return [...this.#incarnations.values()].flatMap(({ service }) => service ?? []);
   }
 
   /** Whether all machines run the service, and no request is pending. */
   get isCalm(): boolean {
-    const lives = [...this.#lives.values()];
+    const incarnations = [...this.#incarnations.values()];
     return (
       this.services.length === this.machines.length &&
-      lives.every(({ pending, process }) => pending === 0 && !process.isFrozen)
+      incarnations.every(({ pending, process }) => pending === 0 && !process.isFrozen)
     );
   }
 
@@ -105,17 +105,17 @@ export class Fleet<Running extends Service = Service> {
 
   /** Thaws the process of a machine, or starts one. */
   revive(machine: number): SimProcess {
-    const known = this.#lives.get(machine);
+    const known = this.#incarnations.get(machine);
     known?.process.thaw();
     if (known !== undefined) return known.process;
     const { network, logger } = this.#simulation;
     const process = new SimProcess(network, machine, this.#watcher);
-    const life: Incarnation<Running> = { process, service: undefined, pending: 0 };
-    this.#lives.set(machine, life);
+    const incarnation: Incarnation<Running> = { process, service: undefined, pending: 0 };
+    this.#incarnations.set(machine, incarnation);
     this.note('start', machine);
     this.#launch(process, logger.child({ machine })).then(
       (service) => {
-        life.service = service;
+        incarnation.service = service;
         service.failed.catch((error: unknown) => process.isAlive && this.#simulation.violation(error));
       },
       (error: unknown) => {
@@ -130,17 +130,17 @@ export class Fleet<Running extends Service = Service> {
   kill(process: SimProcess): void {
     if (!process.isAlive) return;
     this.note('kill', process.id);
-    this.#lives.delete(process.id);
+    this.#incarnations.delete(process.id);
     process.kill();
   }
 
   /** Shuts a process down cleanly, and starts the next one. A shutdown that hangs is a violation. */
   shutDown(process: SimProcess): void {
-    const life = this.#lives.get(process.id);
-    const service = life?.service;
-    if (life === undefined || service === undefined) return;
+    const incarnation = this.#incarnations.get(process.id);
+    const service = incarnation?.service;
+    if (incarnation === undefined || service === undefined) return;
     this.note('shut down', process.id);
-    life.service = undefined;
+    incarnation.service = undefined;
     const hangs = (): never => {
       throw new Error(`the process on ${process.id} does not shut down`);
     };
@@ -156,7 +156,7 @@ export class Fleet<Running extends Service = Service> {
   call<Result>(caller: Caller, url: string, serve: (service: Running) => Promise<Result>): Promise<Result> {
     const { network, random } = this.#simulation;
     const { promise, resolve } = Promise.withResolvers<Result>();
-    const life = this.#lives.get(this.machines.find((machine) => urlOf(machine) === url)!);
+    const incarnation = this.#incarnations.get(this.machines.find((machine) => urlOf(machine) === url)!);
     const send = (from: Caller, to: Caller, arrive: () => void): void => {
       if (!network.isBlocked(from.id, to.id)) to.clock.after(random.next() * MAX_LATENCY_MS, arrive);
     };
@@ -167,9 +167,9 @@ export class Fleet<Running extends Service = Service> {
       if (to.process.isAlive) send(to.process, caller, () => resolve(response));
     };
     caller.clock.after(0, () => {
-      if (life === undefined) return resolve((async () => unreachable())());
-      if (!network.isBlocked(caller.id, life.process.id)) life.pending++;
-      send(caller, life.process, () => void receive(life));
+      if (incarnation === undefined) return resolve((async () => unreachable())());
+      if (!network.isBlocked(caller.id, incarnation.process.id)) incarnation.pending++;
+      send(caller, incarnation.process, () => void receive(incarnation));
     });
     return withDeadline(caller.clock, REQUEST_TIMEOUT_MS, promise, unreachable);
   }

@@ -15,9 +15,9 @@ const INTERVAL_MS = 200;
 interface Translation {
   readonly partition: number;
   /** The committed offset in the target cluster. */
-  readonly here: number;
+  readonly downstreamOffset: number;
   /** How far the group had read in the source cluster when the target offset was first seen. */
-  readonly there: number;
+  readonly upstreamOffset: number;
 }
 
 export class Translations extends RunningClient {
@@ -35,12 +35,12 @@ export class Translations extends RunningClient {
 
   /** Takes the committed records of each partition. Errors: AssertionError. */
   check(sources: readonly CommittedRecord[][], copies: readonly CommittedRecord[][]): void {
-    for (const { partition, here, there } of this.#seen) {
-      const ahead = new Set(copies[partition]!.flatMap(({ offset, value }) => (offset >= here ? [value] : [])));
-      const passed = sources[partition]!.find(({ offset, value }) => offset >= there && !ahead.has(value));
+    for (const { partition, downstreamOffset, upstreamOffset } of this.#seen) {
+      const ahead = new Set(copies[partition]!.flatMap(({ offset, value }) => (offset >= downstreamOffset ? [value] : [])));
+      const passed = sources[partition]!.find(({ offset, value }) => offset >= upstreamOffset && !ahead.has(value));
       assert.ok(
         passed === undefined,
-        `offset ${there} of partition ${partition} became ${here}, which passes the unread record at ${passed?.offset}`,
+        `offset ${upstreamOffset} of partition ${partition} became ${downstreamOffset}, which passes the unread record at ${passed?.offset}`,
       );
     }
   }
@@ -61,13 +61,13 @@ export class Translations extends RunningClient {
     }
   }
 
-  #see(partition: number, here: number, mayGoBack: boolean): void {
+  #see(partition: number, downstreamOffset: number, mayGoBack: boolean): void {
     const before = this.latest.get(partition) ?? -1;
     assert.ok(
-      here >= before || mayGoBack,
-      `the translated offset of partition ${partition} went back from ${before} to ${here}`,
+      downstreamOffset >= before || mayGoBack,
+      `the translated offset of partition ${partition} went back from ${before} to ${downstreamOffset}`,
     );
-    if (here !== before) this.#seen.push({ partition, here, there: this.#applications.positions[partition]! });
-    this.latest.set(partition, here);
+    if (downstreamOffset !== before) this.#seen.push({ partition, downstreamOffset, upstreamOffset: this.#applications.positions[partition]! });
+    this.latest.set(partition, downstreamOffset);
   }
 }

@@ -21,7 +21,7 @@ const STATEMENTS_TOPIC = 'statements';
 const ACCOUNTS = 3;
 const MAX_ORDER_PAUSE_MS = 300;
 /** Longest lifetime of a processor, and longest time until its successor starts. */
-const MAX_LIFE_MS = 6000;
+const MAX_LIFETIME_MS = 6000;
 const MAX_VACANCY_MS = 2000;
 
 export interface BankOptions {
@@ -35,7 +35,7 @@ export interface BankOptions {
 
 export class Bank extends WritingWorkload implements Workload {
   readonly #options: BankOptions;
-  readonly #book = new TransferTracker();
+  readonly #tracker = new TransferTracker();
   readonly #tasks: readonly Task[];
   readonly #readers: CommittedReader[] = [];
   /** The current processor of each task, and previous ones that may still be running. */
@@ -71,12 +71,12 @@ export class Bank extends WritingWorkload implements Workload {
       const account = this.#accounts[i]!;
       this.#readers.push(
         new CommittedReader(simulation, FIRST_CLIENT + 11 + i, { topic: ACCOUNTS_TOPIC, partition: i }, (record) => {
-          this.#book.show(`${ACCOUNTS_TOPIC}-${i}`, record.value);
+          this.#tracker.show(`${ACCOUNTS_TOPIC}-${i}`, record.value);
           account.sum += amountOf(record.value);
           account.lastOffset = record.offset;
         }),
         new CommittedReader(simulation, FIRST_CLIENT + 21 + i, { topic: STATEMENTS_TOPIC, partition: i }, (record) => {
-          this.#book.show(`${STATEMENTS_TOPIC}-${i}`, record.value);
+          this.#tracker.show(`${STATEMENTS_TOPIC}-${i}`, record.value);
           this.#statements[i]! += amountOf(record.value);
         }),
       );
@@ -84,7 +84,7 @@ export class Bank extends WritingWorkload implements Workload {
   }
 
   override get acknowledged(): number {
-    return this.#book.committed;
+    return this.#tracker.committed;
   }
 
   async open(): Promise<void> {
@@ -135,7 +135,7 @@ export class Bank extends WritingWorkload implements Workload {
     if (this.#isClosing) return;
     const { clock, random } = this.simulation;
     const processor = this.#start(task);
-    clock.after(random.int(MAX_LIFE_MS), () => {
+    clock.after(random.int(MAX_LIFETIME_MS), () => {
       if (this.#isClosing) return;
       if (random.int(2) === 0) processor.kill();
       clock.after(random.int(MAX_VACANCY_MS), () => this.#employ(task));
@@ -146,7 +146,7 @@ export class Bank extends WritingWorkload implements Workload {
     const processors = this.#processors[task]!;
     for (const before of processors) before.isSuperseded = true;
     const processor = new Processor(this.simulation, this.#nextProcess++, this.#tasks[task]!, {
-      book: this.#book,
+      tracker: this.#tracker,
       transactionVersion: this.#options.transactionVersion,
       usesClient: this.#options.usesClient === true,
     });
@@ -176,7 +176,7 @@ export class Bank extends WritingWorkload implements Workload {
       ({ partition, acknowledged }) => [`${TOPIC}-${partition}`, acknowledged.at(-1)!.offset] as const,
     );
     const accounts = this.#accounts.map(({ lastOffset }, i) => [`${ACCOUNTS_TOPIC}-${i}`, lastOffset] as const);
-    this.#book.check(new Map([...orders, ...accounts]));
+    this.#tracker.check(new Map([...orders, ...accounts]));
     const sums = this.#accounts.map(({ sum }) => sum);
     assert.equal(
       sums.reduce((total, sum) => total + sum, 0),

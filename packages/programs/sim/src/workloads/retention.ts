@@ -18,7 +18,7 @@ export const BRIEF_RETENTION_MS = 600;
 const KEYS = 40;
 
 /** Each topic has one partition. */
-export const UPKEEP_TOPICS = {
+export const RETENTION_TOPICS = {
   forever: { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'segment.ms': '400' },
   brief: {
     'cleanup.policy': 'delete',
@@ -39,7 +39,7 @@ export const UPKEEP_TOPICS = {
 } as const;
 
 /** The brokers' defaults, which differ from the configurations of all topics. */
-export const UPKEEP_PROPERTIES: Readonly<Record<string, string>> = {
+export const RETENTION_PROPERTIES: Readonly<Record<string, string>> = {
   'log.cleanup.policy': 'compact,delete',
   'log.retention.ms': '200',
   'log.retention.check.interval.ms': '100',
@@ -60,7 +60,7 @@ export class RetentionWorkload extends WritingWorkload implements Workload {
     this.#forever = new Producer(simulation, FIRST_CLIENT + 1, 'forever', 0, {
       maxPauseMs: 100,
       maxPadding: 6000,
-      isHasty: true,
+      hasShortTimeouts: true,
     });
     this.#brief = new Producer(simulation, FIRST_CLIENT + 2, 'brief', 0, { maxPauseMs: 2 * BRIEF_RETENTION_MS });
     const recordOf = (sequence: number): SentRecord => this.#keyedRecord(sequence);
@@ -71,7 +71,7 @@ export class RetentionWorkload extends WritingWorkload implements Workload {
 
   async open(): Promise<void> {
     const { simulation } = this;
-    for (const [name, own] of Object.entries(UPKEEP_TOPICS)) {
+    for (const [name, own] of Object.entries(RETENTION_TOPICS)) {
       await this.createTopic(name, 1, own);
       simulation.deletions.watch(name);
     }

@@ -28,7 +28,7 @@ const ACCEPTED_MS = 3 * RECOVERY_MS;
 const CONFIG_MS = 2000;
 
 export class Shared extends WritingWorkload implements Workload {
-  readonly #book = new ShareDeliveryTracker(TOPIC, PARTITIONS);
+  readonly #tracker = new ShareDeliveryTracker(TOPIC, PARTITIONS);
   readonly #turnover: MemberChurn<ShareMember | ApplicationShareMember>;
   readonly #Members: typeof ShareMember | typeof ApplicationShareMember;
   #nextProcess = FIRST_CLIENT + 11;
@@ -80,7 +80,7 @@ export class Shared extends WritingWorkload implements Workload {
   }
 
   #join(): ShareMember | ApplicationShareMember {
-    const options = { groupId: GROUP, topic: TOPIC, book: this.#book };
+    const options = { groupId: GROUP, topic: TOPIC, tracker: this.#tracker };
     const member = new this.#Members(this.simulation, this.#nextProcess++, options);
     member.start();
     return member;
@@ -93,7 +93,7 @@ export class Shared extends WritingWorkload implements Workload {
   /** The first offset of each partition that is neither accepted nor open. */
   get #left(): (number | undefined)[] {
     return this.producers.map(({ acknowledged }, i) =>
-      this.#book.firstLeft(i, (acknowledged.at(-1)?.offset ?? -1) + 1),
+      this.#tracker.firstLeft(i, (acknowledged.at(-1)?.offset ?? -1) + 1),
     );
   }
 }

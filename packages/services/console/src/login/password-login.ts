@@ -52,7 +52,7 @@ export class PasswordLogin {
 
   async #matches(username: string, password: string): Promise<boolean> {
     const { kafka, userMechanism } = this.#cluster;
-    await using admin = kafka.withLogin({ mechanism: userMechanism as PasswordMechanism, username, password }).admin();
+    await using admin = kafka.withSasl({ mechanism: userMechanism as PasswordMechanism, username, password }).admin();
     try {
       await admin.describeCluster();
       return true;

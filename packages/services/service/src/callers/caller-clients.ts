@@ -105,7 +105,7 @@ export class CallerClients {
     if (caller.credentials?.kind !== 'token' || !passesTokens) return { kafka: this.of(caller).kafka, renew: () => {} };
     const latest = new LatestToken(caller.credentials.token, clock);
     return {
-      kafka: cluster.kafka.withLogin({ mechanism: 'OAUTHBEARER', token: () => latest.get() }),
+      kafka: cluster.kafka.withSasl({ mechanism: 'OAUTHBEARER', token: () => latest.get() }),
       renew: ({ credentials }) => {
         if (credentials?.kind === 'token') latest.offer(credentials.token);
       },
@@ -156,8 +156,8 @@ export class CallerClients {
     if (!hasRoom()) throw new HttpError(503, 'too many callers', { 'retry-after': '60' });
     this.#timer ??= this.#startTimer();
     const { kafka, producers, admins } = cluster;
-    const own = kafka.withLogin(sasl);
-    const sameOr = (other: typeof kafka): typeof kafka => (other === kafka ? own : other.withLogin(sasl));
+    const own = kafka.withSasl(sasl);
+    const sameOr = (other: typeof kafka): typeof kafka => (other === kafka ? own : other.withSasl(sasl));
     return {
       client: new CallerClient({ kafka: own, producers: sameOr(producers), admins: sameOr(admins) }),
       delegated: sasl instanceof DelegationTokenSaslClient ? sasl : undefined,

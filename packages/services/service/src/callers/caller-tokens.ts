@@ -99,7 +99,7 @@ export class CallerTokens {
     const { kafka, admin, clock } = this.#options;
     const endMs = clock.monotonicMs() + PROPAGATION_MS;
     const { nodes } = await admin().describeCluster();
-    await using probe = kafka.withLogin(client).admin();
+    await using probe = kafka.withSasl(client).admin();
     const check = async (nodeId: number): Promise<void> => {
       let rejection: unknown;
       for (;;) {

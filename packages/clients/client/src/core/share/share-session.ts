@@ -66,7 +66,7 @@ export interface ShareSessionEvents {
 type Types = Map<number, AcknowledgeType>;
 const FINAL_EPOCH = -1;
 /** The errors that the application must see. A new session or a new leader resolves all others. */
-const REFUSALS: ReadonlySet<ErrorCode> = new Set([
+const APPLICATION_ERRORS: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
   ErrorCode.GROUP_AUTHORIZATION_FAILED,
 ]);
@@ -252,7 +252,7 @@ export class ShareSession {
     nowMs: number,
   ): void {
     if (data.errorCode !== ErrorCode.NONE) {
-      if (REFUSALS.has(data.errorCode))
+      if (APPLICATION_ERRORS.has(data.errorCode))
         this.#events.onRefused(new ApiError(data.errorCode, `no permission to read ${source.topic}`));
       this.#retryAtMs = nowMs + this.#backoff.delayMs(0);
       this.#metadata.markStale(leader);
@@ -273,7 +273,7 @@ export class ShareSession {
       return true;
     }
     this.#reset(nowMs);
-    if (REFUSALS.has(errorCode)) this.#events.onRefused(new ApiError(errorCode));
+    if (APPLICATION_ERRORS.has(errorCode)) this.#events.onRefused(new ApiError(errorCode));
     return false;
   }
 

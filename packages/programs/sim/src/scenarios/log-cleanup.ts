@@ -5,21 +5,21 @@ import { LogAdmin } from '../clients/log-admin.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { Simulation } from '../cluster/simulation.ts';
 import { logsOf } from '../cluster/validation.ts';
-import { BRIEF_RETENTION_MS, RetentionWorkload, UPKEEP_PROPERTIES, UPKEEP_TOPICS } from '../workloads/retention.ts';
+import { BRIEF_RETENTION_MS, RetentionWorkload, RETENTION_PROPERTIES, RETENTION_TOPICS } from '../workloads/retention.ts';
 import { FIRST_CLIENT } from '../workloads/workload.ts';
 import { damage } from './damage.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';
 import { between, mayLosePower, someNode } from './victims.ts';
 
 const OPERATOR = FIRST_CLIENT + 50;
-const TOPICS = Object.keys(UPKEEP_TOPICS);
+const TOPICS = Object.keys(RETENTION_TOPICS);
 const MAX_SYNC_MS = 150;
 const DIRECTORIES = ['/data', '/more'];
 /** Slow enough for a move to take about a second, during which producers, retention and compaction continue. */
 const MOVED_BYTES_PER_SECOND = 50_000;
 
 const shared = {
-  properties: UPKEEP_PROPERTIES,
+  properties: RETENTION_PROPERTIES,
   hasLongTurns: true,
   workload: (...world) => new RetentionWorkload(...world),
 } satisfies Partial<Scenario>;
@@ -51,9 +51,9 @@ async function changeRetention({ simulation, admin }: ScenarioContext): Promise<
   await simulation.run('a configuration changes', change, 60_000);
 }
 
-export const upkeep: Scenario = {
+export const logCleanup: Scenario = {
   ...shared,
-  name: 'upkeep',
+  name: 'log-cleanup',
   async disrupt(stage) {
     const { simulation } = stage;
     slowDown(simulation);
@@ -91,7 +91,7 @@ async function deleteSome(simulation: Simulation, operator: LogAdmin): Promise<v
 export const directoryMoves: Scenario = {
   ...shared,
   name: 'directory-moves',
-  properties: { ...UPKEEP_PROPERTIES, 'log.dirs': DIRECTORIES.join(','), 'log.flush.interval.messages': '1' },
+  properties: { ...RETENTION_PROPERTIES, 'log.dirs': DIRECTORIES.join(','), 'log.flush.interval.messages': '1' },
   async disrupt(stage) {
     const { simulation, admin } = stage;
     const { random } = simulation;
@@ -125,7 +125,7 @@ export const directoryMoves: Scenario = {
 export const unsyncedDirectoryMoves: Scenario = {
   ...directoryMoves,
   name: 'directory-moves-unsynced',
-  properties: { ...UPKEEP_PROPERTIES, 'log.dirs': DIRECTORIES.join(',') },
+  properties: { ...RETENTION_PROPERTIES, 'log.dirs': DIRECTORIES.join(',') },
 };
 
 /** Damages the files of dead nodes that can be rebuilt. */

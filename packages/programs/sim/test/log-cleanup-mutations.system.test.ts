@@ -71,17 +71,17 @@ function forgetCopies(): () => void {
 
 testMutations({
   'request memory is reused while a batch is waiting to be written': {
-    scenarios: ['upkeep'],
+    scenarios: ['log-cleanup'],
     firstSeed: 6,
     make: releaseEarly,
   },
   'logs are loaded and cleaned with the defaults of the broker': {
-    scenarios: ['upkeep'],
+    scenarios: ['log-cleanup'],
     make: startByDefaults,
   },
-  'retention deletes staged records': { scenarios: ['upkeep'], make: deleteTooMuch },
+  'retention deletes staged records': { scenarios: ['log-cleanup'], make: deleteTooMuch },
   'a leader epoch starts before unsynced records': {
-    scenarios: ['upkeep'],
+    scenarios: ['log-cleanup'],
     firstSeed: 61,
     make: () =>
       patch(PartitionLog.prototype, 'startLeaderEpoch', function (this: PartitionLog, epoch: number) {
