@@ -31,7 +31,7 @@ const SPEC = {
   },
 };
 
-/** Each life runs under load. `isGraceful` is false if a node ends without warning, because writes then pause until its session has expired. */
+/** Each scenario runs under load. `isGraceful` is false if a node ends without warning, because writes then pause until its session has expired. */
 type Scenario = readonly [name: string, run: (cluster: OperatedCluster) => Promise<void>, isGraceful?: boolean];
 
 const uidsOf = (cluster: OperatedCluster) => cluster.pods('.metadata.uid');

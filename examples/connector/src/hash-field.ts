@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { DataError, defineTransform, setting } from '@skarab/connector';
 
-/** Replaces a text with a pseudonym, which is the same for equal texts. */
+/** Replaces a string with a pseudonym, which is the same for equal strings. */
 export const hashField = defineTransform({
   className: 'com.example.HashField',
   settings: {

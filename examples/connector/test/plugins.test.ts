@@ -61,7 +61,7 @@ test('the sink keeps the latest value of each key, and rejects keys that are pat
 });
 // #endregion
 
-test('the transform replaces a text, and lets tombstones pass', () => {
+test('the transform replaces a string, and lets tombstones pass', () => {
   const transform = hashField.create(pluginContext(hashField, { field: 'user', secret: 'key' }));
   const hashed = transform({ topic: 'events', value: { user: 'The quick brown fox jumps over the lazy dog' } });
   assert.deepEqual(hashed?.value, { user: 'f7bc83f430538424b13298e6aa6fb143ef4d59a14946175997479dbc2d1a3cd8' });

@@ -56,7 +56,7 @@ class Scene {
     succeeded(await this.#jvm.run(name, ['--bootstrap-server', this.server, ...args], { input }));
   }
 
-  /** Waits for the metric, and has Java decode all that has arrived. Returns a text for each resource of the client. */
+  /** Waits for the metric, and has Java decode all that has arrived. Returns a string for each resource of the client. */
   async received({ clientId, software, metric }: Expected): Promise<string[]> {
     const hasArrived = (): boolean => this.#bodies.some((body) => body.includes(clientId) && body.includes(metric));
     await pollUntil(

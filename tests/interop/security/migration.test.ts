@@ -15,7 +15,7 @@ const PLAIN =
 const scram = (user: string): string =>
   `org.apache.kafka.common.security.scram.ScramLoginModule required username="${user}" password="s";`;
 const MECHANISM = 'SCRAM-SHA-512';
-/** Connections log in again after this time. */
+/** Connections reauthenticate after this time. */
 const SESSION_MS = 4000;
 const IDS = [1, 2, 3];
 /** Records that are acknowledged after each replacement. */

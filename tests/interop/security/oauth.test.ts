@@ -18,7 +18,7 @@ const listener = {
   'sasl.mechanism.inter.broker.protocol': 'OAUTHBEARER',
 };
 
-/** Logs in with kafkajs, which does not report why a token is rejected. */
+/** Authenticates with kafkajs, which does not report why a token is rejected. */
 async function canLogIn(bootstrapServers: string, token: string): Promise<boolean> {
   const sasl = { mechanism: 'oauthbearer' as const, oauthBearerProvider: async () => ({ value: token }) };
   const brokers = [bootstrapServers];

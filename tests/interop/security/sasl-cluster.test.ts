@@ -1,5 +1,5 @@
 /**
- * Runs Skarab and JVM Kafka in one cluster whose nodes log in to each other on every listener: with PLAIN to controllers, and with OAuth or Kerberos to
+ * Runs Skarab and JVM Kafka in one cluster whose nodes authenticate to each other on every listener: with PLAIN to controllers, and with OAuth or Kerberos to
  * brokers. Only their user is authorized for the requests of nodes, and sessions last a few seconds. `migration.test.ts` uses SCRAM over TLS.
  */
 import assert from 'node:assert/strict';
@@ -84,7 +84,7 @@ const logins: Readonly<Record<string, (t: TestContext) => Promise<Login | undefi
 };
 
 for (const [mechanism, loginFor] of Object.entries(logins)) {
-  test(`nodes of Skarab and JVM Kafka log in to each other with ${mechanism}`, async (t) => {
+  test(`nodes of Skarab and JVM Kafka authenticate to each other with ${mechanism}`, async (t) => {
     const login = await loginFor(t);
     const tools = await requireTools(t);
     if (login === undefined || tools === undefined) return;

@@ -1,4 +1,4 @@
-/** Tests logins with PLAIN and SCRAM: Kafka's Java tools, kafkajs, franz-go and librdkafka, with right and wrong passwords. */
+/** Tests authentication with PLAIN and SCRAM: Kafka's Java tools, kafkajs, franz-go and librdkafka, with right and wrong passwords. */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -37,7 +37,7 @@ const properties = {
   ),
 };
 
-/** Logs in with a client. Returns `brokers: N`, or the error of the broker. */
+/** Authenticates with a client. Returns `brokers: N`, or the error of the broker. */
 type LogIn = (mechanism: Mechanism, user: string, password: string) => Promise<string>;
 
 /** Kafka's own client, which also creates the users of SCRAM. */
@@ -86,7 +86,7 @@ class JavaClient {
     return this.#tools.tool(tool, ['--bootstrap-server', this.#server, '--command-config', this.#file, ...args]);
   }
 
-  /** Logs in with these credentials from now on. */
+  /** Authenticates with these credentials from now on. */
   async use(mechanism: Mechanism, user: string, password: string, options = ''): Promise<void> {
     const module = mechanism === 'PLAIN' ? PLAIN_MODULE : SCRAM_MODULE;
     await writeProperties(this.#file, {

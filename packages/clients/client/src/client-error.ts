@@ -33,7 +33,7 @@ export class ClientError extends KafkaError {
 const ADVICE: Readonly<Record<string, string>> = {
   REFUSED: 'nothing listens at this address: check the host and port',
   CONNECT: 'check the address and the network',
-  DISCONNECTED: 'if every connection ends like this, the listener may expect TLS or a login',
+  DISCONNECTED: 'if every connection ends like this, the listener may expect TLS or SASL',
   BAD_RESPONSE: 'this port may not belong to Kafka, or may expect TLS',
   AUTHENTICATION: 'check the credentials and certificates',
   UNSUPPORTED_VERSION: 'the broker is too old for this call',

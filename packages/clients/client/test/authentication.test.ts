@@ -1,11 +1,11 @@
-/** Logins that need a broker with SASL. */
+/** Authentication tests that need a broker with SASL. */
 import assert from 'node:assert/strict';
 import { Kafka, type SaslOptions, text } from '@skarab/client';
 import { take } from '@skarab/client/testing';
 import { testOnBoth, testWithFaults } from '../../../../tests/harness/client-tests/both-brokers.ts';
 import { eventually } from '../../../../tests/harness/eventually.ts';
 
-testOnBoth('logs in with a delegation token, as its owner', async (broker) => {
+testOnBoth('authenticates with a delegation token, as its owner', async (broker) => {
   await broker.createTopic({ topic: 'delegated' });
   const loginAs = (sasl: SaslOptions): Kafka => new Kafka({ bootstrapServers: broker.addressOf('LOGIN'), sasl });
   await using admin = loginAs({ mechanism: 'PLAIN', username: 'alice', password: 'secret' }).admin();
@@ -27,7 +27,7 @@ testOnBoth('logs in with a delegation token, as its owner', async (broker) => {
   await assert.rejects(forged.send({ topic: 'delegated', value: 'x' }), { code: 'AUTHENTICATION' });
 });
 
-testWithFaults('a producer whose login fails during a commit does not continue', async (broker) => {
+testWithFaults('a producer whose authentication fails during a commit does not continue', async (broker) => {
   await broker.createTopic({ topic: 'logged-out' });
   const claims = { sub: 'alice', exp: Math.floor(Date.now() / 1000) + 3600 };
   const token = `${[{ alg: 'none' }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.')}.`;

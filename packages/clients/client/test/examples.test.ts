@@ -40,7 +40,7 @@ testOnBoth('the examples of the documentation work', async (broker, t) => {
   await broker.untilConsumed('shipping');
 });
 
-testOnBoth('the example of security logs in over TLS', async (broker, t, certificate) => {
+testOnBoth('the security example authenticates over TLS', async (broker, t, certificate) => {
   const directory = mkdtempSync(join(tmpdir(), 'example-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const ca = join(directory, 'ca.pem');

@@ -1,4 +1,4 @@
-/** Ways in which records were once lost, doubled or changed without an error. */
+/** Ways in which records were once lost, duplicated or changed without an error. */
 import assert from 'node:assert/strict';
 import { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';

@@ -1,4 +1,4 @@
-/** Logins at a broker with SASL. */
+/** Authentication at a broker with SASL. */
 
 import { testOnBoth } from '../../../../tests/harness/client-tests/both-brokers.ts';
 import { compare } from './libraries.ts';

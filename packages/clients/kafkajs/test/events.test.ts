@@ -110,7 +110,7 @@ testWithFaults('emits each event with the fields of kafkajs', async (broker) => 
   });
 });
 
-testOnBoth('emits the events of a life without a rebalance', (broker) =>
+testOnBoth('emits the events of a run without a rebalance', (broker) =>
   compare(async (library, name) => {
     const topic = `life-${name}`;
     await broker.createTopic({ topic, partitions: 1 });

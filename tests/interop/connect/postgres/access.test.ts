@@ -54,7 +54,7 @@ test('access to the database', async (t) => {
     await connector.stop();
   });
 
-  await t.test('a certificate with an encrypted key in PKCS #8 logs in', async () => {
+  await t.test('a certificate with an encrypted key in PKCS #8 authenticates', async () => {
     const key = createPrivateKey(client.key).export({
       type: 'pkcs8',
       format: 'der',

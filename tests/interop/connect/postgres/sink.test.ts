@@ -115,7 +115,7 @@ test('the PostgreSQL sink', async (t) => {
     assert.deepEqual(summary, [{ count: '8', max: '9223372036854775807', note: "'; --" }]);
   });
 
-  await t.test('rejects only the records that PostgreSQL refuses, and never shortens a text', async () => {
+  await t.test('rejects only the records that PostgreSQL refuses, and never truncates a string', async () => {
     await postgres.query('create table shop_codes (id int primary key check (id <> 5), code varchar(3))');
     const event = eventsOf('codes', { code: schemaOf.string() });
     const records = [0, 1, 2, 3, 4, 5, 6].map((id) => event('c', id, { code: id === 2 ? 'long' : 'ok' }));

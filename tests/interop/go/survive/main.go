@@ -38,7 +38,7 @@ func connect(options ...kgo.Opt) *kgo.Client {
 	options = append(options, kgo.SeedBrokers(bootstrap...))
 	if len(os.Args) > 4 {
 		caCert, err := os.ReadFile(os.Args[6])
-		check(err, "caCert")
+		check(err, "CA certificate")
 		trusted := x509.NewCertPool()
 		trusted.AppendCertsFromPEM(caCert)
 		login := scram.Auth{User: os.Args[4], Pass: os.Args[5]}.AsSha512Mechanism()

@@ -1,5 +1,5 @@
 /**
- * A producer and two groups, one of each protocol, on a broker that accepts only tokens of short life. See main.ts.
+ * A producer and two groups, one of each protocol, on a broker that accepts only short-lived tokens. See main.ts.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { ClientCase } from './client-cases.ts';
 import { renderClients } from './client-table.ts';
 
-test('prints medians with the best in bold, and why a figure is missing', () => {
+test('prints medians with the best in bold, and why a result is missing', () => {
   const one: ClientCase = { name: 'a', about: 'a load', records: 1, run: () => Promise.reject(new Error('unused')) };
   const runs = [
     ...[3, 1, 2].map((cpuUs) => ({ case: 'a', client: 'skarab', result: { cpuUs } }) as const),

@@ -26,7 +26,7 @@ const WITH_LOGINS: ServerKind = {
 };
 
 function loginsWith(mechanism: 'PLAIN' | 'SCRAM-SHA-256', name: string): LoadScenario {
-  const about = `Logins with ${mechanism} over ${CONNECTIONS} connections at a time; each request is a connection with its login.`;
+  const about = `Authentication with ${mechanism} over ${CONNECTIONS} connections at a time; each request is one authenticated connection.`;
   return connectionScenario('logins', { mechanism }, { name, about, server: WITH_LOGINS });
 }
 

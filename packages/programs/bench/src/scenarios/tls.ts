@@ -30,8 +30,8 @@ function securedServer(protocol: 'SSL' | 'SASL_SSL'): ServerKind {
         'ssl.keystore.key': inline(key),
         'ssl.keystore.certificate.chain': inline(cert),
       }));
-      const login = protocol === 'SASL_SSL' && { user: USER, password: PASSWORD };
-      server.securedAccess = { bootstrap: `${HOST}:${port}`, caFile, ...login };
+      const credentials = protocol === 'SASL_SSL' && { user: USER, password: PASSWORD };
+      server.securedAccess = { bootstrap: `${HOST}:${port}`, caFile, ...credentials };
       return server;
     },
     prepare: (server) => createUser(server.client),
@@ -53,5 +53,5 @@ export const tlsScenarios: readonly LoadScenario[] = [
       server: TLS,
     },
   ),
-  ...LOADS.map((name) => variantOf(name, 'sasl', SASL, 'Over TLS 1.3 with a login by SCRAM-SHA-256.')),
+  ...LOADS.map((name) => variantOf(name, 'sasl', SASL, 'Over TLS 1.3 with SCRAM-SHA-256 authentication.')),
 ];

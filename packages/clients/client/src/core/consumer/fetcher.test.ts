@@ -224,7 +224,7 @@ test('changes a position that is not in the log only after the application has p
   }
 });
 
-test('goes to the new leader that a refusal names, and never back to an older one', () => {
+test('goes to the new leader that an error response names, and never back to an older one', () => {
   const scene = new Scene(1);
   const refusal = { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, currentLeader: { leaderId: 2, leaderEpoch: 6 } };
   scene.respond(scene.call(), [{ partitionIndex: 0, ...refusal }]);

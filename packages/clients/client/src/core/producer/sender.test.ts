@@ -145,7 +145,7 @@ test('a lost response is repeated without a second copy, and the order is kept',
   assert.equal(bench.log(), '0 a b c d e f');
 });
 
-test('a batch that may have been written does not fail because of a login', () => {
+test('a batch that may have been written does not fail because of an authentication error', () => {
   const rejected = new TransportError('AUTHENTICATION', 'the identity provider is down');
   const bench = new Bench();
   bench.write('a');
@@ -199,7 +199,7 @@ test('only the refused partition is repeated, at its new leader', () => {
   assert.deepEqual([bench.log(0), bench.log(1), bench.outcomes.length], ['a', 'b', 2]);
 });
 
-test('goes to the leader that the refusal names', () => {
+test('goes to the leader that the error response names', () => {
   const bench = new Bench();
   bench.write('a');
   const [call] = bench.step();
@@ -442,7 +442,7 @@ test('asks for another step only if it has left batches behind', () => {
   );
 });
 
-test('random losses, refusals and moves: acknowledged records exactly once and in order', () => {
+test('random losses, rejections and moves: acknowledged records exactly once and in order', () => {
   for (const seed of seeds(60, [0])) runRandom(seed);
 });
 

@@ -19,7 +19,7 @@ function shown(assignment: ReadonlyMap<string, readonly TopicPartition[]>): Reco
   return Object.fromEntries([...assignment].map(([memberId, those]) => [memberId, those.map(nameOf).join(' ')]));
 }
 
-test('assigns ranges and by turns as Java does', () => {
+test('assigns by range and round-robin as Java does', () => {
   const counts = new Map([
     ['a', 3],
     ['b', 2],
