@@ -40,7 +40,10 @@ function wrapLineComments(text: string, marker: string, code = ''): string {
 
 function wrapDocstring(indentation: string, body: string): string {
   const prefix = `${indentation} * `;
-  const lines = body.replaceAll(/\n *\* ?/g, '\n').trim().split('\n');
+  const lines = body
+    .replaceAll(/\n *\* ?/g, '\n')
+    .trim()
+    .split('\n');
   const wrapped = wrapProse(lines, MAX_COLUMNS - prefix.length).map((line) => (prefix + line).trimEnd());
   return [`${indentation}/**`, ...wrapped, `${indentation} */`].join('\n');
 }

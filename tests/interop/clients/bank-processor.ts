@@ -89,4 +89,6 @@ async function run(): Promise<void> {
 }
 
 while (!stop.signal.aborted)
-  await run().catch((error: unknown) => process.stderr.write(`${transactionalId}-${incarnation} starts again: ${error}\n`));
+  await run().catch((error: unknown) =>
+    process.stderr.write(`${transactionalId}-${incarnation} starts again: ${error}\n`),
+  );

@@ -107,11 +107,14 @@ test('Helm and the charts', async (t) => {
     assert.equal(await pathsOf({ 'connector.allowed.paths': '/data' }), '/data');
   });
 
-  await t.test("the operator's permissions end at its namespaces, and include none over roles or definitions", async () => {
-    const { stdout } = await render('skarab-operator', { watchNamespaces: ['shop'], readNodes: false });
-    assert.doesNotMatch(stdout, /kind: ClusterRole|^rules: .*(\*|rolebindings|customresourcedefinitions)/m);
-    assert.match(stdout, /kind: Role\nmetadata: .*"namespace":"shop"/);
-  });
+  await t.test(
+    "the operator's permissions end at its namespaces, and include none over roles or definitions",
+    async () => {
+      const { stdout } = await render('skarab-operator', { watchNamespaces: ['shop'], readNodes: false });
+      assert.doesNotMatch(stdout, /kind: ClusterRole|^rules: .*(\*|rolebindings|customresourcedefinitions)/m);
+      assert.match(stdout, /kind: Role\nmetadata: .*"namespace":"shop"/);
+    },
+  );
 
   await t.test('a definition that exists is left out, and the others are kept when the chart goes', async () => {
     const { stdout } = await run([

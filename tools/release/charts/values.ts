@@ -89,7 +89,11 @@ const POD_VALUES: Fields = {
   podLabels: value(TEXTS, {}, 'Further labels of the pods.'),
   podAnnotations: value(TEXTS, {}, 'Further annotations of the pods.'),
   serviceAccount: group({
-    name: value(text(`^(${NAME})?$`), '', 'An existing account. By default, the chart creates one without any permissions.'),
+    name: value(
+      text(`^(${NAME})?$`),
+      '',
+      'An existing account. By default, the chart creates one without any permissions.',
+    ),
     annotations: value(TEXTS, {}, 'The annotations of the created account, such as a role in a cloud.'),
     mountToken: value(flag, false, 'Whether the pods can call Kubernetes, as its configuration providers do.'),
   }),

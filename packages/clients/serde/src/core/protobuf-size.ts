@@ -104,7 +104,8 @@ class Scan {
     const parts = new Map<number, Uint8Array>();
     while (this.#at < end) {
       const tag = this.#varint();
-      if (tag % 8 !== LENGTH_DELIMITED) throw new CorruptDataError('An Any has a field that is neither a string nor bytes');
+      if (tag % 8 !== LENGTH_DELIMITED)
+        throw new CorruptDataError('An Any has a field that is neither a string nor bytes');
       const size = this.#varint();
       parts.set(Math.floor(tag / 8), this.#bytes.subarray(this.#at, this.#at + size));
       this.#at += size;

@@ -17,6 +17,7 @@ import {
   powerLossOfAll,
   rollingRestart,
 } from './killing.ts';
+import { damagedFiles, directoryMoves, logCleanup, unsyncedDirectoryMoves } from './log-cleanup.ts';
 import { oneWayPartition, partitionedController, partitionedLeader, poorNetwork } from './partitions.ts';
 import { production } from './production.ts';
 import { contestedElections, reassignment, votersChanged } from './quorum.ts';
@@ -29,7 +30,6 @@ import { streamsScenarios, streamsSweeps } from './streams.ts';
 import { type Sweep, sweepNamed } from './sweep.ts';
 import { tieredScenarios } from './tiered.ts';
 import { tieredSweepNamed } from './tiered-sweep.ts';
-import { damagedFiles, directoryMoves, unsyncedDirectoryMoves, logCleanup } from './log-cleanup.ts';
 
 export const scenarios: readonly Scenario[] = [
   steady,

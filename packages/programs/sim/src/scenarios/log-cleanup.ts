@@ -5,7 +5,12 @@ import { LogAdmin } from '../clients/log-admin.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { Simulation } from '../cluster/simulation.ts';
 import { logsOf } from '../cluster/validation.ts';
-import { BRIEF_RETENTION_MS, RetentionWorkload, RETENTION_PROPERTIES, RETENTION_TOPICS } from '../workloads/retention.ts';
+import {
+  BRIEF_RETENTION_MS,
+  RETENTION_PROPERTIES,
+  RETENTION_TOPICS,
+  RetentionWorkload,
+} from '../workloads/retention.ts';
 import { FIRST_CLIENT } from '../workloads/workload.ts';
 import { damage } from './damage.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';

@@ -36,7 +36,9 @@ export class Translations extends RunningClient {
   /** Takes the committed records of each partition. Errors: AssertionError. */
   check(sources: readonly CommittedRecord[][], copies: readonly CommittedRecord[][]): void {
     for (const { partition, downstreamOffset, upstreamOffset } of this.#seen) {
-      const ahead = new Set(copies[partition]!.flatMap(({ offset, value }) => (offset >= downstreamOffset ? [value] : [])));
+      const ahead = new Set(
+        copies[partition]!.flatMap(({ offset, value }) => (offset >= downstreamOffset ? [value] : [])),
+      );
       const passed = sources[partition]!.find(({ offset, value }) => offset >= upstreamOffset && !ahead.has(value));
       assert.ok(
         passed === undefined,
@@ -67,7 +69,8 @@ export class Translations extends RunningClient {
       downstreamOffset >= before || mayGoBack,
       `the translated offset of partition ${partition} went back from ${before} to ${downstreamOffset}`,
     );
-    if (downstreamOffset !== before) this.#seen.push({ partition, downstreamOffset, upstreamOffset: this.#applications.positions[partition]! });
+    if (downstreamOffset !== before)
+      this.#seen.push({ partition, downstreamOffset, upstreamOffset: this.#applications.positions[partition]! });
     this.latest.set(partition, downstreamOffset);
   }
 }
