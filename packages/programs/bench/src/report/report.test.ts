@@ -89,7 +89,7 @@ test('the overview has the first metric of every scenario', () => {
   assert.deepEqual(renderOverview(report), [
     '## Overview',
     '',
-    '| scenario |          figure | skarab |   jvm |  null | skarab/jvm |',
+    '| scenario |          metric | skarab |   jvm |  null | skarab/jvm |',
     '| -------- | --------------: | -----: | ----: | ----: | ---------: |',
     '| produce  | records/s, warm |  1.60M | 1.00M | 3.00M |    1.60× + |',
     '',
