@@ -28,7 +28,7 @@ interface Outcome {
 const threadCode = {
   main(): void {
     const port = process.getBuiltinModule('node:worker_threads').parentPort as MessagePort;
-    // This is the message format of `ThreadCalls`, which the text of the thread cannot import.
+    // This code runs from a source string and cannot import `ThreadCalls`, so it handles that message format itself.
     port.on('message', ({ id, args: [job] }: { id: number; args: [Job] }) => {
       let database: DatabaseSync | undefined;
       let outcome: Outcome = {};
