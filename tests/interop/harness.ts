@@ -1,7 +1,7 @@
 /**
  * Provides brokers, temporary directories and third-party software for tests.
  *
- * The broker under test is Skarab, started with the scripts in bin/. SKARAB_FOREIGN_BROKER=jvm selects JVM Kafka instead, which validates a new test.
+ * The broker under test is Skarab, started with the scripts in bin/. SKARAB_INTEROP_BROKER=jvm selects JVM Kafka instead, which validates a new test.
  * Brokers run on free ports and stop when the test ends.
  */
 
@@ -35,7 +35,7 @@ export async function startBrokerUnderTest(
   t: TestContext,
   properties: Readonly<Record<string, string>> = {},
 ): Promise<BrokerProcess | undefined> {
-  const distribution = process.env['SKARAB_FOREIGN_BROKER'] === 'jvm' ? await requireKafkaJvm(t) : skarab;
+  const distribution = process.env['SKARAB_INTEROP_BROKER'] === 'jvm' ? await requireKafkaJvm(t) : skarab;
   if (distribution === undefined) return undefined;
   return startBroker(t, distribution, properties);
 }
@@ -45,7 +45,7 @@ export type StartBroker = (properties?: Readonly<Record<string, string>>) => Pro
 
 /** Defines a test that runs on Skarab. In a full run, it also runs on JVM Kafka, which shows that its expectations are right. */
 export function testOnBoth(name: string, body: (t: TestContext, start: StartBroker) => Promise<void>): void {
-  const isJvmOnly = process.env['SKARAB_FOREIGN_BROKER'] === 'jvm';
+  const isJvmOnly = process.env['SKARAB_INTEROP_BROKER'] === 'jvm';
   if (!isJvmOnly) test(name, (t) => body(t, (properties) => startBroker(t, skarab, properties)));
   if (!isJvmOnly && !isFullRun) return;
   test(`${name}, on the JVM’s broker`, async (t) => {

@@ -8,11 +8,11 @@ import { architectureOf, skarabImages, type Variant } from '../../../tools/relea
 import { targetNamed } from '../../../tools/release/targets.ts';
 import { builtExecutable, builtOnce } from '../release.ts';
 
-const { SKARAB_FOREIGN, XDG_CACHE_HOME } = process.env;
+const { SKARAB_INTEROP_DIR, XDG_CACHE_HOME } = process.env;
 
 /** Where tests/interop/install puts the packages of the base layers. */
 export const DEBIAN_PACKAGES = join(
-  SKARAB_FOREIGN ?? join(XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'skarab/foreign'),
+  SKARAB_INTEROP_DIR ?? join(XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'skarab/foreign'),
   'debian',
 );
 

@@ -58,7 +58,7 @@ const jsonText = JSON.stringify({
 const protobufText = `syntax = "proto3";
 message Order { int32 id = 1; string customer = 2; string product = 3; double price = 4; bool paid = 5; repeated string tags = 6; string note = 7; }`;
 
-const cache = process.env['SKARAB_FOREIGN'] ?? join(homedir(), '.cache', 'skarab', 'foreign');
+const cache = process.env['SKARAB_INTEROP_DIR'] ?? join(homedir(), '.cache', 'skarab', 'foreign');
 const load = createRequire(join(cache, 'registries', 'measure.js'));
 const { SchemaRegistryClient } = load('@confluentinc/schemaregistry/dist/schemaregistry-client');
 const { SchemaRegistry: KafkajsRegistry } = load('@kafkajs/confluent-schema-registry');

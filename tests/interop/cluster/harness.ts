@@ -1,7 +1,7 @@
 /**
  * Provides clusters and Kafka's tools for tests. All tool calls of a test share one JVM.
  *
- * With SKARAB_FOREIGN_BROKER=jvm, `ours` is JVM Kafka as well, which validates a test.
+ * With SKARAB_INTEROP_BROKER=jvm, `ours` is JVM Kafka as well, which validates a test.
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
@@ -22,7 +22,7 @@ export async function requireTools(t: TestContext): Promise<Tools | undefined> {
   if (jvm === undefined) return undefined;
   const server = jvm.toolServer();
   t.after(() => server.close());
-  return { jvm, server, ours: process.env['SKARAB_FOREIGN_BROKER'] === 'jvm' ? jvm : skarab };
+  return { jvm, server, ours: process.env['SKARAB_INTEROP_BROKER'] === 'jvm' ? jvm : skarab };
 }
 
 /** Starts a cluster that ends with the test. */

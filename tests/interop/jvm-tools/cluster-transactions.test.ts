@@ -87,7 +87,7 @@ test('the Java client processes records exactly once while nodes are killed', as
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const classes = await jvm.compile(java);
-  const nodes = await Nodes.start(t, process.env['SKARAB_FOREIGN_BROKER'] === 'jvm' ? jvm : skarab);
+  const nodes = await Nodes.start(t, process.env['SKARAB_INTEROP_BROKER'] === 'jvm' ? jvm : skarab);
   const args = [nodes.bootstrapServers, String(SECONDS)];
   const running = jvm.runClass('ClusterTransactions', args, { classes, timeoutMs: 180_000 });
   let isOver = false;

@@ -34,7 +34,7 @@ async function onBoth<T>(
     'controller.quota.window.num': String(WINDOWS),
     'controller.quota.window.size.seconds': String(windowMs / 1000),
   };
-  const ours = process.env['SKARAB_FOREIGN_BROKER'] === 'jvm' ? kafka : skarab;
+  const ours = process.env['SKARAB_INTEROP_BROKER'] === 'jvm' ? kafka : skarab;
   const jvm = await scenario(await startBroker(t, kafka, properties));
   return { jvm, ours: await scenario(await startBroker(t, ours, properties)) };
 }

@@ -2,7 +2,7 @@
  * Runs the same tool calls against Skarab and JVM Kafka and compares the transcripts.
  *
  * A transcript has one entry per call with the command line, the exit code and the output. Values that differ between any two brokers, such as
- * ports, IDs, times and directories, are masked. Lists are sorted if Kafka's order is that of a hash map. With SKARAB_FOREIGN_BROKER=jvm, both
+ * ports, IDs, times and directories, are masked. Lists are sorted if Kafka's order is that of a hash map. With SKARAB_INTEROP_BROKER=jvm, both
  * brokers are JVM Kafka, which shows whether a script is deterministic.
  */
 import assert from 'node:assert/strict';
@@ -31,8 +31,8 @@ export interface Entry {
   readonly stderr: readonly string[];
 }
 
-/** SKARAB_FOREIGN_SHOW=1 prints the transcripts with the duration of each call. */
-const showing = process.env['SKARAB_FOREIGN_SHOW'] === '1';
+/** SKARAB_INTEROP_SHOW=1 prints the transcripts with the duration of each call. */
+const showing = process.env['SKARAB_INTEROP_SHOW'] === '1';
 
 /** Calls tools on one broker and records the transcript. */
 export class Session {
@@ -132,7 +132,7 @@ export async function compareWithJvm(
   if (jvm === undefined) return;
   const start = (distribution: Distribution): Promise<BrokerProcess[]> =>
     Promise.all(Array.from({ length: brokers }, () => startBroker(t, distribution, properties)));
-  const ours = await start(process.env['SKARAB_FOREIGN_BROKER'] === 'jvm' ? jvm : skarab);
+  const ours = await start(process.env['SKARAB_INTEROP_BROKER'] === 'jvm' ? jvm : skarab);
   if (!(await requireApis(t, ours[0]!, needs))) return;
   const tools = jvm.toolServer();
   t.after(() => tools.close());

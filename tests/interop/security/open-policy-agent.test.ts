@@ -1,5 +1,5 @@
 /**
- * Tests the authorization by Open Policy Agent over TLS. With SKARAB_FOREIGN_BROKER=jvm, the broker is JVM Kafka with the plugin
+ * Tests the authorization by Open Policy Agent over TLS. With SKARAB_INTEROP_BROKER=jvm, the broker is JVM Kafka with the plugin
  * `org.openpolicyagent.kafka:opa-authorizer`: the same server.properties and policy must have the same effect.
  */
 import assert from 'node:assert/strict';
@@ -62,7 +62,7 @@ test('Open Policy Agent decides who may do what', async (t) => {
   const stores = new StoreDirectory(directory);
   const port = await freePort();
   const agent = await startAgent(t, software, await stores.identity('opa'), directory, port);
-  const distribution: Distribution = process.env['SKARAB_FOREIGN_BROKER'] === 'jvm' ? jvm : skarab;
+  const distribution: Distribution = process.env['SKARAB_INTEROP_BROKER'] === 'jvm' ? jvm : skarab;
   const broker = await startBrokerProcess(distribution, {
     properties: {
       'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:SASL_PLAINTEXT',

@@ -98,7 +98,8 @@ async function keep(name: string, side: string, lines: readonly string[]): Promi
 
 async function runInJava(jvm: KafkaJvm, input: string): Promise<Record<string, Summary>> {
   const foreign =
-    process.env['SKARAB_FOREIGN'] ?? join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'skarab/foreign');
+    process.env['SKARAB_INTEROP_DIR'] ??
+    join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'skarab/foreign');
   const classpath = [jvm.classpath, join(foreign, 'streams/kafka-streams-test-utils-4.3.1.jar')].join(delimiter);
   const directory = await mkdtemp(join(tmpdir(), 'skarab-streams-'));
   try {
