@@ -20,7 +20,7 @@ export interface ByteSource {
   readInto(offset: number, target: Uint8Array, canBlock?: boolean): number | Promise<number>;
   /** Returns where the source starts, if it is in a file. The descriptor stays open until `release`. */
   fileRegion?(): FileRegion | undefined;
-  /** True if the bytes are probably in the page cache. */
+  /** True if the bytes are probably in the page cache, so that reading them is unlikely to wait for the disk. */
   readonly isRecent?: boolean;
   release(): void;
 }

@@ -68,7 +68,7 @@ export class ConcurrencyLimit {
   }
 }
 
-/** A separate limit for each of a few keys, such as the log directories of a node, so that the operations of one never wait for another. */
+/** A separate concurrency limit for each of a few keys, such as the log directories of a node. The operations for one key never wait for those of another key. */
 export class ConcurrencyLimits {
   readonly #limit: number;
   readonly #byKey = new Map<string, ConcurrencyLimit>();

@@ -1,7 +1,7 @@
 /**
  * Limits the memory that a value may take while it is decoded with a schema.
  *
- * The author of a record often chooses its schema too. One byte can then stand for thousands of fields, or for a name of any length. Decoders charge each such part to a budget before they create it. They are synchronous, so one global budget serves them all.
+ * The author of a record often chooses its schema too. One encoded byte can then stand for thousands of fields, or for a name of any length. Decoders therefore charge the size of each field or name to a budget before they create it. Decoders are synchronous, so one global budget serves them all.
  */
 import { CorruptDataError } from './errors.ts';
 
@@ -17,7 +17,7 @@ const [QUOTE, COMMA, OPEN_ARRAY, BACKSLASH, OPEN_OBJECT] = [0x22, 0x2c, 0x5b, 0x
 /** The remaining budget, or undefined while no value is being decoded. */
 let leftBytes: number | undefined;
 
-/** Calls `decode` with a budget for a value of `encodedSize` bytes. A call within another one shares its budget. */
+/** Calls `decode` with a memory budget for a value of `encodedSize` bytes. A nested call shares the budget of the outer call. */
 export function withDecodingBudget<Result>(encodedSize: number, decode: () => Result): Result {
   if (leftBytes !== undefined) return decode();
   leftBytes = Math.min(MAX_BUDGET, MIN_BUDGET + BUDGET_PER_BYTE * encodedSize);
@@ -52,7 +52,7 @@ export function boundedJson(text: string): string {
     if (code === QUOTE) isInString = !isInString;
     else if (isInString) at += code === BACKSLASH ? 1 : 0;
     else if (code === COMMA) values++;
-    // Also count the first value of a non-empty array or object, which no comma precedes. In ASCII, a closing bracket is its opening one plus 2.
+    // Also count the first value of a non-empty array or object, because no comma precedes that value. In ASCII, the code of a closing bracket is the code of the opening bracket plus 2.
     else if ((code === OPEN_ARRAY || code === OPEN_OBJECT) && text.charCodeAt(at + 1) !== code + 2) values++;
     if (values > MAX_JSON_VALUES) throw new CorruptDataError(`The JSON has more than ${MAX_JSON_VALUES} values`);
   }

@@ -25,7 +25,7 @@ export class KafkaError extends Error {
 
   static {
     Object.defineProperty(KafkaError.prototype, BRAND, { value: true });
-    // `instanceof` also recognizes the errors of another copy: any of them for this class, and those of the same name for a subclass.
+    // Make `instanceof` also recognize errors from another bundled copy of this file. `KafkaError` matches all such errors, and a subclass matches those that have its name.
     Object.defineProperty(KafkaError, Symbol.hasInstance, {
       value(this: typeof KafkaError, value: unknown): boolean {
         if (Object.prototype.isPrototypeOf.call(this.prototype, value as object)) return true;

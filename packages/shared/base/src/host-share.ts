@@ -1,6 +1,6 @@
-/** The part of the host's memory that belongs to this process. The nodes of one `--nodes N` get equal parts. */
+/** The part of the host's memory that belongs to this process. The nodes that are started together with `--nodes N` get equal parts. */
 
-/** The launcher of several nodes sets this variable to their number. */
+/** The launcher that starts several nodes on one host sets this environment variable to the number of nodes. */
 export const NODES_ON_HOST_VARIABLE = 'SKARAB_NODES_ON_HOST';
 
 export const nodesOnHost = (): number => Math.max(1, Number(process.env[NODES_ON_HOST_VARIABLE]) || 1);
@@ -10,7 +10,7 @@ let availableBytes: number | undefined;
 /** Returns the memory of the machine, or the limit of this process's cgroup if that is lower. */
 function readAvailableBytes(): number {
   const total = process.getBuiltinModule('node:os').totalmem();
-  // Without a limit, this is 0 or larger than any machine.
+  // If the process has no memory limit, `constrainedMemory` returns 0 or a value larger than any machine's memory.
   return Math.min(process.constrainedMemory() || total, total);
 }
 

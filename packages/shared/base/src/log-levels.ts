@@ -61,12 +61,12 @@ export class LogLevels {
     if (!this.#own.has(name)) this.#own.set(name, undefined);
   }
 
-  /** Whether the name is that of a logger, or of one of Kafka's loggers or parents that applies to one. */
+  /** Whether `name` is a Skarab logger, or a Kafka logger (or its parent) whose level applies to a Skarab logger. */
   has(name: string): boolean {
     return this.names().includes(name);
   }
 
-  /** Returns all names whose level can be set, `root` first. Kafka's tools refuse to set any other. */
+  /** Returns all logger names whose level can be set, `root` first. Kafka's tools refuse to set the level of a name that is not listed. */
   names(): string[] {
     return [...new Set([...this.#own.keys()].flatMap(namesFor))];
   }
@@ -117,7 +117,7 @@ export class LevelledLogger implements Logger {
     return logger instanceof LevelledLogger ? logger : new LevelledLogger(logger, new LogLevels('INFO'));
   }
 
-  /** Whether lines of `level` are written; saves building the fields of those that are not. */
+  /** Whether lines of `level` are written. Callers use it to avoid building the fields of a line that would be dropped. */
   allows(level: LoggerLevel): boolean {
     return this.levels.allows(this.#name, level);
   }

@@ -1,6 +1,4 @@
-/**
- * A binary heap. Equal items leave in the same order as from `java.util.PriorityQueue`, which the assignors of streams groups rely on.
- */
+/** A binary heap. Equal items leave it in the same order as they leave `java.util.PriorityQueue`. The assignors of streams groups rely on that order. */
 export class PriorityQueue<T> {
   readonly #heap: T[] = [];
   readonly #isBefore: (a: T, b: T) => boolean;

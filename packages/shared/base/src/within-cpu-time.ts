@@ -5,10 +5,10 @@
  */
 import type { Context, Script } from 'node:vm';
 
-/** The share of the wall-clock timeout that counts as having had the CPU. Even on an idle machine, a computation does not get all of it. */
+/** A computation counts as having had the CPU if it got this share of the wall-clock timeout as CPU time. The share is below 1 because even on an idle machine, a computation does not get the CPU all the time. */
 const MIN_CPU_SHARE = 0.8;
 
-/** Created on first use, because few processes need their memory. */
+/** These objects are created on first use, because they take memory and few processes need them. */
 let script: Script | undefined;
 let context: Context | undefined;
 
@@ -25,7 +25,7 @@ export function withinCpuTime<Result>(run: () => Result, maxMs: number): Result 
   }
 }
 
-/** Node before 22.19 knows only the time of the whole process. */
+/** Returns the CPU time of this thread. Node before 22.19 reports only the CPU time of the whole process, which is used instead. */
 function cpuTimeMs(): number {
   const { user, system } = process.threadCpuUsage?.() ?? process.cpuUsage();
   return (user + system) / 1000;

@@ -1,6 +1,6 @@
-/** `JSON.parse` and `JSON.stringify` without the rounding of long numbers. They are faster than the tokenizer. */
+/** `JSON.parse` and `JSON.stringify` without the rounding of long numbers. These functions are faster than `JsonTokenizer`. */
 
-/** `JSON.stringify` writes the text of such an object as it is. */
+/** An object whose JSON text `JSON.stringify` writes unchanged. */
 export interface RawJson {
   readonly rawJSON: string;
 }

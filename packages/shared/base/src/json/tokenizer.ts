@@ -1,5 +1,5 @@
 /**
- * The JSON tokenizer for everything that `JSON.parse` would change: it rounds numbers, does not tell `1.0` from `1`, and
+ * A JSON tokenizer for documents that `JSON.parse` would change. `JSON.parse` rounds numbers, does not tell `1.0` from `1`, and
  * moves members with numeric names to the front.
  */
 
@@ -18,7 +18,7 @@ const COMMENT = /\/\/[^\n]*|\/\*[\s\S]*?\*\//y;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?(?![\w.+-])/y;
 const PADDED_NUMBER = /-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?(?![\w.+-])/y;
 const WORD = /(?:null|true|false)(?!\w)/y;
-/** These are Jackson's limits. The time to read a bigint grows faster than its length. */
+/** These limits are the same as Jackson's. The length of numbers is limited because the time to parse a bigint grows faster than its length. */
 const MAX_DEPTH = 1000;
 const MAX_NUMBER_LENGTH = 1000;
 
@@ -87,14 +87,14 @@ export class JsonTokenizer {
     return word === 'null' ? null : word === 'true';
   }
 
-  /** Enters an array or an object, which ends with `end`. Returns whether it has a first part. */
+  /** Enters an array or an object, which ends with `end`. Returns whether it has at least one item or member. */
   enter(end: ']' | '}'): boolean {
     if (++this.#depth > MAX_DEPTH) this.#fail(`at most ${MAX_DEPTH} levels of nesting`);
     this.#position++;
     return !this.#leaves(end);
   }
 
-  /** Returns whether another part follows the one that has been read. */
+  /** Returns whether another item or member follows in the current array or object. */
   hasMore(end: ']' | '}'): boolean {
     if (this.takes(',')) return true;
     return this.#leaves(end) ? false : this.#fail(`a comma or ${end}`);

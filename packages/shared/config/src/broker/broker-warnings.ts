@@ -1,7 +1,7 @@
 /**
- * The warnings that a node logs about its configuration when it starts.
+ * The warnings that a node logs about its configuration when it starts. JVM Kafka logs the same warnings, except for those about configurations without effect.
  *
- * Source: KafkaConfig's warnings, AbstractConfig.logUnused. Only those about configurations without effect are our own.
+ * Source: KafkaConfig's warnings, AbstractConfig.logUnused.
  */
 import { hashSetToText, listToText } from '@skarab/base/java';
 import { inertConfigsIn, inertWarning } from './inert-broker-configs.ts';

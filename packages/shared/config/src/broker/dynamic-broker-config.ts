@@ -1,9 +1,9 @@
 /**
  * A broker's configuration with its dynamic layers: the properties file, the defaults of the cluster, and the overrides of this broker.
  *
- * The broker owns one instance. Records of the resource type BROKER replace a layer, and listeners are notified of changes. The current
- * configuration is always valid: a layer that cannot be applied does not change it. The limits for a single change apply only to `validate`,
- * because stored configurations have passed them, or were set before this start. Source: DynamicBrokerConfig.
+ * The broker owns one instance. Metadata records of the resource type BROKER replace a layer, and listeners are notified of changes. The current
+ * configuration is always valid: a layer that cannot be applied does not change it. Only `validate` limits how much a single update may change,
+ * because stored configurations have already passed that check, or were set before this broker started. Source: DynamicBrokerConfig.
  */
 import { ConfigError } from '@skarab/base';
 import { type ConfigProblem, catchConfigProblem, invalidRequest } from '../config-problem.ts';
@@ -172,7 +172,7 @@ export class DynamicBrokerConfig {
     return { changed, warnings };
   }
 
-  /** Returns the file with the layers applied. A name in a layer replaces all of its synonyms. */
+  /** Returns the configurations of the properties file with the dynamic layers applied. A name in a layer replaces all of its synonyms. */
   #merge(layers: readonly Configs[]): Map<string, string> {
     const merged = new Map(this.staticConfigs);
     for (const [name, value] of layers.flatMap((layer) => [...layer])) {

@@ -22,7 +22,7 @@ export function* ignoredAuthentication({ listeners, originals }: ParsedBrokerCon
     if (!securityProtocol.endsWith('SSL') && isRequired(own)) yield [own, otherProtocol];
     if (!securityProtocol.endsWith('SSL') || originals.has(own)) continue;
 
-    // As in Kafka, the name without a prefix applies only to listeners without SASL.
+    // As in JVM Kafka, `ssl.client.auth` without a listener prefix applies only to listeners without SASL.
     if (isRequired(CLIENT_AUTH) && !has('SSL')) yield [CLIENT_AUTH, `Write ${own}`];
     if (isRequired(CLIENT_AUTH) && securityProtocol === 'SSL') continue;
     const byProtocol = prefixOf(securityProtocol) + CLIENT_AUTH;

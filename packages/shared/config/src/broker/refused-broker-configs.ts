@@ -45,7 +45,7 @@ export function refusedReason(name: string): string | undefined {
 export function checkRefusedConfigs(config: ParsedBrokerConfig): void {
   const tiers = config.processRoles.has('broker') && config.get('remote.log.storage.system.enable');
   for (const [name, reason] of Object.entries(refused)) {
-    // Kafka does not load these classes on other nodes either.
+    // Skip the tiered storage classes on a node without tiered storage. JVM Kafka does not load them on such a node either.
     if (name.startsWith('remote.log.') && !tiers) continue;
     const { type, default: allowed } = brokerConfigDef.get(name) as ConfigKey;
     const text = formatValue(config.values.raw(name), type);

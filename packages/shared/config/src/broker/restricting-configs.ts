@@ -1,4 +1,4 @@
-/** Rejects a properties file or a dynamic update in which a configuration that restricts access would have no effect. Kafka accepts it, and is then more open than its operator thinks. */
+/** Rejects a properties file or a dynamic update in which a configuration that restricts access would have no effect. JVM Kafka accepts such a configuration, and the broker is then more open than its operator thinks. */
 import { ConfigError, nearest } from '@skarab/base';
 import { type ConfigProblem, catchConfigProblem } from '../config-problem.ts';
 import { misspelledName } from '../misspelled-name.ts';
@@ -51,7 +51,7 @@ const RESTRICTING = [
   'ssl.truststore.certificates',
   'ssl.truststore.location',
 ];
-/** These restrict what clients may do only if they are false. Many files misspell them with the value true, which is harmless. */
+/** These configurations restrict what clients may do only if they are false. Many files misspell them with the value true, which is harmless. */
 const RESTRICTING_IF_FALSE = ['auto.create.topics.enable', 'delete.topic.enable'];
 /** Common wrong names that are too different from the right name to be detected as typos. The last one comes from Confluent's HTTP services. */
 const MISTAKEN: ReadonlyMap<string, string> = new Map([
@@ -91,7 +91,7 @@ export function checkAlteredRestrictions(next: ParsedBrokerConfig, names: readon
   checkNames(next, names);
   if (!perBroker) return;
 
-  // Unlike a file, the configuration of one broker is not shared with nodes that have other listeners.
+  // A properties file may be shared with nodes that have other listeners. The dynamic configuration of one broker is not shared, so it may name only that broker's listeners.
   const { all, controllerNames } = next.listeners;
   const own = new Set([...all.map(({ listener }) => listener), ...controllerNames].map((one) => one.toLowerCase()));
   for (const name of names) {
@@ -101,7 +101,7 @@ export function checkAlteredRestrictions(next: ParsedBrokerConfig, names: readon
   }
 }
 
-/** Checks what a controller can check of a broker's configuration, whose listeners it does not know. */
+/** Checks the names in a broker's configuration as far as a controller can. The controller does not know the broker's listeners. */
 export function validateRestrictionNames(names: readonly string[]): ConfigProblem | undefined {
   return catchConfigProblem(() => {
     for (const name of names) checkSpelling(name, meantName(name, [], new Map()));

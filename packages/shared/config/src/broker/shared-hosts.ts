@@ -4,7 +4,7 @@
  * Kafka's metadata has no field for a host. Such nodes have the same rack, the same advertised host name, and the same last four digits in their IDs.
  */
 
-/** The distance between the IDs of a host's nodes. The first ID is below it, so hosts with different first IDs have no ID in common. */
+/** The distance between the node IDs of one host. The ID of a host's first node is below this number, so hosts with different first IDs have no ID in common. */
 export const NODE_ID_STEP = 10_000;
 
 /** The subdirectory, in each log directory of a host's first node, that holds the log directories of the other nodes, named by node ID. */

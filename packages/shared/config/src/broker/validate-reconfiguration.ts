@@ -37,7 +37,7 @@ export function reconfigurationFault(from: BrokerConfig, to: BrokerConfig): stri
   );
 }
 
-/** Returns the message for clients. Kafka passes the reason to its exception in place of the value. */
+/** Returns the error message for clients. The reason stands where the value normally does, because JVM Kafka passes it to its exception that way. */
 export function reconfigurationMessage(fault: string): string {
   return `Invalid value org.apache.kafka.common.config.ConfigException: ${fault} for configuration Invalid dynamic configuration`;
 }

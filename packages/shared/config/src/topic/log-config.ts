@@ -37,7 +37,7 @@ export interface LogConfig {
   /** The limits for the local segments of a log that copies to remote storage. -1: unlimited. */
   readonly localRetentionBytes: number;
   readonly localRetentionMs: number;
-  /** True if the topic prefers availability to its committed records. */
+  /** True if a replica outside the ISR may become leader, which keeps the partition available but can lose committed records. */
   readonly uncleanLeaderElectionEnable: boolean;
   readonly maxMessageBytes: number;
   readonly indexIntervalBytes: number;
@@ -46,7 +46,7 @@ export interface LogConfig {
   readonly maxCompactionLagMs: number;
   readonly fileDeleteDelayMs: number;
   readonly minCleanableDirtyRatio: number;
-  /** True if `cleanup.policy` contains `compact`. A tiered log is never compacted, even if the broker's default changes to that. */
+  /** True if `cleanup.policy` contains `compact`. A tiered log is never compacted, even if the broker's default policy changes to `compact`. */
   readonly compact: boolean;
   /** True if `cleanup.policy` contains `delete`. */
   readonly delete: boolean;

@@ -67,11 +67,11 @@ export interface MembershipPorts {
 }
 
 const NO_GENERATION = -1;
-/** The coordinator responds after the rebalance timeout at the latest. */
+/** The margin that the JoinGroup timeout adds to the rebalance timeout. The coordinator responds after the rebalance timeout at the latest. */
 const JOIN_MARGIN_MS = 5000;
 
 export class ClassicMembership {
-  /** The ID that the coordinator has given this member, or '' before that. Only this class may write this field and the following ones. */
+  /** The member ID that the coordinator has assigned, or '' until it has assigned one. Only this class may write this field and the fields below it. */
   memberId = '';
   generationId: number = NO_GENERATION;
   /** In `idle`, the member must join. It is `joining` from JoinGroup until its assignment arrives. */

@@ -1,8 +1,8 @@
 /**
  * A client's view of a cluster: the addresses of its brokers, and the leaders of the partitions of the topics in use.
  *
- * Brokers learn of changes at different times, so a response may be older than the one before. A lower leader epoch therefore never replaces
- * a higher one, unless the topic was created again. An error for one topic leaves the others unchanged.
+ * Brokers learn of changes at different times, so a metadata response may be older than the previous response. A lower leader epoch therefore never replaces
+ * a higher one, unless the topic was created again. An error for one topic leaves the other topics unchanged.
  * Shape: plain state. Source: org.apache.kafka.clients.Metadata.
  */
 import type { Uuid } from '@skarab/base';

@@ -86,7 +86,7 @@ export class FetchSessionHandler {
     return true;
   }
 
-  /** Call this when there is no response. The broker may or may not have seen the request, so the next one is full and replaces the session. */
+  /** Call this when a fetch got no response. The broker may or may not have seen the request, so the next request is a full fetch that replaces the session. */
   onFailure(): void {
     this.#nextEpoch = INITIAL_EPOCH;
   }

@@ -10,7 +10,7 @@ import { type ChannelSettings, NodeChannel } from './node-channel.ts';
 /** Addresses, or a function that looks them up. It is called before the first connection, and again after a connection has failed. */
 export type Bootstrap = readonly Address[] | (() => Promise<readonly Address[]>);
 
-/** The brokers of the last Metadata response. Clients of one cluster share this, so that a new one finds the cluster after the bootstrap servers have left. */
+/** The brokers of the last Metadata response. Clients of one cluster share this list, so that a new client finds the cluster even after the bootstrap servers have left it. */
 export interface SeenBrokers {
   addresses: readonly Address[];
 }
@@ -39,7 +39,7 @@ export class BootstrapServers {
     return [...this.#channels.values()].find(({ inFlight }) => inFlight !== undefined);
   }
 
-  /** Returns the channels in the order in which to try them. One that accepts connections but never responds falls behind the others. */
+  /** Returns the channels in the order in which to try them. A server that accepts connections but never responds moves behind the other servers. */
   channels(): NodeChannel[] {
     const wanted = new Map([...this.#configured, ...this.#seen.addresses].map((one) => [nameOf(one), one]));
     for (const [node, address] of wanted) {

@@ -76,7 +76,7 @@ const versionsApi: Api<ApiVersionsRequest, ApiVersionsResponse> = {
   },
 };
 
-/** Sent with ApiVersions. The version is that of the Kafka release whose protocol this is. */
+/** The client software name and version that are sent with ApiVersions. The version is the Kafka release whose protocol this client speaks. */
 const SOFTWARE = { clientSoftwareName: 'skarab', clientSoftwareVersion: '4.3.1' };
 /** The error codes for which a retry would fail in the same way. */
 const PERMANENT: ReadonlySet<string> = new Set(['UNSUPPORTED_VERSION', 'AUTHENTICATION']);

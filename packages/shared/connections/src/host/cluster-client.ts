@@ -116,7 +116,7 @@ export class ClusterClient {
     this.#updatedAtMs = this.settings.clock.monotonicMs();
     const addressOf = (nodeId: number): Address | undefined => this.metadata.addressOf(nodeId);
     this.#brokers = new NodeChannels(this.settings, addressOf, {
-      // Instead of an error, a broker responds to Produce with acks=0 by closing the connection.
+      // A Produce request with acks=0 has no response, so a broker reports an error by closing the connection.
       onLost: (nodeId) => this.metadata.markUnavailable(nodeId),
       onAttempt: (nodeId) => this.#watchLeader(nodeId),
     });
@@ -204,7 +204,7 @@ export class ClusterClient {
     request: Request,
     timeoutMs?: number,
   ): Promise<Response | undefined> {
-    // A client that has only requested metadata has no other connection than that to a bootstrap server.
+    // A client that has only requested metadata is connected only to a bootstrap server.
     const bootstrap = this.#bootstrap.connected;
     return (this.#urgent.connected() ?? this.#brokers.connected() ?? bootstrap)?.send(api, request, timeoutMs);
   }
@@ -295,11 +295,11 @@ export class ClusterClient {
     }
   }
 
-  /** Returns a function that checks whether a broker has lost partition leaderships since this call. This ends a hopeless connection attempt: a client without a connection misses a broker's restart, and a pod's old address drops all packets. */
+  /** Returns a function that checks whether a broker has lost partition leaderships since this call. The check is used to abort a connection attempt that cannot succeed. A client without a connection does not notice that the broker has restarted, and the old address of a restarted pod drops all packets. */
   #watchLeader(nodeId: number): () => Promise<boolean> {
     const led = this.metadata.partitionsLedBy(nodeId);
     return async () => {
-      // It only rejects once the client is closed.
+      // `refreshMetadata` rejects only after the client has been closed, so the error can be ignored.
       if (led.size > 0) await this.refreshMetadata().catch(() => {});
       return !led.isSubsetOf(this.metadata.partitionsLedBy(nodeId));
     };
@@ -348,7 +348,7 @@ export class ClusterClient {
     }
   }
 
-  /** Returns the open channel to a broker with fewer requests in flight, since a consumer's fetches can take seconds. */
+  /** Returns whichever open channel to the broker has the fewest requests in flight, because a consumer's fetches can block a channel for seconds. */
   #leastBusy(nodeId: number): NodeChannel {
     const [usual, urgent] = [this.#brokers.to(nodeId), this.#urgent.to(nodeId)];
     const { maxInFlight } = this.settings;
@@ -379,7 +379,7 @@ function isUnreachable(error: unknown): error is TransportError {
   return error instanceof TransportError && (error.code === 'REFUSED' || error.code === 'CONNECT');
 }
 
-/** Adds to a connection error where the address came from, because users would otherwise look for it in their own settings. */
+/** Extends a connection error with the origin of the broker's address. Users would otherwise look for that address in their own settings. */
 function explained(error: unknown, nodeId: number): unknown {
   if (!isUnreachable(error)) return error;
   const text = `broker ${nodeId} cannot be reached at the address that it advertises (advertised.listeners): ${error.message}`;

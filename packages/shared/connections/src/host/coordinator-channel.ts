@@ -68,7 +68,7 @@ export class CoordinatorChannel {
         const found = coordinators[0]!;
         if (found.errorCode === ErrorCode.NONE) return found.nodeId;
         const error = new ApiError(found.errorCode, found.errorMessage);
-        // The bootstrap server may be cut off from the cluster, and would get all further requests.
+        // The bootstrap server may be cut off from the cluster. As long as no other broker is known, it would get all further requests.
         if (error.retriable && this.#cluster.metadata.brokerIds.length === 0) await this.#cluster.refreshMetadata();
         throw error;
       }, this.#cluster.settings.requestTimeoutMs)

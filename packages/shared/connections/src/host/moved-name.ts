@@ -9,7 +9,7 @@ import type { Clock, Timer } from '@skarab/base';
 /** Resolves with all IP addresses of a host name. Rejects if it has none. */
 export type AddressLookup = (host: string) => Promise<string[]>;
 
-/** The interval between DNS lookups. On a healthy network, connections open before the first one. */
+/** The interval between DNS lookups during a connection attempt. On a healthy network, the connection opens before the first of these lookups. */
 const CHECK_INTERVAL_MS = 1000;
 
 /** Resolves a host name in the same way as sockets do. */

@@ -15,7 +15,7 @@ export interface ClientTls {
   readonly isHostVerified: boolean;
 }
 
-/** `tls` returns the settings for the next connection. `addressOf` can bypass DNS: it returns where to connect for a host name, which the certificate must still have. */
+/** `tls` returns the settings for the next connection. `addressOf` can bypass DNS: it returns the address to connect to for a host name. The server's certificate must still match the host name. */
 export function tlsDialer(tls: () => ClientTls, addressOf = (host: string, _port: number): string => host): Dialer {
   // Loaded on first use, because it takes megabytes of memory.
   const { connect } = process.getBuiltinModule('node:tls');

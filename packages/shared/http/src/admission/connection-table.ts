@@ -11,7 +11,7 @@ export interface Connection {
   readonly close: () => void;
 }
 
-/** Connections without an admitted request are closed first only if they exceed this share of the limit. Below it, they are probably about to authenticate. */
+/** Connections without an admitted request are closed first only if they exceed this share of the connection limit. While there are fewer, they probably belong to clients that are about to authenticate. */
 const UNADMITTED_SHARE = 0.1;
 
 /** Connections by network, the oldest first. */

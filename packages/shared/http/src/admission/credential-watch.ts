@@ -2,7 +2,7 @@
 import type { Clock, Timer } from '@skarab/base';
 import type { Caller } from '../caller.ts';
 
-/** A stream is closed by the second check that fails. Until then, its handler can end it with an error of its own. */
+/** The interval between credential checks. A stream is closed only by the second failed check, so that its handler has time to end it with an error of its own. */
 const CHECK_INTERVAL_MS = 2500;
 
 interface Watched {

@@ -4,7 +4,7 @@
  * ```
  *  x-skarab-caller: EXPIRY_MS.SIGNATURE.NAME      SIGNATURE and NAME in Base64
  * ```
- * The signature also covers method and URL. It does not cover the body: connections between nodes need TLS where others could change it.
+ * The signature also covers the method and the URL. It does not cover the body, so connections between nodes need TLS on any network where an attacker could change the body.
  */
 import { Buffer } from 'node:buffer';
 import { type Clock, crypto } from '@skarab/base';

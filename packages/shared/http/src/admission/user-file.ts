@@ -8,7 +8,7 @@ import { PasswordEntry } from './password-entry.ts';
 
 interface User {
   readonly password: PasswordEntry;
-  /** The password exactly as the file has it, by which a change is detected. */
+  /** The password exactly as the file has it. Comparing this string detects that the password has changed. */
   readonly passwordText: string;
   readonly roles: readonly string[];
 }
@@ -18,7 +18,7 @@ const ANY_ROLE = '*';
 export class UserFile {
   readonly #allowedRoles: readonly string[];
   readonly #users: ReloadedFile<ReadonlyMap<string, User>>;
-  /** Checked in place of an unknown user's password, so that the time of the response does not reveal which users exist. */
+  /** A decoy entry that is checked in place of an unknown user's password, so that the response time does not reveal which users exist. */
   readonly #decoy = new PasswordEntry('', crypto().randomUUID());
 
   /** Only users with one of `allowedRoles` may authenticate; `*` allows all users. If `hasRoles` is false, commas are part of the passwords. Errors: ConfigError. */

@@ -93,7 +93,7 @@ export function dateParser(
     typeof part === 'object' && wordsOf(part) === undefined;
   const parts = parseDatePattern(pattern).map((part, index, all) => {
     if (typeof part === 'string') return part;
-    // If another number follows directly, as in `yyyyMMdd`, this one has at most as many digits as its pattern has letters.
+    // If another numeric field follows directly, as in `yyyyMMdd`, the current field has at most as many digits as it has letters in the pattern.
     const digits = `-?\\d{1,${isNumber(all[index + 1]) ? part.width : 15}}`;
     return { ...part, syntax: new RegExp(`[ \\t]*(${wordsOf(part) ?? digits})`, 'iy') };
   });

@@ -85,7 +85,7 @@ export function readClass(reader: PatternReader, folding: CaseFolding): Characte
   const operands: CharacterSet[][] = [[]];
   let beginsWithClass = false;
 
-  // A `]` at the start is a member.
+  // A `]` directly after the opening bracket is a member of the class, and does not close it.
   for (let isFirst = true; isFirst || !reader.skip(']'); isFirst = false) {
     if (reader.isAtEnd) reader.fail('Unclosed character class');
     if (reader.skip('&&')) {

@@ -1,14 +1,14 @@
 /**
  * Translates the tree of a pattern into functions that match it by backtracking, in the same order as Java.
  *
- * JavaScript's own engine cannot stand in. It forgets groups between iterations, lacks possessive quantifiers and scoped
- * flags in Node 22, and can only be stopped by a timer. Here each match has a number of steps, so that a pattern such as
- * `(a|a){1,99}b` fails in the same way on every machine, however busy it is.
+ * JavaScript's own regex engine cannot be used instead. It forgets groups between iterations, lacks possessive quantifiers and scoped
+ * flags in Node 22, and can only be stopped by a timer. This matcher limits the number of steps of each match, so that a pattern such as
+ * `(a|a){1,99}b` fails in the same way on every machine, however busy the machine is.
  */
 import { fold } from './character-sets.ts';
 import type { ParsedPattern, PatternNode, Repetition } from './parser.ts';
 
-/** A match needs too many steps. */
+/** Thrown when matching an input needs more steps than the limit allows. */
 export class PatternLimitError extends Error {
   override readonly name = 'PatternLimitError';
 }
@@ -48,7 +48,7 @@ export class Matcher {
   }
 
   /**
-   * Looks for the first match from `from` on, or for one of the whole text.
+   * Looks for the first match at or after the position `from`. With `isWhole`, the pattern must match the whole input.
    *
    * @throws PatternLimitError
    */
@@ -63,7 +63,7 @@ export class Matcher {
       }
       return false;
     } catch (error) {
-      // Each iteration of a group takes room on the stack, as in Java.
+      // A RangeError is a stack overflow: each iteration of a group takes room on the stack, as in Java.
       throw error instanceof RangeError ? tooComplex() : error;
     }
   }
@@ -193,7 +193,7 @@ export class Matcher {
     };
   }
 
-  /** Returns the position after a copy of a group's text, or -1 if none is there. */
+  /** Matches a backreference. Returns the position after the repeated text of the group, or -1 if the input does not repeat that text here. */
   #afterCopy({ group, folding }: Extract<PatternNode, { kind: 'reference' }>, start: number): number {
     const [from = UNSET, to = UNSET] = this.bounds.slice(2 * group, 2 * group + 2);
     let position = from === UNSET ? UNSET : start;
