@@ -16,7 +16,7 @@ export interface TieredReplica {
   readonly isLeader: boolean;
   readonly leaderEpoch: number;
   readonly registration: { readonly replicas: readonly number[] };
-  /** True for a leader that may have lost its directory, or got it back with old data. It serves nothing until `resumeAfter`. */
+  /** True for a leader whose log directory may have been lost, or restored with old data. The leader serves no requests until `resumeAfter` is called. */
   readonly isAwaitingHistory: boolean;
   /** Brings the replica online with a new log that continues after `history`, or with its existing log if `history` is null. */
   resumeAfter(history: LogHistory | null): Promise<void>;
@@ -30,12 +30,12 @@ export interface TieredReplica {
 export interface TieringCluster {
   /** Returns the ID of the metadata topic and the leader of each of its partitions (-1 for none); undefined unless the topic exists. */
   metadataTopic(): { readonly id: Uuid; readonly leaders: readonly number[] } | undefined;
-  /** Returns the IDs of all topics. The result never changes, and is the same object until the topics do. */
+  /** Returns the IDs of all topics. The returned object is immutable, and the same object is returned until the topics change. */
   topicIds(): { has(id: Uuid): boolean; keys(): Iterable<Uuid> };
   hasTopic(id: Uuid): boolean;
-  /** Resolves once this broker knows all that the controller had committed at the time of the call. */
+  /** Resolves once this broker has applied all metadata that the controller had committed at the time of the call. */
   catchUp(): Promise<void>;
-  /** Returns the offset up to which the cleaner has compacted a replica; null unless its topic was ever compacted here. */
+  /** Returns the offset up to which the log cleaner has compacted a replica; null if the replica was never compacted on this broker. */
   cleanedOffset(replica: TieredReplica): number | null;
   /** Resolves once the log start offset of a replica is durable. */
   persistLogStart(replica: TieredReplica): Promise<void>;

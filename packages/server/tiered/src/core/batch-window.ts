@@ -2,11 +2,11 @@
 import { CorruptDataError } from '@skarab/base';
 import { iterateBatches, nextBatchSize } from '@skarab/records';
 
-/** A position in a segment at which a batch begins. No batch from there on has offsets below `offset`. */
+/** A position in a segment at which a batch begins. No batch at or after this position has offsets below `offset`. */
 export interface Cursor {
   readonly position: number;
   readonly offset: number;
-  /** True if the cursor comes from the offset index, so its batch must begin at or before the first wanted offset. */
+  /** True if the cursor comes from the offset index. The batch at the cursor must then begin at or before the first wanted offset. */
   readonly isIndexed?: boolean;
 }
 
@@ -23,13 +23,13 @@ interface BatchWindow {
   readonly hasTransactions: boolean;
   /** The first batch that was neither skipped nor returned. */
   readonly next: Cursor;
-  /** The size of that batch; -1 if the window does not show it. */
+  /** The size of the batch at `next`; -1 if the window does not contain its size field. */
   readonly nextSize: number;
-  /** True if that batch reaches the bound. */
+  /** True if the batch at `next` reaches `boundOffset`, so that no further batch is wanted. */
   readonly isAtBound: boolean;
 }
 
-/** `bytes` begin at `cursor`. Errors: `CorruptDataError`. */
+/** Scans `bytes`, which are the segment's bytes from the position of `cursor` on. Errors: `CorruptDataError`. */
 export function scanWindow(bytes: Uint8Array, cursor: Cursor, wanted: WantedBatches): BatchWindow {
   let [start, end, offset] = [0, 0, cursor.offset];
   let [hasTransactions, isAtBound] = [false, false];

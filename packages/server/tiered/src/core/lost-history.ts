@@ -1,7 +1,7 @@
 /**
  * Recovers the leader epoch history of a log from its remote segments, after the log has lost its epoch checkpoint or its whole directory.
  *
- * If two logs have records of the same epoch, they are identical up to the earlier of those records, because one leader wrote both.
+ * If two logs each have a record of the same epoch, the logs are identical up to the earlier of the two records, because one leader wrote both records.
  */
 import type { EpochEntry } from '@skarab/log';
 import type { Lineage } from './remote-log.ts';
@@ -13,14 +13,14 @@ function epochAt({ epochs }: RemoteSegment, offset: number): number {
   return (epochs.findLast(({ startOffset }) => startOffset <= offset) ?? epochs[0])?.epoch ?? 0;
 }
 
-/** Returns the anchors of a log: the remote segments that are known to share its history before its earliest epoch entry. Returns none if the store has several diverging histories at that offset, and nothing shows which one belongs to the log. */
+/** Returns the anchors of a log: the remote segments that are known to share the log's history before its earliest epoch entry. Returns no segment if the store has several diverging histories at the entry's start offset, and nothing shows which of them belongs to the log. */
 export function anchorsBefore(table: SegmentTable, { epoch, startOffset }: EpochEntry): RemoteSegment[] {
   const [before, at] = [startOffset - 1, startOffset];
   const linked = [before, at].flatMap((offset) =>
     table.containing(offset).filter((one) => epochAt(one, offset) === epoch),
   );
 
-  // A log deletes local records only after segments of its own history contain them. So if all segments agree on the epoch of the preceding offset, they share the log's history.
+  // A log deletes local records only after remote segments of its own history contain them. So at least one segment with the preceding offset belongs to this log. If all such segments agree on the epoch of that offset, they all share the log's history.
   const earlier = table.containing(before).filter((one) => epochAt(one, before) <= epoch);
   const isUnanimous = new Set(earlier.map((one) => epochAt(one, before))).size === 1;
   return isUnanimous ? [...linked, ...earlier] : linked;
@@ -34,7 +34,7 @@ export function withEarlierEpochs(
 ): readonly EpochEntry[] {
   const earliest = own[0]!;
   const first = { epoch: epochAt(anchor, anchor.startOffset), startOffset: anchor.startOffset };
-  // The anchor's own epochs are added, because the broker that wrote the index may have lost its epochs too.
+  // Add the epochs from the anchor's own metadata, because the broker that wrote the index `history` may have lost its epochs too.
   const known = [...history.filter(({ startOffset }) => startOffset < anchor.startOffset), first, ...anchor.epochs];
   const earlier = known.filter(
     ({ epoch, startOffset }) => epoch <= earliest.epoch && startOffset < earliest.startOffset,
@@ -42,7 +42,7 @@ export function withEarlierEpochs(
   return [...earlier, ...own].filter(({ epoch }, index, all) => epoch !== all[index - 1]?.epoch);
 }
 
-/** Returns the last segment of the newest history: that with the highest epoch, and among those the highest offset. */
+/** Returns the last segment of the newest history: the segment with the highest epoch, and among those the segment with the highest offset. */
 export function newestOf(segments: Iterable<RemoteSegment>): RemoteSegment | undefined {
   let newest: RemoteSegment | undefined;
   for (const one of segments) {
@@ -57,7 +57,7 @@ export function lastEpochOf(segment: RemoteSegment): number {
   return epochAt(segment, segment.nextOffset - 1);
 }
 
-/** Returns whether the leader epoch index `history` continues the log: it reaches the log's last epoch, and all later epochs start at or after the log end offset. */
+/** Returns whether the leader epoch index `history` continues the log. It does if it contains the log's last epoch, and all its later epochs start at or after the log end offset. */
 export function continues({ epochEntries, logEndOffset }: Lineage, history: readonly EpochEntry[]): boolean {
   if (logEndOffset === 0) return true;
   const [own, last] = [epochEntries.at(-1), history.at(-1)];
@@ -68,7 +68,7 @@ export function continues({ epochEntries, logEndOffset }: Lineage, history: read
 /**
  * Returns the log start offset for a log that resumes after a remote segment with the leader epoch index `history`.
  *
- * The index begins at the log start offset at the time of the copy, but begins later if its writer had lost its epochs. So that offset is used only if no whole segment lies below it. Retention would delete such a segment.
+ * The index normally begins at the log start offset that was current when the segment was copied. It begins later if the broker that wrote it had lost its epochs. So the first offset of the index is used only if no whole segment lies below that offset, because retention would delete such a segment.
  */
 export function resumedStartOffset(table: SegmentTable, history: readonly EpochEntry[]): number {
   const lowest = table.startAbove(-1) ?? 0;

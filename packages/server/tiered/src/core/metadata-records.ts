@@ -1,5 +1,5 @@
 /**
- * The records of `__remote_log_metadata`, and the partition that each belongs in. Records have no keys, and their values are framed like KRaft's.
+ * Encodes and decodes the records of `__remote_log_metadata`, and chooses the partition for each record. The records have no keys, and their values are framed like KRaft metadata records.
  *
  * Source: RemoteLogMetadataSerde, RemoteLogMetadataTopicPartitioner.
  */
@@ -29,11 +29,11 @@ const { REMOTE_LOG_SEGMENT_METADATA_RECORD: ADDED, REMOTE_LOG_SEGMENT_METADATA_U
 type SegmentUpdate = Pick<RemoteSegment, keyof TopicIdPartition | 'id' | 'state' | 'customMetadata'>;
 export type SegmentEvent = RemoteSegment | SegmentUpdate;
 
-/** Returns the partition of the metadata topic that has the records about a partition. */
+/** Returns the partition of the metadata topic that holds the records about a tiered partition. */
 export function metadataPartitionOf(topicId: Uuid, partition: number, partitionCount: number): number {
   const id = Buffer.from(topicId, 'base64url');
   const hashOfLong = (position: number): number => id.readInt32BE(position) ^ id.readInt32BE(position + 4);
-  // This is Java's Objects.hash of the ID's low half, its high half, and the partition.
+  // This is Java's Objects.hash of the topic ID's low half, the topic ID's high half, and the partition index.
   const hash = [hashOfLong(8), hashOfLong(0), partition].reduce((sum, part) => (Math.imul(sum, 31) + part) | 0, 1);
   const key = Buffer.alloc(4);
   key.writeInt32BE(hash);
@@ -73,7 +73,7 @@ export function encodeSegmentEvent(segment: RemoteSegment, brokerId: number, now
 }
 
 /**
- * Returns the new segment or the update in the value of a record. Returns undefined for the other types, which Kafka defines but never writes.
+ * Decodes the value of a metadata record, which announces a new segment or updates a segment. Returns undefined for the other record types, which JVM Kafka defines but never writes.
  *
  * Errors: `KafkaError` if the value cannot be decoded.
  */
@@ -108,7 +108,7 @@ function updateOf(
     partition: topicIdPartition.partition,
     id,
     state: record.remoteLogSegmentState as SegmentState,
-    // Copied, because a view would keep the buffer of the whole fetch response in memory.
+    // Copy the bytes, because a view would keep the buffer of the whole fetch response in memory.
     customMetadata: record.customMetadata && Uint8Array.from(record.customMetadata),
   };
 }

@@ -2,7 +2,7 @@
  * The remote segments that one partition of `__remote_log_metadata` describes, up to an offset.
  *
  * Shape of a snapshot: CRC-32C of the rest, version, the metadata topic's ID, next offset, last epoch, number of tables, and each `SegmentTable`.
- * Source: RemoteLogMetadataCache. Kafka has no snapshots, and reads the whole topic at each start.
+ * Source: RemoteLogMetadataCache. JVM Kafka has no snapshots, and reads the whole topic at each start.
  */
 import { getOrInsert, readUint32, type Uuid, writeInt32 } from '@skarab/base';
 import { Reader, Writer } from '@skarab/protocol';
@@ -21,7 +21,7 @@ export class MetadataState {
   lastEpoch = -1;
   readonly #tables = new Map<string, SegmentTable>();
 
-  /** Returns the state in a snapshot; undefined if it is damaged, or belongs to another topic or version. */
+  /** Decodes a snapshot. Returns undefined if the snapshot is damaged, belongs to another metadata topic, or has another format version. */
   static fromSnapshot(bytes: Uint8Array, topicId: Uuid): MetadataState | undefined {
     if (bytes.length <= CRC_SIZE || readUint32(bytes, 0) !== crc32c(bytes, CRC_SIZE)) return undefined;
     const reader = new Reader(bytes, CRC_SIZE);
@@ -56,12 +56,12 @@ export class MetadataState {
     return [...this.#tables.values()];
   }
 
-  /** Returns the segments of a partition. An empty table is replaced when the partition gets a segment, so callers must not keep it. */
+  /** Returns the segment table of a partition. Callers must not keep the table, because an empty table is replaced when the partition gets its first segment. */
   tableOf(at: TopicIdPartition): SegmentTable {
     return this.#tables.get(keyOf(at)) ?? new SegmentTable(at);
   }
 
-  /** Applies the value of a record, and returns the partition that it is about. Errors: `KafkaError` if the value cannot be decoded. */
+  /** Applies the value of a metadata record, and returns the partition whose segment the record describes. Errors: `KafkaError` if the value cannot be decoded. */
   apply(value: Uint8Array): TopicIdPartition | undefined {
     const event = decodeSegmentEvent(value);
     return event && this.applyEvent(event);
@@ -72,7 +72,7 @@ export class MetadataState {
     const key = keyOf(event);
     const table = getOrInsert(this.#tables, key, () => new SegmentTable(event));
     if (!('startOffset' in event)) table.update(event.id, event.state, event.customMetadata);
-    // All objects of a rebuilt segment already exist. It is added as finished, so that it is never mistaken for an abandoned copy.
+    // All objects of a rebuilt segment already exist. So the segment is added as finished, and is never mistaken for an abandoned copy.
     else if (event.isRebuilt === true) table.add({ ...event, state: SegmentState.COPY_FINISHED });
     else if (event.state === SegmentState.COPY_STARTED) table.add(event);
     if (table.count === 0) this.#tables.delete(key);

@@ -1,11 +1,9 @@
 /**
  * The remote part of one replica's log: those records of the remote segments that belong to the replica's own history of leader epochs.
  *
- * Segments overlap, because replicas roll at different offsets. After an unclean election, a segment may also contain records that the log has lost.
- * Two logs that have the same epoch at an offset are equal up to there, so the valid part of a segment is always a prefix.
+ * Segments overlap, because replicas roll at different offsets. After an unclean election, a segment may also contain records that the log has lost. Two logs that have the same epoch at an offset are equal up to that offset, so the valid part of a segment is always a prefix.
  *
- * That proof fails for a segment that was rebuilt from the store: a cluster that is restored from a backup hands out the same
- * epochs again. So such a segment serves only the offsets that neither the log nor a copy by a broker has.
+ * This rule does not hold for a segment whose metadata was rebuilt from the store, because a cluster that is restored from a backup assigns the same epochs again. So a rebuilt segment serves only the offsets that neither the local log nor a segment copied by a broker has.
  *
  * ```
  *  log       │ epoch 0            │ epoch 2          │
@@ -38,7 +36,7 @@ export class RemoteLog {
   readonly #table: () => SegmentTable;
   readonly #lineage: Lineage;
 
-  /** The table and the lineage are read on every call, so both may change. */
+  /** `table` and `lineage` are read again on every method call, so their contents may change at any time. */
   constructor(table: () => SegmentTable, lineage: Lineage) {
     this.#table = table;
     this.#lineage = lineage;
@@ -54,7 +52,7 @@ export class RemoteLog {
     return Math.max(logStartOffset, epochEntries[0]?.startOffset ?? logEndOffset);
   }
 
-  /** Returns the offset up to which the records of a segment are known to be those of the log. It is the segment's start offset if none is. */
+  /** Returns the offset up to which the records of a segment are known to belong to the log. If none of its records is known to belong to the log, returns the segment's start offset. */
   validEnd({ epochs, startOffset, nextOffset }: RemoteSegment): number {
     const { epochEntries: own, localStartOffset, logEndOffset } = this.#lineage;
     const earliest = own[0];
@@ -63,7 +61,7 @@ export class RemoteLog {
       const to = epochs[index + 1]?.startOffset ?? nextOffset;
       const same = own.findLastIndex((entry) => entry.epoch === epoch);
       const end = same < 0 ? from : Math.min(to, own[same + 1]?.startOffset ?? logEndOffset);
-      // The epoch may start later in the log than in the segment, if the log replicated these records after compaction.
+      // Only the ends of the epoch are compared. The epoch may start later in the log than in the segment, if the log replicated these records after compaction.
       if (end > from) return end;
       // Records in legacy formats have no epoch, and are copied as epoch 0. They are valid if the log still has some of them on disk.
       if (epoch === 0 && earliest.startOffset > Math.max(from, localStartOffset))
@@ -110,7 +108,7 @@ export class RemoteLog {
     return best;
   }
 
-  /** Yields the pieces from `offset` on, until the end or a gap. Each is looked up when it is needed. */
+  /** Yields the pieces from `offset` on, until the remote records end or have a gap. Each piece is looked up only when it is needed. */
   *piecesFrom(offset: number): Generator<Piece> {
     for (let piece = this.pieceAt(offset); piece !== undefined; piece = this.pieceAt(piece.nextOffset)) yield piece;
   }
@@ -126,9 +124,9 @@ export class RemoteLog {
   }
 
   /**
-   * The offset up to which all local records are also in remote storage; -1 if no record of the log is.
+   * The offset up to which all local records are also in remote storage; -1 if no record of the log is in remote storage.
    *
-   * Only segments that are valid to their end count, because a follower can start only from the producer snapshot of such a segment.
+   * Only segments that are valid up to their end count, because a follower can start only from the producer snapshot of such a segment.
    */
   get highestOffset(): number {
     const { localStartOffset } = this.#lineage;
@@ -142,7 +140,7 @@ export class RemoteLog {
     return next > localStartOffset || this.pieceAt(next - 1) !== undefined ? next - 1 : -1;
   }
 
-  /** Yields the segments that may have abort markers from `offset` on, in the order of their start offsets. Each is looked up when it is needed. */
+  /** Yields the segments that may have abort markers from `offset` on, in the order of their start offsets. Each segment is looked up only when it is needed. */
   *withAbortsFrom(offset: number): Generator<RemoteSegment> {
     const counts = (segment: RemoteSegment): boolean => segment.hasAborts && !this.#isSuperseded(segment);
     yield* this.table.containing(offset).filter(counts).reverse();

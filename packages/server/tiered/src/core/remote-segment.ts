@@ -2,7 +2,7 @@
 import type { Uuid } from '@skarab/base';
 import type { ClosedSegment } from '@skarab/log';
 
-/** The numbers are those stored in the metadata records. A segment passes through the states in order, but may skip COPY_FINISHED. */
+/** The states of a remote segment, with the numbers that the metadata records store. A segment passes through the states in order, but may skip COPY_FINISHED. */
 export const SegmentState = { COPY_STARTED: 0, COPY_FINISHED: 1, DELETE_STARTED: 2, DELETE_FINISHED: 3 } as const;
 export type SegmentState = (typeof SegmentState)[keyof typeof SegmentState];
 
@@ -13,11 +13,11 @@ export interface TopicIdPartition {
 }
 
 export interface RemoteSegment extends TopicIdPartition, ClosedSegment {
-  /** Each attempt to copy a segment has a new ID. */
+  /** The ID of this copy. Each attempt to copy a segment gets a new ID. */
   readonly id: Uuid;
   readonly state: SegmentState;
   readonly customMetadata: Uint8Array | null;
-  /** True if its metadata was rebuilt from the store. Another cluster may have written it. */
+  /** True if the segment's metadata was rebuilt from the object store. Another cluster may have written the segment. */
   readonly isRebuilt?: boolean;
 }
 

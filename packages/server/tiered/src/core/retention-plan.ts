@@ -1,7 +1,7 @@
 /**
  * Decides what the leader of a partition deletes from remote storage.
  *
- * Retention only raises the log start offset. A segment is deleted once that offset is durable and has passed it.
+ * Retention itself only raises the log start offset. A segment is deleted once the log start offset is durable and lies beyond the segment.
  * Source: RemoteLogManager.RLMExpirationTask.
  */
 import type { Steps, Uuid } from '@skarab/base';
@@ -22,9 +22,9 @@ export interface RetainedLog {
 /** What the leader knows about its remote segments, in addition to their metadata. */
 export interface Leader {
   readonly leaderEpoch: number;
-  /** True shortly after the election, while an upload of the previous leader may still complete. Deleting that segment now would orphan its object. */
+  /** True shortly after the election, while an upload of the previous leader may still complete. If such a segment were deleted now, the upload would leave an orphaned object. */
   readonly isNew: boolean;
-  /** Finished segments have all local records of the log up to this offset. */
+  /** The offset up to which finished segments have all local records of the log. */
   readonly highestRemoteOffset: number;
   /** The IDs of this leader's copies that have definitely failed. */
   readonly failed: ReadonlySet<Uuid>;
@@ -50,7 +50,7 @@ const MAX_DELETIONS = 1000;
 /**
  * Returns the log start offset that `retention.ms` and `retention.bytes` require.
  *
- * No record is counted twice for `retention.bytes`: its remote copy counts if there is one, and otherwise its local segment.
+ * No record is counted twice for `retention.bytes`. If a record has a remote copy, only that copy counts. Otherwise the record counts in its local segment.
  */
 export function* retainedFrom(remote: RemoteLog, log: RetainedLog): Steps<number> {
   const { config, logStartOffset, highWatermark } = log;
@@ -99,17 +99,17 @@ export function* findGarbage(remote: RemoteLog, log: RetainedLog, leader: Leader
 function isGarbage(segment: RemoteSegment, remote: RemoteLog, log: RetainedLog, leader: Leader): boolean {
   const { id, state, startOffset, nextOffset, epochs } = segment;
   if (state === SegmentState.DELETE_STARTED || leader.failed.has(id)) return true;
-  // Keep a segment that is being copied, or that has a later epoch, which shows that this leader is stale.
+  // Keep a segment that is being copied. Also keep a segment with a later epoch than this leader's, because that epoch shows that this leader is stale.
   if (leader.isBeingCopied(id) || epochs.some(({ epoch }) => epoch > leader.leaderEpoch)) return false;
   if (state === SegmentState.COPY_STARTED && leader.isNew) return false;
   if (nextOffset <= log.logStartOffset) return true;
   const from = Math.max(startOffset, log.logStartOffset);
-  // Readers may pick a faulty copy as long as the metadata lists it, so it should be deleted. But an operator may still restore it, so it is kept until other copies cover its records.
+  // A faulty copy should be deleted, because readers may pick it as long as the metadata lists it. But an operator may still be able to restore the copy, so it is kept until other copies cover its records.
   if (leader.faulty.has(id) && remote.copiedUntil(from, nextOffset, leader.faulty) === nextOffset) return true;
-  // A former leader may still finish its copy, and followers would then rely on it. So the copy is deleted only when other segments have its records.
+  // A former leader may still finish its unfinished copy, and followers would then rely on that copy. So the copy is deleted only when other segments have its records.
   const isReplaced = (): boolean => nextOffset <= leader.highestRemoteOffset + 1 && remote.covers(from, nextOffset);
   if (state === SegmentState.COPY_STARTED && isReplaced()) return true;
-  // Lost records stay until they expire, because another unclean election may bring back the replica that had them.
+  // A segment whose records the log has lost stays until it expires, because another unclean election may bring back the replica that had those records.
   return log.config.delete && isExpired(segment, log) && remote.hasLost(segment);
 }
 

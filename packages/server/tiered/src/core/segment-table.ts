@@ -1,8 +1,7 @@
 /**
  * The remote segments of one partition, sorted by start offset.
  *
- * Each segment is a row of 50 bytes in one buffer. A million segments therefore cost the garbage collector nothing, and a snapshot is a copy of
- * the buffer. The few segments with several epochs or with custom metadata keep those beside their rows.
+ * Each segment is a row of 50 bytes in one buffer. A million segments therefore cost the garbage collector nothing, and a snapshot is a copy of the buffer. The few segments that have several epochs or custom metadata keep that extra data outside the buffer.
  *
  * Shape of a row: start offset, next offset, largest timestamp (float64 each), ID (16 bytes), size (uint32), first epoch (int32), state (uint8),
  * flags (uint8).
@@ -20,7 +19,7 @@ type Extras = Pick<RemoteSegment, 'epochs' | 'customMetadata'>;
 export class SegmentTable {
   readonly at: TopicIdPartition;
   #rows = Buffer.alloc(0);
-  /** The index of the first row in use. Deleting the oldest segment advances it instead of moving all rows. */
+  /** The index of the first row in use. Deleting the oldest segment advances this index instead of moving all rows. */
   #first = 0;
   #count = 0;
   /** An upper bound on the number of offsets in any segment. It limits the search for overlapping segments. */
@@ -91,7 +90,7 @@ export class SegmentTable {
     return found;
   }
 
-  /** Returns the lowest start offset above `offset` of a finished segment. With `hasAborts`, only segments with aborted transactions count. */
+  /** Returns the lowest start offset of a finished segment that starts above `offset`. With `hasAborts`, only segments with aborted transactions count. */
   startAbove(offset: number, hasAborts = false): number | undefined {
     for (let index = this.#countUpTo(offset); index < this.#count; index++) {
       if (this.#isFinished(index) && (!hasAborts || this.#hasFlag(index, HAS_ABORTS))) return this.#start(index);

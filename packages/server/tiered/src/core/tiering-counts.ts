@@ -13,7 +13,7 @@ const noCounts = () => ({
   fetchThrottleMs: 0,
   deleteRequests: 0,
   deleteErrors: 0,
-  /** How often a follower has started from remote storage, which Kafka calls building the remote log auxiliary state. */
+  /** How often a follower has started its log from remote storage. JVM Kafka calls this "building the remote log auxiliary state". */
   restoreRequests: 0,
   restoreErrors: 0,
 });

@@ -1,7 +1,7 @@
 /**
  * Deletes the remote segments of deleted topics.
  *
- * The last leader of a partition does that immediately, as in Kafka. If it crashes, or the store is down for long, Kafka leaves the objects there forever. Here, any other broker that has seen the deletion and reads the metadata takes over. The segments of a topic that is merely unknown are kept and logged, because the controller may have lost the topic.
+ * As in JVM Kafka, the last leader of a partition deletes them immediately. If that leader crashes, or the store is down for long, JVM Kafka leaves the objects in the store forever. In Skarab, any other broker takes over if it has seen the topic's deletion and reads the partition's remote log metadata. If a topic is merely unknown, its segments are kept and a warning is logged, because the controller may have lost the topic.
  */
 import type { Uuid } from '@skarab/base';
 import { keyOf, SegmentState, type TopicIdPartition } from '../core/remote-segment.ts';
@@ -12,7 +12,7 @@ import type { SegmentTransfers } from './segment-transfers.ts';
 
 const SEGMENTS_PER_ROUND = 1000;
 const MAX_REMEMBERED_TOPICS = 10_000;
-/** The segments of an unknown topic are logged each time that this many scans have found them. */
+/** A warning about the segments of an unknown topic is logged once in this many scans that find them. */
 const SEARCHES_PER_WARNING = 20;
 
 export class DeletedTopics {
@@ -48,10 +48,7 @@ export class DeletedTopics {
       if (now.has(id) || this.#deleted.size > MAX_REMEMBERED_TOPICS) this.#deleted.delete(id);
   }
 
-  /**
-   * Deletes the segments of a partition whose topic is gone, and retries until that is done. Unless this broker has seen
-   * the deletion of the topic, it only finishes the deletions that others have begun.
-   */
+  /** Deletes the segments of a partition whose topic is gone, and retries until all are deleted. If this broker has not seen the deletion of the topic, it only finishes the segment deletions that other brokers have begun. */
   delete(at: TopicIdPartition): void {
     const key = keyOf(at);
     if (this.#running.has(key)) return;
@@ -69,7 +66,7 @@ export class DeletedTopics {
     const failure = 'cannot delete the remote segments of a deleted topic';
     void repeat(this.#environment, signal, { failure, fields: { ...at }, run }).then(() => {
       this.#running.delete(key);
-      // Deleting has recreated the topic's counters, which would otherwise stay in the metrics forever.
+      // Remove the topic's counters. Deleting the segments has recreated them, and they would otherwise stay in the metrics forever.
       this.#environment.counts.byTopic.delete(at.topic);
     });
   }
@@ -93,7 +90,7 @@ export class DeletedTopics {
         const count = (this.#sightings.get(keyOf(at)) ?? 0) + 1;
         sightings.set(keyOf(at), count);
 
-        // The partition's last leader gets time to delete first, and then the leader of the metadata partition, so that brokers rarely duplicate the work.
+        // Brokers take turns, so that they rarely duplicate the work. The partition's last leader deletes first, the leader of the metadata partition after two scans, and any other broker after four.
         const [isLed, isDeleted] = [led.includes(source), this.#deleted.has(at.topicId)];
         if (isLed ? count >= 2 : isDeleted && count >= 4) this.delete(at);
         if (isLed && !isDeleted && count % SEARCHES_PER_WARNING === 0) {

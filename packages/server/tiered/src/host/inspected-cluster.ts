@@ -20,7 +20,7 @@ export interface InspectedCluster {
   readMetadata(apply: (value: Uint8Array) => void): Promise<'whole' | 'shortened'>;
   topics(): Promise<readonly InspectedTopic[]>;
   isTiered(topic: string): Promise<boolean>;
-  /** Returns the offsets of each partition; 'unknown' if one of them does not respond. */
+  /** Returns the offsets of each partition of a topic; 'unknown' if any partition does not respond. */
   offsets(topic: string): Promise<readonly LogOffsets[] | 'unknown'>;
 }
 
@@ -47,7 +47,7 @@ export class MetadataHistory {
         this.topicIds.add(event.topicId);
         if (event.state >= SegmentState.DELETE_STARTED) this.deleted.add(event.id);
       } catch (error) {
-        // An undecodable record is skipped, as brokers do.
+        // Skip a record that cannot be decoded. Brokers skip it too.
         if (!(error instanceof KafkaError)) throw error;
       }
     });

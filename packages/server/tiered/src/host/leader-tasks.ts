@@ -28,7 +28,7 @@ export class LeaderTasks {
   readonly leaderEpoch: number;
   /** The statistics of the last retention round. */
   readonly status = { ...INITIAL_STATUS };
-  /** True while all remote segments are being deleted because tiering was disabled for the topic. The log must not rely on them, even if tiering is enabled again. */
+  /** True while all remote segments are being deleted because tiering was disabled for the topic. The log must not rely on those segments, even if tiering is enabled again. */
   isDeletingAll = false;
   readonly #environment: TieringEnvironment;
   readonly #transfers: SegmentTransfers;
@@ -65,13 +65,13 @@ export class LeaderTasks {
     this.#transfers.settle([...this.#failed.values()]);
   }
 
-  /** Whether the replica still leads in this epoch. It learns of a new leader shortly before `stop` is called. */
+  /** Whether the replica is still the leader in this epoch. The replica learns of a new leader shortly before `stop` is called, so the tasks must check this themselves. */
   get #isCurrent(): boolean {
     const { isLeader, leaderEpoch } = this.#partition.replica;
     return isLeader && leaderEpoch === this.leaderEpoch && !this.#stopping.signal.aborted;
   }
 
-  /** Warns about remote records that the log does not have. They result from an unclean election or a disk with old data. */
+  /** Warns about remote records that the log does not have. Such records result from an unclean election, or from a disk that was restored with old data. */
   #reportLostRecords(): void {
     const { replica, remote } = this.#partition;
     const last = remote?.table.lastFinished;
@@ -109,7 +109,7 @@ export class LeaderTasks {
     }
     const { startOffset, nextOffset, size } = closed;
     logger.info({ topic, partition, startOffset, nextOffset, size }, 'copied a segment to remote storage');
-    // Continue only after progress. A copy that does not match this log's epochs would otherwise be repeated in a tight loop.
+    // Continue immediately only if this copy has made progress. A copy that does not match this log's epochs would otherwise be repeated in a tight loop.
     return log.tier.pendingOffset >= nextOffset && this.#nextToReplace(remote)?.startOffset !== startOffset;
   }
 
@@ -140,7 +140,7 @@ export class LeaderTasks {
     const startMs = clock.monotonicMs();
     if (isTiered) {
       const startOffset = await finishInTurns(retainedFrom(remote, this.#retained()), clock);
-      // Check again, because planning yields to the event loop, and an operator may have extended the retention meanwhile.
+      // Check the leadership and the configuration again. Planning yields to the event loop, and an operator may have extended the retention meanwhile.
       if (!this.#isCurrent || replica.log.config !== config) return false;
       replica.deleteRecordsBefore(startOffset);
     }
@@ -158,7 +158,7 @@ export class LeaderTasks {
     const computationMs = clock.monotonicMs() - startMs;
     Object.assign(this.status, { storedBytes, deleteLagSegments: count, deleteLagBytes: bytes, computationMs });
     if (count === 0) return false;
-    // Catch up with the controller before deleting. A stale leader may have a stale configuration, and would delete what its successor relies on.
+    // Catch up with the controller before deleting. A stale leader may have a stale configuration, and would delete segments that the new leader relies on.
     await Promise.all([cluster.catchUp(), cluster.persistLogStart(replica)]);
     if (!this.#isCurrent || replica.log.config !== config) return false;
     this.isDeletingAll = !isTiered;

@@ -1,11 +1,9 @@
 /**
- * Lets a replica delete the local segments that retention has found due, once the store has shown that it has their records.
+ * Lets a replica delete the local segments that are due for local retention, once the object store has confirmed that it has their records.
  *
  * Suppose that the segment with the offsets 0 to 999 was copied on Monday, and that a lifecycle rule of the bucket deleted the object on Tuesday. If local retention deleted the segment on Wednesday because the metadata lists its copy, those records would be lost.
  *
- * The metadata only says that a copy was once finished. Since then the store may have lost it, and the leader that made it
- * may have lacked records that this replica has. So each replica checks every copy from which those offsets could be read,
- * right before the deletion. The evidence is not kept.
+ * The metadata only says that a copy was once finished. Since then the store may have lost the copy, and the leader that made it may have lacked records that this replica has. So right before it deletes a segment, each replica checks every copy from which the segment's offsets could be read. The result of a check is not kept for later deletions.
  */
 import { type ConcurrencyLimit, StateError, type Uuid } from '@skarab/base';
 import type { RemoteLog } from '../core/remote-log.ts';
@@ -18,7 +16,7 @@ interface RetainedPartition {
   readonly replica: TieredReplica;
   /** The remote part of the log; undefined until the remote log metadata has been read. */
   readonly remote: RemoteLog | undefined;
-  /** Set after each check to the faulty copies that the local log could replace. */
+  /** The faulty copies whose records the local log still has, so that it could replace them. Updated after each check. */
   faulty: ReadonlyMap<Uuid, RemoteSegment>;
 }
 
@@ -39,7 +37,7 @@ export class LocalRetention {
     return log.tier.dueOffset > log.localStartOffset && remote !== undefined;
   }
 
-  /** Deletes the local segments that are due, up to the first one with a faulty copy. Errors: `StateError` for that copy; errors of the store and the disk. */
+  /** Deletes the local segments that are due, up to the first segment that has a faulty remote copy. Errors: `StateError` if a copy is faulty; errors of the store and the disk. */
   step(partition: RetainedPartition, signal: AbortSignal): Promise<void> {
     return this.#limit.run(async () => {
       if (signal.aborted || !this.isNeeded(partition)) return;
@@ -86,7 +84,7 @@ export class LocalRetention {
     const { log } = replica;
     try {
       await store.confirm(segment, signal);
-      // Sizes are comparable only without compaction, because each replica runs its own log cleaner.
+      // The sizes of local and remote records are comparable only in a log that was never compacted, because each replica runs its own log cleaner.
       if (cluster.cleanedOffset(replica) !== null) return undefined;
       const [from, to] = [Math.max(segment.startOffset, log.localStartOffset), remote.validEnd(segment)];
       if (from >= to) return undefined;

@@ -1,13 +1,14 @@
 /**
- * Reconciles a log with remote storage where the two disagree. Each step waits for evidence, and reports its absence.
+ * Reconciles a log with remote storage where the two disagree. Each repair waits until the store proves that it is safe, and reports an error while that proof is missing.
  *
- * A broker's disk can be older than the object store. Suppose that it is restored from a backup in which a log ends at offset 700, while the store has segments up to offset 2000. If the log accepted records, it would give them the offsets 700 and higher a second time. It must continue at offset 2000 instead.
+ * A broker's disk can be older than the object store. Suppose that the disk is restored from a backup in which a log ends at offset 700, while the store has segments up to offset 2000. If the log accepted records, it would assign the offsets 700 and higher a second time. It must continue at offset 2000 instead.
  *
- * - An empty leader continues after its remote segments, or at offset 0 once the store has shown that there are none.
- * - So does a sole replica whose disk has returned with old data, if its remote segments continue its log. If the
- *   metadata is as old, only a listing of the store shows them, and the replica waits until the metadata is rebuilt.
- * - A log that has lost the epochs of its remote records gets them from the indexes of its segments.
- * - A leader raises its log start offset over records that neither the metadata nor the store has.
+ * - A leader with an empty log continues after its remote segments, or at offset 0 once the store has shown that there are none.
+ * - A partition's only replica whose disk has returned with old data also continues after its remote segments, if they
+ *   continue its log. If the remote log metadata is as old as the disk, only a listing of the store shows those segments,
+ *   and the replica waits until the metadata is rebuilt.
+ * - A log that has lost the epochs of its remote records gets them from the indexes of its remote segments.
+ * - A leader raises its log start offset past records that neither the metadata nor the store has.
  */
 import { ConcurrencyLimit, StateError } from '@skarab/base';
 import {
@@ -42,7 +43,7 @@ interface RepairedPartition {
 }
 
 const CONCURRENCY = 16;
-/** After a listing fails, those of other partitions count as failed for this long, so that they do not each wait for a timeout. */
+/** After a listing of the store fails, the listings for other partitions count as failed for this long, so that each partition does not wait for its own timeout. */
 const FAILURE_VALIDITY_MS = 1000;
 const UNLISTED =
   'The partition stays offline until the store can be listed. If its disk was not restored from a backup, you can ' +
@@ -53,7 +54,7 @@ export class LogRepair {
   readonly #environment: TieringEnvironment;
   readonly #reader: RemoteReader;
   readonly #limit = new ConcurrencyLimit(CONCURRENCY);
-  /** When each log began to wait for its first listing. Set to Infinity once a listing has succeeded, so that the timeout cannot override its result. */
+  /** When each log began to wait for its first listing of the store. Set to Infinity once a listing has succeeded, so that `unverified.start.timeout.ms` cannot override what the listing has shown. */
   readonly #waitingSinceMs = new WeakMap<PartitionLog, number>();
   /** When a listing last failed. */
   #failedAtMs = Number.NEGATIVE_INFINITY;
@@ -70,7 +71,7 @@ export class LogRepair {
     return replica.isAwaitingHistory || lacksEpochs(replica, remote) || beginsWithGap(replica, remote);
   }
 
-  /** Runs the next repair step. Errors: `StateError` while it is not yet known to be safe, and errors of the store. */
+  /** Runs the next repair step. Errors: `StateError` while the step is not yet known to be safe, and errors of the store. */
   step(partition: RepairedPartition, signal: AbortSignal): Promise<void> {
     const { log } = partition.replica;
     if (!this.#waitingSinceMs.has(log)) this.#waitingSinceMs.set(log, this.#environment.clock.monotonicMs());
@@ -91,7 +92,7 @@ export class LogRepair {
       const epochs = await this.#epochsOf(segment);
       const stored = await store.index(segment, 'producerSnapshot');
       const producers = decodeSnapshot(stored, `the producers of segment ${segment.id}`);
-      // A rebuilt segment may come from another cluster. This cluster gives the same producer IDs to other producers, whose batches would then be mistaken for duplicates.
+      // For a rebuilt segment, keep only the producers with open transactions. The segment may come from another cluster, and this cluster gives the same producer IDs to other producers, whose batches would then be mistaken for duplicates.
       const open = producers.filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset !== null);
       const producerSnapshot = segment.isRebuilt === true ? encodeSnapshot(open) : stored;
       return { logStartOffset, endOffset: segment.nextOffset, epochs, producerSnapshot };
@@ -108,7 +109,7 @@ export class LogRepair {
     const isUnchanged = (): boolean =>
       !signal.aborted && replica.leaderEpoch === leaderEpoch && replica.isAwaitingHistory && this.isNeeded(partition);
     const { log } = replica;
-    // A log without any epoch may have lost its directory, so all segments are checked. Otherwise the last ones are enough.
+    // Check that the metadata lists the segments in the store. A log without any epoch may have lost its directory, so all segments are checked. For other logs, checking the last segments is enough.
     if (log.latestEpoch === null) await this.#requireAllListed(partition, Number.POSITIVE_INFINITY, signal);
     else await this.#requireEndListed(partition, signal);
     if (!isUnchanged()) return;
@@ -149,13 +150,13 @@ export class LogRepair {
     );
   }
 
-  /** Returns whether the log's records differ from those of the rebuilt segments. Epochs cannot show that, because a restored controller assigns the same epochs again. Errors: `StateError` if the segments do not adjoin the log; errors of the store. */
+  /** Returns whether the log's records differ from those of the rebuilt segments. Comparing leader epochs is not enough, because a controller that was restored from a backup assigns the same epochs again. Errors: `StateError` if the segments do not adjoin the log; errors of the store. */
   async #hasDiverged(log: PartitionLog, table: SegmentTable): Promise<boolean> {
     const lastOffset = log.logEndOffset - 1;
     const all = table.containing(lastOffset);
     const rebuilt = all.filter(({ isRebuilt }) => isRebuilt === true);
     const checksum = log.tier.checksumAt(lastOffset);
-    // If the last record is in remote storage only, and both a copied and a rebuilt segment contain it, the rebuilt one comes from another history.
+    // If the log's last record is in remote storage only, and both a copied and a rebuilt segment contain its offset, the rebuilt segment comes from another history.
     if (checksum === undefined && rebuilt.length > 0 && rebuilt.length < all.length) return true;
     for (const segment of checksum === undefined ? [] : rebuilt)
       if ((await this.#reader.checksumAt(segment, lastOffset)) !== checksum) return true;
@@ -214,7 +215,7 @@ export class LogRepair {
   }
 
   /**
-   * Checks that the log is not older than the store, as it is after a restore from a backup.
+   * Checks that the log is not older than the store. It would be older after its disk was restored from a backup.
    *
    * @throws StateError if the last segment of the store ends after the log and is not in the metadata, or if the store
    * cannot be listed and `unverified.start.timeout.ms` has not passed.
@@ -270,7 +271,7 @@ export class LogRepair {
   }
 }
 
-/** True if remote segments have records from before the log's first known epoch. A log without any epoch is not repaired here: it starts again from its leader. */
+/** True if remote segments have records from before the log's first known epoch. A log without any epoch is not repaired here, because it starts again from its leader. */
 function lacksEpochs({ log }: TieredReplica, remote: RemoteLog): boolean {
   const { epochsKnownFrom } = remote;
   if (epochsKnownFrom === log.logStartOffset || log.localStartOffset === log.logStartOffset) return false;

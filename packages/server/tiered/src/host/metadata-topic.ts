@@ -1,7 +1,7 @@
 /**
  * Reads and writes `__remote_log_metadata`, as a client of the brokers that lead its partitions.
  *
- * Reading a partition starts when it is first needed. There is one fetch in flight for each leader. The state changes only when records are read back from the topic, even records that this broker wrote. Source: TopicBasedRemoteLogMetadataManager, ConsumerTask, ProducerManager.
+ * Reading a partition starts when the partition is first needed. One fetch is in flight for each leader. The known state of the segments changes only when records are read back from the topic, even for records that this broker wrote itself. Source: TopicBasedRemoteLogMetadataManager, ConsumerTask, ProducerManager.
  */
 import { backoffMs, getOrInsert, nextTurn, StateError, sleep, toBytes, withDeadline } from '@skarab/base';
 import {
@@ -29,7 +29,7 @@ export interface MetadataTopicOptions
   readonly partitionCount: number;
   /** The timeout of an append, including reading its records back. */
   readonly appendTimeoutMs: number;
-  /** Separate connections, because a fetch delays the requests behind it. */
+  /** The connections for fetches. They are separate from those for appends, because a waiting fetch delays the requests behind it. */
   readonly readers: Brokers;
   readonly writers: Brokers;
 }
@@ -74,7 +74,7 @@ export class MetadataTopic {
     for (const { index } of this.#partitions.values()) void this.#follow(usable!.leaders[index]!);
   }
 
-  /** Returns the partition with the records about `at`, and starts reading it. Returns undefined while the topic does not exist. */
+  /** Returns the metadata partition that holds the records about the partition `at`, and starts reading it. Returns undefined while the metadata topic does not exist. */
   partitionFor({ topicId, partition }: TopicIdPartition): MetadataPartition | undefined {
     return this.#topic && this.#partition(metadataPartitionOf(topicId, partition, this.#options.partitionCount));
   }
@@ -82,7 +82,7 @@ export class MetadataTopic {
   /**
    * Appends records with the current states of segments of one partition. Resolves once those records have been read back and applied.
    *
-   * Errors: `KafkaError`, or the reason of `signal`. The records may still take effect then.
+   * Errors: `KafkaError`, or the reason of `signal`. The records may still take effect after an error.
    */
   async append(segments: readonly RemoteSegment[], signal: AbortSignal): Promise<void> {
     const { config, appendTimeoutMs, clock } = this.#options;
@@ -118,7 +118,7 @@ export class MetadataTopic {
     });
   }
 
-  /** Returns the base offset. A retry may repeat records, which does no harm. */
+  /** Produces a batch until it is acknowledged, and returns its base offset. A retry may duplicate the records, which is harmless. */
   async #produceUntilAcknowledged(
     { index, topicId }: MetadataPartition,
     records: Uint8Array,
@@ -143,7 +143,7 @@ export class MetadataTopic {
     }
   }
 
-  /** Fetches from a broker for as long as it leads one of the partitions. */
+  /** Fetches from a broker for as long as that broker leads one of the metadata partitions that are being read. */
   async #follow(brokerId: number): Promise<void> {
     const { signal, clock, logger } = this.#options;
     if (brokerId < 0 || this.#followed.has(brokerId)) return;

@@ -3,7 +3,7 @@
  *
  * A fetch never blocks on a read. It takes the records if they are ready. Otherwise it starts the read and is parked like any other fetch. So a read outlives the fetch that started it, and is shared by all fetches for the same offset.
  *
- * All reads share one memory budget. If a new read needs room, records that have been sent are evicted first. Records that no fetch takes, or that a client receives slowly, can be evicted after a second. The slow client then gets the rest from the store and its caches, piece by piece. So it keeps its connection, and does not block other clients.
+ * All reads share one memory budget. If a new read needs room, records that have been sent are evicted first. Records that no fetch takes, or that a client receives slowly, can be evicted after a second. A slow client then gets its remaining records from the store and its caches, piece by piece. So that client keeps its connection, and does not block other clients.
  */
 import { Buffer } from 'node:buffer';
 import { type ByteSource, KafkaError, sleep, stackOf, type Timer } from '@skarab/base';
@@ -20,7 +20,7 @@ export interface RemoteReadRequest {
   readonly isCommitted: boolean;
 }
 
-/** A read that has not finished. Its watchers are called once, when retrying the fetch will return records or an error. */
+/** A read that has not finished. Its watchers are called once, as soon as a retry of the fetch would return records or an error. */
 export interface PendingRead {
   readonly watchers: Set<() => void>;
 }
@@ -49,10 +49,10 @@ const MAX_READ_BYTES = 4 << 20;
 /** Under memory pressure, ready records are kept this long for a fetch to take them, or for a slow client to receive them. */
 const UNTAKEN_MS = 1000;
 const SENDING_MS = 1000;
-/** Expired entries are removed this much later even if nothing needs their memory. */
+/** An expired entry is removed this long after its expiry, even if nothing needs its memory. */
 const IDLE_MS = 5000;
 const CHECK_MS = 50;
-/** A failed or empty read is reported after this delay, because clients retry immediately. */
+/** A failed or empty read is reported only after this delay. Clients retry immediately, and would otherwise do so in a tight loop. */
 const FAILURE_DELAY_MS = 250;
 const WARNING_INTERVAL_MS = 10_000;
 
@@ -103,7 +103,7 @@ export class PreparedReads {
     }
     const { result } = entry;
     if (result === undefined) return entry;
-    // Failures and empty results (the high watermark was too low) are not cached, so that the next fetch tries again.
+    // Failures and empty results are not cached, so that the next fetch tries again. A result is empty if the high watermark was too low.
     if (result === 'failed' || result.records.length === 0) this.#remove(entry);
     if (result === 'failed') return ErrorCode.KAFKA_STORAGE_ERROR;
     const firstSize = Math.max(0, nextBatchSize(result.records, 0));
@@ -120,7 +120,7 @@ export class PreparedReads {
     this.#queue.length = 0;
   }
 
-  /** A read that finds the queue full is not started. Its fetch gets nothing, and the next one asks again. */
+  /** Queues a read. If the queue is full, the read is not started: its fetch gets no records, and the next fetch requests the read again. */
   #enqueue(entry: Entry): PendingRead {
     if (this.#queue.length >= this.#environment.config().get('remote.log.reader.max.pending.tasks')) return entry;
     this.#entries.set(entry.key, entry);
@@ -172,7 +172,7 @@ export class PreparedReads {
     for (const watcher of [...entry.watchers]) watcher();
   }
 
-  /** Counts a failed read or search, and logs one every few seconds. */
+  /** Counts a failed read or search. At most one failure is logged every few seconds. */
   reportFailure(topic: string, error: unknown): 'failed' {
     const { counts, clock, logger, signal } = this.#environment;
     counts.add(topic, 'fetchErrors');
@@ -216,7 +216,7 @@ export class PreparedReads {
   }
 
   #setSpare(buffer: ArrayBuffer | undefined): void {
-    // Detaching frees the memory now. The garbage collector would let a hundred megabytes pile up first.
+    // Detaching the buffer frees its memory now. The garbage collector would let a hundred megabytes of such buffers pile up first.
     this.#spare?.transfer(0);
     this.#spare = buffer;
   }

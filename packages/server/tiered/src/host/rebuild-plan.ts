@@ -1,7 +1,7 @@
 /**
- * Plans `skarab rebuild-tiered`: finds the topics and segments that the store has but the cluster does not know. It changes nothing.
+ * Plans `skarab rebuild-tiered`: finds the topics and segments that the store has but the cluster does not know. Planning changes nothing.
  *
- * A segment counts if it has a manifest, because that is stored last and deleted first. The manifest contains all of the segment's metadata.
+ * A segment counts as complete if it has a manifest, because the manifest is stored last and deleted first. The manifest contains all of the segment's metadata.
  */
 import { ConcurrencyLimit, getOrInsert, KafkaError, type Uuid } from '@skarab/base';
 import { ObjectStoreError } from '@skarab/object-store';
@@ -31,15 +31,15 @@ export interface PartitionPlan extends RebuildPreview {
 
 export interface TopicPlan extends InspectedTopic {
   readonly action: 'create' | 'repair' | 'skip';
-  /** Why the topic is skipped; else null. */
+  /** Why the topic is skipped; null if it is not skipped. */
   readonly reason: string | null;
-  /** For a new topic: the minimum partition count, and a leader epoch above those of all its segments. */
+  /** For a topic that must be created: the minimum partition count. The next field is a leader epoch above the epochs of all the topic's segments. */
   readonly partitionCount: number;
   readonly leaderEpoch: number;
   readonly partitions: readonly PartitionPlan[];
 }
 
-/** A segment as the listing shows it. */
+/** A segment as the listing of the store shows it. */
 interface Listed extends NamedSegment {
   objectCount: number;
   hasManifest: boolean;
@@ -55,7 +55,7 @@ const CONCURRENCY = 32;
 export async function planRebuild(options: RebuildOptions): Promise<TopicPlan[]> {
   const { cluster, createsTopics } = options;
   const stored = await listTopics(options);
-  // A copy appends its first metadata record before it stores objects. Reading the metadata after the listing therefore covers every listed copy.
+  // A copy appends its first metadata record before it stores objects. So metadata that is read after listing the store includes every copy that the listing shows.
   const metadata = new MetadataHistory(cluster);
   await metadata.update();
   const existing = await cluster.topics();
@@ -112,7 +112,7 @@ async function listTopics({ store, topics, onProgress, signal }: RebuildOptions)
   return [...found.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Adds the segments that the metadata lacks to its state. `log` is undefined if the offsets of the partition are unknown. */
+/** Finds the partition's segments that the metadata lacks, and adds them to the metadata state in memory. `log` is undefined if the offsets of the partition are unknown. */
 async function planPartition(
   listed: readonly Listed[],
   log: LogOffsets | undefined,

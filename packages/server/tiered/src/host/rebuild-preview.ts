@@ -53,7 +53,7 @@ export async function previewRebuild(
     const count = finished.filter(isDivergent).length;
     if (count > 0)
       notes.push(`${count} segments have records that an unclean election has replaced; those are not served`);
-    // Open transactions are reported only if the log ends with this segment. A longer local log also has their markers.
+    // Open transactions are reported only if the log ends with this segment. A local log that is longer also has the markers that end those transactions.
     for (const offset of log === undefined || log.endOffset === end ? history.openTransactions : [])
       problems.push(
         `the store does not show whether the transaction from offset ${offset} was committed; read_committed consumers ` +
@@ -63,7 +63,7 @@ export async function previewRebuild(
   return { segmentCount: finished.length, offsets: newest === undefined ? null : { start, end }, problems, notes };
 }
 
-/** Reads what a broker needs to continue after a segment. If it cannot, it adds the reason to `problems`. */
+/** Reads the history that a broker needs to continue a log after a segment. If the history cannot be read, adds the reason to `problems`. */
 async function historyOf(segment: RemoteSegment, store: SegmentStore, problems: string[]) {
   try {
     const epochs = decodeEpochs(await store.index(segment, 'leaderEpoch'), `the epochs of segment ${segment.id}`);

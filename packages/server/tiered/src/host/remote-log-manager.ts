@@ -48,7 +48,7 @@ export class RemoteLogManager {
     return this.#partitions.values();
   }
 
-  /** The partitions that this broker leads, also those whose tasks wait for the metadata. */
+  /** The partitions that this broker leads, including those whose tasks still wait for the remote log metadata. */
   get led(): TieredPartition[] {
     return [...this.partitions].filter(({ replica }) => replica.isLeader);
   }
@@ -95,7 +95,7 @@ export class RemoteLogManager {
     this.#searches.resize(this.#environment.config().get('remote.log.reader.threads'));
   }
 
-  /** Takes the remote records of a replica if they are ready, and else starts their read. See `PreparedReads`. */
+  /** Returns the remote records of a replica if they are ready, and otherwise starts reading them. See `PreparedReads`. */
   read(replica: TieredReplica, request: RemoteReadRequest): ReadyRead | PendingRead | ErrorCode {
     return this.reads.take(replica, request, async (memory) =>
       this.#reader.read(this.#tiersOf(replica), request.startOffset, memory, request.isCommitted),
@@ -119,7 +119,7 @@ export class RemoteLogManager {
     return this.#searches.run(async () => this.#reader.maxTimestamp(this.#tiersOf(replica), signal));
   }
 
-  /** Returns the segments after which a follower could start without fetching any record below `offset` from its leader, best first. They may belong to any epoch history, so the caller must check them against the leader's epochs. Errors: `StateError`. */
+  /** Returns the segments after which a follower could start without fetching any record below `offset` from its leader, best first. The segments may belong to any epoch history, so the caller must check them against the leader's epochs. Errors: `StateError`. */
   startingPoints(replica: TieredReplica, offset: number): RemoteSegment[] {
     const { table } = this.#tiersOf(replica).remote;
     const starting = table.containing(offset).filter(({ startOffset }) => startOffset === offset);

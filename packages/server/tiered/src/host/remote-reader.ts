@@ -31,9 +31,9 @@ export interface RemoteRecords {
   readonly records: Uint8Array;
   /** Null unless the reader is `read_committed`. */
   readonly abortedTransactions: readonly AbortedTxn[] | null;
-  /** Set if remote storage has no batch from the requested offset on. The next one is in the local log, at or after this offset. */
+  /** Set if remote storage has no batch from the requested offset on. The next batch is then in the local log, at or after this offset. */
   readonly localOffset?: number;
-  /** Where the records can be read again. Set unless they are empty. */
+  /** The place in remote storage from which the records can be read again. Absent if `records` is empty. */
   readonly origin?: { readonly segment: RemoteSegment; readonly position: number };
 }
 
@@ -61,12 +61,12 @@ export class RemoteReader {
     this.#clock = clock;
   }
 
-  /** Reads at least one batch from `startOffset` on, into `memory` unless that batch is larger. Errors: `KafkaError`. */
+  /** Reads at least one batch from `startOffset` on. The batches are read into `memory`, unless the first batch is too large for it. Errors: `KafkaError`. */
   async read(tiers: BothTiers, startOffset: number, memory: Uint8Array, isCommitted: boolean): Promise<RemoteRecords> {
     const { log, remote } = tiers;
-    // `read_committed` stops at the last stable offset here too: a lagging follower may lack the abort markers for records that the leader copied long ago.
+    // `read_committed` stops at the last stable offset for remote records too. A lagging follower may still lack the abort markers for records that the leader copied long ago.
     const boundOffset = isCommitted ? log.lastStableOffset : log.highWatermark;
-    // Loop over segments, because compaction before the topic was tiered may have left no batch in the rest of one.
+    // Loop over the segments, because a segment may have no batch from this offset on if the topic was compacted before it was tiered.
     let offset = startOffset;
     while (offset < Math.min(boundOffset, log.localStartOffset)) {
       const piece = pieceAt(remote, offset);
@@ -112,7 +112,7 @@ export class RemoteReader {
     for (let offset = log.logStartOffset; offset < log.localStartOffset; ) {
       const piece = pieceAt(remote, offset);
       const { segment, nextOffset } = piece;
-      // If only part of the segment belongs to the log, its largest timestamp may be that of a deleted or lost record.
+      // If only part of the segment belongs to the log, the segment's largest timestamp may be that of a deleted or lost record. So that part must be scanned.
       if (segment.startOffset < log.logStartOffset || nextOffset < segment.nextOffset) partial.push(piece);
       else largest = Math.max(largest, segment.maxTimestamp);
       if (slice.isOver) await slice.renew();
@@ -136,13 +136,13 @@ export class RemoteReader {
     return (await positionOf(to)) - (await positionOf(from));
   }
 
-  /** Returns the checksum of the batch with this offset, or else of the next one. Errors: `KafkaError`. */
+  /** Returns the checksum of the batch that contains `offset`, or of the next batch if none contains it. Errors: `KafkaError`. */
   async checksumAt(segment: RemoteSegment, offset: number): Promise<number | undefined> {
     const [batch] = iterateBatches((await this.#batchesAt(segment, offset))?.records ?? EMPTY_BYTES);
     return batch?.crc;
   }
 
-  /** Returns the batch that contains `offset` or else the next one, and perhaps some more; undefined if there is none. */
+  /** Returns the batch that contains `offset`, or the next batch if none contains it, possibly followed by more batches. Returns undefined if the segment has no such batch. */
   async #batchesAt(segment: RemoteSegment, offset: number): Promise<Batches | undefined> {
     const { nextOffset } = segment;
     if (offset >= nextOffset) return undefined;
@@ -258,7 +258,7 @@ export class RemoteReader {
     let isComplete = false;
     let searchedOffset = startOffset;
     while (!isComplete) {
-      // While an index is loading, local markers may move to a remote segment that starts earlier. So each iteration searches from the start again.
+      // While a transaction index is loading, local retention may leave abort markers only in a remote segment that starts earlier than the one being searched. So each iteration looks for unsearched segments from `startOffset` again.
       const segment = remote.withAbortsFrom(startOffset).find(({ id }) => !searched.has(id));
       if (segment === undefined || segment.startOffset >= log.localStartOffset) break;
       searched.add(segment.id);
@@ -266,12 +266,12 @@ export class RemoteReader {
       const index = await this.#store.index(segment, 'transaction');
       isComplete = collectAbortedIn(index, remote.validEnd(segment), range, found);
     }
-    // Check for gaps: a segment that was deleted meanwhile, or is missing from the metadata, may have had an abort marker.
+    // Check the remote segments for gaps. A segment that was deleted meanwhile, or that is missing from the metadata, may have had an abort marker.
     const gap = remote.table.firstGap(startOffset, isComplete ? searchedOffset + 1 : log.localStartOffset);
     if (gap !== undefined)
       throw new StateError(`No remote segment has the offset ${gap}, so aborted transactions are unknown`);
     if (!isComplete) found.push(...log.tier.collectAborted(...range));
-    // Remove duplicates, because segments overlap.
+    // Remove duplicate transactions, which occur because remote segments overlap.
     return [...new Map(found.map((txn) => [txn.lastOffset, txn])).values()];
   }
 }

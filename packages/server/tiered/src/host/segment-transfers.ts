@@ -17,15 +17,15 @@ import { repeat } from './repeated-task.ts';
 const QUOTA_CHECK_MS = 50;
 /** How many segments of other partitions are looked up to verify that the configured store is the right one. */
 const MAX_PROBED_SEGMENTS = 3;
-/** Limits the search for those segments, because each of thousands of partitions runs it before its first copy. */
+/** The maximum number of partitions that are searched for segments to look up in the store. The search is limited, because each of thousands of partitions runs it before its first copy. */
 const MAX_PROBE_CANDIDATES = 100;
-/** The number of concurrent deletions per partition. The same number of failures ends a retention round. */
+/** The number of concurrent segment deletions per partition. A retention round also ends once this many deletions have failed. */
 const DELETIONS_PER_GROUP = 20;
 
 /** An attempt to copy a segment. After a failure, its phase tells the caller what may have taken effect. */
 export interface CopyAttempt {
   segment: RemoteSegment;
-  /** In the phase `storing`, objects may exist. In the phase `finishing`, all exist, and the record COPY_FINISHED may take effect. */
+  /** In the phase `storing`, some of the segment's objects may exist. In the phase `finishing`, all its objects exist, and the metadata record COPY_FINISHED may take effect. */
   phase: 'starting' | 'storing' | 'finishing';
 }
 
@@ -85,7 +85,7 @@ export class SegmentTransfers {
     counts.add(segment.topic, 'copyBytes', segment.size);
   }
 
-  /** Finishes or deletes failed copies in the background, retrying until done. Another broker may have deleted such a segment before its upload completed, and then only this broker knows about the objects. */
+  /** Finishes or deletes failed copies in the background, and retries until all are done. This broker must clean up itself: another broker may have deleted such a segment before its upload completed, and then only this broker knows about the uploaded objects. */
   settle(attempts: readonly CopyAttempt[]): void {
     const pending = attempts.filter(({ phase }) => phase !== 'starting');
     if (pending.length === 0) return;
@@ -148,7 +148,7 @@ export class SegmentTransfers {
     if (marked.length > 0) await this.#metadata.append(marked, signal);
   }
 
-  /** Verifies that the store is the one that has the existing segments. An empty mount point or a wrong prefix also accepts uploads, but those copies vanish once the mistake is corrected, when the local segments are already deleted. Errors: `StateError` if the store has none of the expected segments. */
+  /** Verifies that the configured store is the store that holds the existing segments. An empty mount point or a wrong prefix also accepts uploads. But copies made there vanish once the mistake is corrected, and by then their local segments are already deleted. Errors: `StateError` if the store has none of the expected segments. */
   async #requireOwnStore(at: TopicIdPartition, signal: AbortSignal): Promise<void> {
     const { store } = this.#environment;
     const keys: string[] = [];
@@ -180,7 +180,7 @@ export class SegmentTransfers {
       .slice(0, MAX_PROBED_SEGMENTS);
   }
 
-  /** Verifies that the local segment is intact, because other replicas may still have records that this one has lost. The check precedes the upload, because each retry would otherwise send the segment again and add records to the metadata topic. Errors: `StateError`, and those of `requireUnchanged`. */
+  /** Verifies that the local segment is intact, because other replicas may still have records that this replica has lost. The check runs before the upload. Otherwise each retry of a damaged segment would upload it again and add records to the metadata topic. Errors: `StateError`, and those of `requireUnchanged`. */
   async #requireIntact(segment: RemoteSegment, replica: TieredReplica, requireUnchanged: () => void): Promise<void> {
     const { cluster, logger } = this.#environment;
     const { topic, partition, startOffset } = segment;
@@ -190,7 +190,7 @@ export class SegmentTransfers {
     if (intactSize < segment.size)
       throw new StateError(`The segment at offset ${startOffset} is damaged at position ${intactSize}. ${advice}`);
 
-    // A file that was truncated between two batches, or the loss of the next file, leaves a single gap at the end. Compaction can leave gaps anywhere.
+    // Tell damage from compaction. A file that was truncated between two batches, or the loss of the next file, leaves a single gap at the end of the segment. Compaction can leave gaps anywhere.
     const mayBeCompacted = !isDense || segment.nextOffset <= (cluster.cleanedOffset(replica) ?? 0);
     if (nextOffset >= segment.nextOffset || mayBeCompacted) return;
     const gap = `lacks the offsets ${nextOffset} to ${segment.nextOffset - 1}, and compaction does not explain that`;

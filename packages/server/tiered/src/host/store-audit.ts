@@ -4,7 +4,7 @@
  * ```
  *  read the metadata ─► list the store ─► read the metadata's new records ─► look again for each suspect
  * ```
- * A segment's first metadata record precedes its objects, and its last record follows their deletion. So an object counts as missing only if its segment was finished both before and after the listing. An object that the metadata does not name may still be needed, because the metadata may have lost records. It is reported as orphaned only if it is provably not needed, and otherwise as unlisted.
+ * A segment's first metadata record is written before its objects are stored, and its last record is written after they are deleted. So an object counts as missing only if its segment was finished both before and after the listing. An object that the metadata does not name may still be needed, because the metadata may have lost records. Such an object is reported as orphaned only if it is provably not needed, and otherwise as unlisted.
  */
 import { getOrInsert, type Uuid } from '@skarab/base';
 import type { MetadataState } from '../core/metadata-state.ts';
@@ -57,7 +57,7 @@ export interface StoreAudit {
   readonly gaps: readonly Omit<FaultyObject, 'key'>[];
   /** The objects of deleted segments, and the leftovers of copies whose records are in other segments. */
   readonly orphaned: readonly OwnObject[];
-  /** The other objects of this cluster's topics that the metadata does not name. They may be the only copy of their records. */
+  /** The objects of this cluster's topics that the metadata does not name and that are not known to be orphaned. They may be the only copy of their records. */
   readonly unlisted: readonly OwnObject[];
   /** False if the metadata topic does not start at offset 0. */
   readonly isMetadataWhole: boolean;
@@ -100,7 +100,7 @@ export async function auditStore({ store, cluster, onListed, onChecked, signal }
     audit.segmentBytes += segment.size;
     const sizes = listed.get(segment.id);
     if (sizes === undefined) continue;
-    // Look up unlisted objects directly, because custom metadata may put them below another prefix.
+    // If the listing lacks some of a segment's objects, look them up directly, because custom metadata may put them below another prefix.
     if (Object.keys(sizes).length >= OBJECTS_PER_SEGMENT) complete.push(segment);
     else for (const key of store.keysOf(segment)) if (!(await store.has(key, signal))) absent.push({ key, segment });
   }
@@ -191,7 +191,7 @@ async function classify(
     const log = all === 'unknown' ? undefined : all[segment.partition];
     if (log === undefined) return false;
     const table = metadata.state.tableOf(segment);
-    // After a rebuild nothing is provably unneeded: the log start offset is a guess, and offsets may have been reused.
+    // After a rebuild, no object is provably unneeded, because the log start offset is a guess and offsets may have been reused.
     if (table.all().some(({ isRebuilt }) => isRebuilt)) return false;
     return table.firstGap(log.startOffset, Math.max(log.localStartOffset, segment.startOffset + 1)) === undefined;
   };

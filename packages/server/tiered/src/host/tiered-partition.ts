@@ -1,4 +1,4 @@
-/** A replica whose topic is tiered, or still has remote segments to delete. It keeps the offsets of its log in step with the remote metadata. */
+/** A replica whose topic is tiered, or still has remote segments to delete. This class keeps the tiering offsets of the replica's log consistent with the remote log metadata. */
 import type { Uuid } from '@skarab/base';
 import { RemoteLog } from '../core/remote-log.ts';
 import type { RemoteSegment, TopicIdPartition } from '../core/remote-segment.ts';
@@ -55,7 +55,7 @@ export class TieredPartition {
     return this.#tasks?.status ?? INITIAL_STATUS;
   }
 
-  /** True if segments stay on disk, because the last attempt to confirm their copies has failed. */
+  /** True if local segments stay on disk because the last attempt to confirm their remote copies has failed. */
   get isBlocked(): boolean {
     return this.#jobs.get('retention')?.hasFailed === true;
   }
@@ -83,7 +83,7 @@ export class TieredPartition {
     const { tier, config, logStartOffset } = this.replica.log;
     if (!config.isTiered || this.#tasks?.isDeletingAll === true) return;
 
-    // Like Kafka, the log remembers its highest offset after retention has deleted all remote segments.
+    // As in JVM Kafka, the log remembers its highest remote offset even after retention has deleted all remote segments.
     const known = tier.highestRemoteOffset;
     const deleted = known === 'unknown' ? -1 : Math.min(known, logStartOffset - 1);
     tier.highestRemoteOffset = remote === undefined ? 'unknown' : Math.max(remote.highestOffset, deleted);

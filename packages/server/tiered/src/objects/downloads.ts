@@ -46,7 +46,7 @@ export class Downloads {
     this.#deps = deps;
   }
 
-  /** Starts to load the blocks of a range that are missing. No request crosses a multiple of `step`, which is a multiple of the block size. */
+  /** Starts to load the missing blocks of a range. No download request crosses a multiple of `step`. `step` must be a multiple of the block size. */
   request(segment: OpenSegment, start: number, end: number, step: number, isDemanded: boolean): void {
     const { blockSize, fileSize } = segment;
     const runs: { readonly start: number; end: number }[] = [];
@@ -86,7 +86,7 @@ export class Downloads {
     for (const result of await Promise.allSettled(awaited)) if (result.status === 'rejected') throw result.reason;
   }
 
-  /** Drops the cached pages of a damaged segment. A download in flight is still cached; if it is damaged too, its reader calls this again. */
+  /** Drops the cached pages of a damaged segment. A download that is in flight still adds its pages to the cache. If those pages are damaged too, their reader calls this method again. */
   forget(id: string): void {
     this.#deps.cache.clear(`${id}/`);
     this.#deps.disk?.delete(`${id}/`);

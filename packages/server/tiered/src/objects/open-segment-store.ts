@@ -28,7 +28,7 @@ export interface SegmentStoreContext {
 }
 
 /**
- * Logs the notes of the settings. Does not contact the store. Errors: `ConfigError` for a file of keys or a directory of the cache that cannot be used.
+ * Opens the segment store, and logs the warnings in `settings.notes`. Does not contact the store. Errors: `ConfigError` for a key file or a cache directory that cannot be used.
  *
  * @example
  * const store = await openSegmentStore(parseStoreSettings(new Map([['url', 's3://bucket/prefix']])), context);
@@ -75,7 +75,7 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
       for (const [index, size] of sizes.entries()) await masked(bucket.requireSize(keys[index]!, size, signal));
     },
     async delete(segment, signal) {
-      // The segment's cached pages are left to expire, because retention may delete thousands of segments at once.
+      // Drop only the segment's cached metadata. Its cached pages are left to expire, because retention may delete thousands of segments at once.
       metadataCache.forget(segment);
       for (const key of keysOf(segment).reverse()) await masked(bucket.delete(key, signal));
     },

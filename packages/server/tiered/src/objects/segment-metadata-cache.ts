@@ -17,7 +17,7 @@ export interface OpenSegment extends Manifest {
   readonly keys: ObjectKeys;
 }
 
-/** An index that is damaged maps to its error, so that the others from the same request remain usable. */
+/** The indexes of a segment by kind. A damaged index maps to its error, so that the other indexes from the same request remain usable. */
 type Indexes = ReadonlyMap<IndexKind, Uint8Array | Error>;
 
 /** The groups of indexes that are loaded with one request. The time index comes with the offset index, which a timestamp search needs next. */
@@ -67,7 +67,7 @@ export class SegmentMetadataCache {
     });
   }
 
-  /** Whether loads are queued, in which case a prefetch would delay a reader. */
+  /** Whether loads of manifests or indexes are queued. A prefetch would then delay a waiting reader. */
   get isBusy(): boolean {
     return this.#manifestLoads.waitingCount + this.#indexLoads.waitingCount > 0;
   }
@@ -105,7 +105,7 @@ export class SegmentMetadataCache {
       if (index instanceof Error) throw index;
       return index;
     } catch (error) {
-      // Drop the cached manifest, which may have been corrupted in transit and be the real cause.
+      // Drop the cached manifest. It may have been corrupted in transit, and so be the real cause of this error.
       if (!(error instanceof ObjectStoreError)) this.forget(segment);
       throw error;
     }

@@ -22,7 +22,7 @@ interface Context {
 
 /** The fraction of the cache that prefetching may fill. The rest holds the chunks being read, and serves readers that follow closely behind. */
 const AHEAD_SHARE = 0.7;
-/** Enough for a typical 1 MiB fetch that starts anywhere in a page. A new reader first downloads only this much, to keep its latency low. */
+/** How much a new reader downloads first, to keep its latency low. It is enough for a typical 1 MiB fetch that starts anywhere in a page. */
 const FIRST_BYTES = 5 * PAGE_SIZE;
 const MAX_REQUEST_BYTES = 16 << 20;
 const MAX_STEPS_AHEAD = 64;
@@ -92,7 +92,7 @@ export class SegmentReader {
       await reading;
     } catch (error) {
       reader.progress = 0;
-      // Drop the cached manifest, which may have been corrupted in transit and be the real cause.
+      // Drop the cached manifest. It may have been corrupted in transit, and so be the real cause of this error.
       if (error instanceof DamagedSegmentError) this.#metadataCache.forget(segment);
       throw error;
     }
@@ -102,7 +102,7 @@ export class SegmentReader {
     this.#downloads.forget(id);
   }
 
-  /** The bucket must have been closed. */
+  /** Must be called after the bucket has been closed. */
   async close(): Promise<void> {
     this.#idleTimer?.cancel();
     await this.#queue.whenIdle();
@@ -116,7 +116,7 @@ export class SegmentReader {
       : chunkSize;
   }
 
-  /** Returns the size of a download request. With many readers it is less than a chunk, if the format allows that, because the cache could not hold more for each. */
+  /** Returns the size of a download request. With many readers, a request is smaller than a chunk, because the cache could not hold a whole chunk for each reader. Compressed or encrypted chunks are always downloaded whole. */
   #stepOf(segment: OpenSegment): number {
     const largest = this.#largestStepOf(segment);
     if (segment.positions !== undefined) return largest;
@@ -142,7 +142,7 @@ export class SegmentReader {
     try {
       this.#requestAhead(await this.#metadataCache.open(segment), 0, window);
     } catch {
-      // A prefetch error is ignored. If it persists, the reader gets it on reaching that segment.
+      // A prefetch error is ignored. If the error persists, the reader gets it when it reaches that segment.
     } finally {
       this.#opening.delete(segment.id);
     }

@@ -8,7 +8,7 @@ export interface StoredSegment {
   readonly topic: string;
   readonly topicId: Uuid;
   readonly partition: number;
-  /** Each attempt to copy a segment has a new ID. */
+  /** The ID of this copy. Each attempt to copy a segment gets a new ID. */
   readonly id: Uuid;
   readonly startOffset: number;
   /** The size of the segment's log file in bytes. */
@@ -28,7 +28,7 @@ export interface SegmentFiles {
 
 export interface CopyOptions {
   readonly signal: AbortSignal;
-  /** Called before each piece of the log file is read. The copy waits for it. */
+  /** Called before each piece of the log file is read. The copy waits for the returned promise, which limits its rate. */
   pace(sizeInBytes: number): Promise<void>;
 }
 
@@ -38,7 +38,7 @@ export type NamedSegment = Omit<StoredSegment, 'size' | 'customMetadata'>;
 export interface SegmentObject extends ListedObject {
   /** Undefined if the object belongs to no segment. */
   readonly segment: NamedSegment | undefined;
-  /** The manifest is stored last and deleted first, so it shows that the segment is complete. */
+  /** True if the object is a manifest. The manifest is stored last and deleted first, so its presence shows that the segment is complete. */
   readonly isManifest: boolean;
 }
 
@@ -82,7 +82,7 @@ export interface SegmentStore {
   /**
    * Fills `target` with the bytes of the log file from `position`. The range must lie within the file.
    *
-   * Callers share downloads and caches. If `following` is given, the caller reads sequentially, and the store prefetches the rest of this segment, and then the manifests and data of the segments that `following` yields.
+   * Callers share downloads and caches. A caller that reads sequentially passes `following`. The store then prefetches the rest of this segment, and after that the manifests and data of the segments that `following` yields.
    */
   read(
     segment: StoredSegment,
@@ -95,20 +95,20 @@ export interface SegmentStore {
   /** Keeps the cache of indexes within `size` bytes from now on. The limit of the store's settings still applies. */
   limitIndexCache(size: number): void;
   /**
-   * Writes, reads, lists and deletes a small object, whose key ends with `name` or else is random.
+   * Checks the store by writing, reading, listing and deleting a small object. The object's key ends with `name`, or is random if `name` is absent.
    * Errors: `ObjectStoreError`, with one sentence that says what is wrong.
    */
   check(signal: AbortSignal, name?: string): Promise<void>;
-  /** Yields the objects of a partition, or else all below the prefix except those of `check`, in any order. */
+  /** Yields the objects of a partition, in any order. Without a partition, yields all objects below the prefix, except the test objects that `check` writes. */
   list(
     signal: AbortSignal,
     partition?: Pick<NamedSegment, 'topic' | 'topicId' | 'partition'>,
   ): AsyncIterable<SegmentObject>;
-  /** Reads the manifest of a segment without the help of its metadata. */
+  /** Reads the manifest of a segment, without using the segment's remote log metadata. */
   summaryOf(segment: NamedSegment): Promise<SegmentSummary>;
-  /** Returns the sizes in bytes that the objects of the log and of the indexes must have. It reads the manifest again. */
+  /** Returns the sizes in bytes that a segment's log object and index object must have. The manifest is read again from the store. */
   sizesOf(segment: StoredSegment): Promise<readonly [number, number]>;
-  /** Checks, without any cache, that the manifest of a segment is valid and that its other objects have their sizes. */
+  /** Checks, without any cache, that the manifest of a segment is valid and that the segment's other objects have the sizes that the manifest states. */
   confirm(segment: StoredSegment, signal: AbortSignal): Promise<void>;
   /** Returns the keys of the objects that a finished copy has: log, indexes and manifest. Custom metadata can put them below another prefix. */
   keysOf(segment: StoredSegment): readonly string[];

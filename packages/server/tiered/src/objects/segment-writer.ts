@@ -176,7 +176,7 @@ async function fill(log: ByteSource, position: number, target: Uint8Array): Prom
   for (let done = 0; done < target.length; ) done += await log.readInto(position + done, target.subarray(done));
 }
 
-/** Returns whether the first batch is compressed. Its attributes follow the magic byte, or in message format 2 the CRC. */
+/** Returns whether the first batch is compressed. The batch's attributes field follows the magic byte, except in message format 2, where it follows the CRC. */
 async function beginsCompressed(log: ByteSource): Promise<boolean> {
   const header = new Uint8Array(Math.min(23, log.byteLength));
   await fill(log, 0, header);

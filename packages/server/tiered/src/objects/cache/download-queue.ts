@@ -1,13 +1,13 @@
 /** Starts downloads within limits on their number and memory. Downloads that a reader waits for have priority over prefetches. */
 
 export interface QueuedDownload {
-  /** The memory that it needs, in bytes. */
+  /** The memory that the download needs, in bytes. */
   readonly size: number;
   /** Never rejects. */
   run(): Promise<void>;
 }
 
-/** Prefetches may use only this fraction of the limits. The rest is reserved for readers that are waiting. */
+/** Prefetches may use only this fraction of the limits on the number and memory of downloads. The rest is reserved for readers that are waiting. */
 const AHEAD_SHARE = 3 / 4;
 const MAX_AHEAD_LENGTH = 256;
 

@@ -5,7 +5,7 @@ import type { CacheStats } from '../segment-store.ts';
 interface Options<Value> {
   readonly clock: Clock;
   readonly stats: CacheStats;
-  /** The size limit. The newest value is kept even if it alone exceeds the limit, so that a reader does not reload it for every fetch. */
+  /** The size limit of the cache. The newest value is kept even if it alone exceeds the limit, so that a reader does not reload that value for every fetch. */
   readonly maxSize: number;
   readonly maxLength: number;
   readonly retentionMs: number;
@@ -14,7 +14,7 @@ interface Options<Value> {
 
 export class LoadingCache<Value> {
   #options: Options<Value>;
-  /** The least recently used comes first. */
+  /** The cached values by key. The least recently used value comes first. */
   readonly #entries = new Map<string, { readonly value: Value; readonly size: number; usedMs: number }>();
   readonly #loads = new Map<string, Promise<Value>>();
   #timer: Timer | undefined;

@@ -1,7 +1,7 @@
 /**
  * Caches pages of log files in memory, and pools the buffers that the cache and the downloads share.
  *
- * Pages that have been read are evicted before prefetched ones, even older ones, because a sequential reader still needs the latter. Callers never keep a cached page beyond one turn of the event loop, so any page can be recycled at any time.
+ * Pages that have been read are evicted before prefetched pages, even if the prefetched pages are older, because a sequential reader still needs the prefetched pages. Callers never keep a cached page beyond one turn of the event loop, so any page can be recycled at any time.
  */
 import { PAGE_SIZE } from '../format/pieces.ts';
 import type { CacheStats } from '../segment-store.ts';
@@ -15,9 +15,9 @@ const costOf = (size: number): number => (size === PAGE_SIZE ? size : size + OVE
 
 export class PageCache {
   readonly #maxSize: number;
-  /** The size in these statistics counts all buffers: cached, free and in use. */
+  /** The cache statistics. Their size counts all buffers: cached, free and in use. */
   readonly #stats: CacheStats;
-  /** The pages that have been read, and the unread ones. Both maps are in eviction order. */
+  /** The pages that have been read. The next map holds the unread pages. Both maps are in eviction order. */
   readonly #read = new Map<string, Uint8Array>();
   readonly #unread = new Map<string, Uint8Array>();
   readonly #free: Uint8Array[] = [];
@@ -39,7 +39,7 @@ export class PageCache {
     this.#readSize += costOf(page.length);
   }
 
-  /** Returns page buffers for `size` bytes in total. The caller must pass each to `add` or `recycle`. The cache exceeds its limit if nothing can be evicted. */
+  /** Returns page buffers for `size` bytes in total. The caller must pass each buffer to `add` or `recycle`. If nothing can be evicted, the cache exceeds its limit. */
   take(size: number): Uint8Array[] {
     return Array.from({ length: Math.ceil(size / PAGE_SIZE) }, (_, index) =>
       this.#takeOne(Math.min(PAGE_SIZE, size - index * PAGE_SIZE)),
@@ -76,7 +76,7 @@ export class PageCache {
       this.#release(dropped, size === PAGE_SIZE);
     }
     this.#stats.size += costOf(size);
-    // A resizable buffer has its own virtual memory pages, so shrinking it returns them to the operating system.
+    // Full pages use resizable buffers. Such a buffer has its own virtual memory pages, so shrinking it returns the memory to the operating system.
     return size === PAGE_SIZE
       ? new Uint8Array(new ArrayBuffer(size, { maxByteLength: size }), 0, size)
       : new Uint8Array(size);
@@ -100,7 +100,7 @@ export class PageCache {
     if (isNeeded && page.length === PAGE_SIZE && this.#stats.size <= this.#maxSize) this.#free.push(page);
     else {
       this.abandon(page);
-      // This frees the memory now. An idle process may not collect its garbage for a long time.
+      // Shrinking the buffer frees its memory now. An idle process may not collect its garbage for a long time.
       if (page.length === PAGE_SIZE) (page.buffer as ArrayBuffer).resize(0);
     }
   }

@@ -53,7 +53,7 @@ export class Readers {
     return reader;
   }
 
-  /** Frees a reader's prefetch budget for the others once it has reached the end of the last segment. */
+  /** Once a reader has reached the end of the last segment, frees its share of the prefetch budget for the other readers. */
   releaseIfDone(reader: Reader, following: Iterable<StoredSegment>): void {
     if (reader.end < reader.segment.size) return;
     const [next] = following;

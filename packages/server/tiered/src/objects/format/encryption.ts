@@ -31,7 +31,7 @@ type KeyPairs = ReadonlyMap<string, { readonly publicKey: KeyObject; readonly pr
 export class KeyRing {
   readonly #pairs: KeyPairs;
 
-  /** Errors: `ConfigError` if a file is unreadable, or if a pair could not decrypt what it encrypts. */
+  /** Reads the RSA key pairs. Errors: `ConfigError` if a file is unreadable, or if a pair cannot decrypt what it encrypts. */
   static async read(files: readonly KeyPairFiles[]): Promise<KeyRing> {
     const pairs = await Promise.all(
       files.map(async ({ id, publicFile, privateFile }) => {
@@ -60,7 +60,7 @@ export class KeyRing {
     return { key, aad, wrapped: { dataKey: `${pairId}:${encrypted.toString('base64')}`, aad: aad.toString('base64') } };
   }
 
-  /** Errors: `ObjectStoreError` if the pair is not configured; others if it cannot decrypt the key. */
+  /** Decrypts a data key. Errors: `ObjectStoreError` if its key pair is not configured; other errors if the key pair cannot decrypt the data key. */
   unwrap({ dataKey, aad }: WrappedKey): DataKey {
     const [id = '', encrypted = ''] = dataKey.split(':');
     const pair = this.#pairs.get(id);
@@ -105,7 +105,7 @@ export async function* encrypted(
   yield cipher.getAuthTag();
 }
 
-/** Decrypts `[iv, ...ciphertext, tag]` in place, and yields to the event loop after each page. Errors: rejects if the tag does not fit. */
+/** Decrypts `[iv, ...ciphertext, tag]` in place, and yields to the event loop after each page. Errors: rejects if the authentication tag does not match. */
 export async function decrypt(pieces: readonly Uint8Array[], { key, aad }: DataKey, clock: Clock): Promise<void> {
   const cipher = crypto().createDecipheriv('aes-256-gcm', key, pieces[0]!).setAAD(aad).setAuthTag(pieces.at(-1)!);
   for (const piece of pieces.slice(1, -1))

@@ -27,7 +27,7 @@ export const MAX_CHUNK_COUNT = 1 << 20;
 export interface IndexPlace {
   readonly position: number;
   readonly size: number;
-  /** CRC-32C of the stored bytes. The plugin writes none. */
+  /** The CRC-32C of the stored bytes; undefined if Aiven's plugin wrote the segment, because it stores no checksums. */
   readonly checksum: number | undefined;
 }
 
@@ -40,7 +40,7 @@ export interface Manifest {
   readonly blockSize: number;
   /** Where each block starts in the object, and where the last one ends. Undefined if the log file is stored unchanged. */
   readonly positions: Float64Array | undefined;
-  /** CRC-32C of each stored block, in four bytes. The plugin writes none. */
+  /** The CRC-32C of each stored block, in four bytes each; undefined if Aiven's plugin wrote the segment, because it stores no checksums. */
   readonly checksums: Buffer | undefined;
   readonly isCompressed: boolean;
   readonly dataKey: DataKey | undefined;

@@ -27,7 +27,7 @@ function pathOf(segment: NamedSegment): string {
   return `${directoryOf(segment)}${String(segment.startOffset).padStart(20, '0')}-${segment.id}`;
 }
 
-/** Errors: `DamagedSegmentError` if the custom metadata is not the plugin's. */
+/** Errors: `DamagedSegmentError` if the custom metadata does not have the format of Aiven's plugin. */
 export function buildObjectKeys(segment: StoredSegment, prefix: string): ObjectKeys {
   const texts = customTextsOf(segment);
   const start = (texts.get(PREFIX_TAG) ?? prefix) + (texts.get(KEY_TAG) ?? pathOf(segment));
@@ -48,7 +48,7 @@ export function segmentOfKey(key: string, prefix: string): NamedSegment | undefi
   };
 }
 
-/** Returns the chosen fields as Kafka's tagged fields, or null if there are none. `storedSize` is the size of all three objects. */
+/** Returns the custom metadata of a segment: the configured fields, encoded as Kafka's tagged fields, or null if no field is configured. `storedSize` is the total size of the segment's three objects. */
 export function buildCustomMetadata(
   segment: StoredSegment,
   fields: readonly string[],

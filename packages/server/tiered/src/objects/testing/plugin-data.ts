@@ -1,9 +1,9 @@
-/** Objects that Aiven's plugin 1.0.0 has written. `npm test -- --record tests/interop/tiered/plugin` renews them. */
+/** Objects that Aiven's plugin 1.0.0 has written. `npm test -- --record tests/interop/tiered/plugin` records them again. */
 import { join } from 'node:path';
 import { encryptionWith } from './key-ring.ts';
 import { sampleSegment } from './sample-segment.ts';
 
-/** The directory with `objects.json`, and with a key pair that protects nothing else. */
+/** The directory with `objects.json`, and with a key pair that is used only for this test data. */
 export const PLUGIN_DATA = join(import.meta.dirname, 'plugin-data');
 
 export const PLUGIN_SAMPLE = sampleSegment(2500, 1);
