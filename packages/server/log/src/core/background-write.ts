@@ -5,19 +5,19 @@
  *  staged ─► begin ─► another thread writes ─► complete: in the indexes, the written end advances
  *                          └── `writeStaged` supersedes it, for an operation that needs the file up to date: nothing is left to complete
  * ```
- * A superseded write still finishes later, and writes the same bytes to the same position. So the log must not be truncated before it has finished.
+ * A superseded write still finishes later, and writes the same bytes to the same position. So the log must not be truncated until that write has finished.
  */
 import { holdMemory, releaseMemory } from '@skarab/base';
 import type { BackgroundWrite, LogState } from './log-state.ts';
 import { onWritten } from './writing.ts';
 
-/** Returns what to write, or null if nothing is staged. `endWrite` must follow. */
+/** Begins a background write and returns it, or null if nothing is staged. The caller must call `endWrite` when the write has ended. */
 export function beginWrite(state: LogState): BackgroundWrite | null {
   const { staged, segments } = state;
   if (staged.isEmpty) return null;
   const { log: file, size: position } = segments.active;
   const write = { file, chunks: staged.begin(), position };
-  // Hold the buffers: if the write is superseded, the staged batches release them while the other thread still needs them.
+  // Hold the buffers. If this write is superseded, the staged batches release their buffers while the writing thread still needs them.
   for (const chunk of write.chunks) holdMemory(chunk);
   state.backgroundWrite = write;
   state.unfinishedWrites++;

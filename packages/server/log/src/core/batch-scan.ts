@@ -33,7 +33,7 @@ export class BatchScan {
   #block: Uint8Array = new Uint8Array(0);
   #blockStart = 0;
 
-  /** `buffer` may be shared by scans that do not overlap. Without it, the scan allocates its own when needed. */
+  /** `buffer` may be shared by scans that do not run at the same time. Without `buffer`, the scan allocates its own buffer when needed. */
   constructor(file: StorageFile, start: number, end: number, buffer?: Uint8Array) {
     this.#file = file;
     this.#next = start;
@@ -46,7 +46,7 @@ export class BatchScan {
     return this.#next;
   }
 
-  /** False if the bytes at the start cannot be a batch between the segment's base offset and `offset`: the index entry was wrong. */
+  /** False if the bytes at the scan's start position cannot be a batch between the segment's base offset and `offset`. The index entry that gave the position was then wrong. */
   beginsAtOrBefore(offset: number, segmentBaseOffset: number): boolean {
     const position = this.#next;
     if (position === 0) return true;
@@ -101,7 +101,7 @@ export class BatchScan {
     return this.#block[at + 16]! >= MAGIC_V2 ? offset + readInt32(this.#block, at + 23) : offset;
   }
 
-  /** The first offset; in older formats the last one, which is all they store. */
+  /** The first offset of the batch. For a message of an older format it is the last offset, because those formats store no other. */
   get baseOffset(): number {
     return readSaturatedInt64(this.#block, this.position - this.#blockStart);
   }
@@ -111,7 +111,7 @@ export class BatchScan {
     return this.header?.maxTimestamp ?? legacyTimestamp(this.#block, this.position - this.#blockStart);
   }
 
-  /** Returns the index in the block of the header at a position, reading the block if necessary; -1 if the file ends before it. */
+  /** Returns where the header at a file position lies in the read buffer, and reads that block of the file if necessary. Returns -1 if the file ends before the header. */
   #locate(position: number): number {
     const left = this.#end - position;
     if (left < HEADER_SIZE_UP_TO_MAGIC) return -1;

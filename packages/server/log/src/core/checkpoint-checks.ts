@@ -1,8 +1,7 @@
 /**
- * Compares the checkpoints of a log with its segments while it is loaded.
+ * Compares the checkpoints of a log with its segments while the log is loaded.
  *
- * The checkpoints are text files without a checksum, and they can be restored or copied separately from the segments.
- * Yet a log start offset deletes the records before it, and leader epochs decide what followers truncate.
+ * The checkpoints are text files without a checksum, and they can be restored or copied separately from the segments. Yet a wrong checkpoint can destroy data: a log start offset deletes the records before it, and leader epochs decide what followers truncate.
  */
 import { BatchScan } from './batch-scan.ts';
 import { LEADER_EPOCH_CHECKPOINT } from './file-names.ts';
@@ -10,19 +9,19 @@ import type { LogState } from './log-state.ts';
 import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
 
 interface FoundOffsets {
-  /** From `log-start-offset-checkpoint`. */
+  /** The log start offset from `log-start-offset-checkpoint`. */
   readonly checkpointed: number;
-  /** From `leader-epoch-checkpoint`, before recovery has added entries; undefined if it has none. */
+  /** The start offset of the first entry in `leader-epoch-checkpoint`, before recovery has added entries; undefined if the file has no entries. */
   readonly firstEpochOffset: number | undefined;
-  /** True if that file is unreadable. */
+  /** True if `leader-epoch-checkpoint` is unreadable. */
   readonly hasLostEpochs: boolean;
   readonly endOffset: number;
 }
 
 /**
- * Returns the log start offset: the checkpointed one, if the leader epoch checkpoint confirms it.
+ * Returns the log start offset. The offset in `log-start-offset-checkpoint` is used only if the leader epoch checkpoint confirms it.
  *
- * A DeleteRecords request is acknowledged only once both files reflect it. So an offset that is ignored here was never acknowledged.
+ * A DeleteRecords request is acknowledged only once both checkpoint files reflect it. So a checkpointed offset that is ignored here was never acknowledged to a client.
  */
 export function confirmedStartOffset(state: LogState, found: FoundOffsets): number {
   const { segments, environment, name, config } = state;
@@ -51,12 +50,12 @@ export function warnOfLostStartOffset(state: LogState, firstEpochOffset: number 
   );
 }
 
-/** True if the checkpoint has been written without entries. That happens when all records of the log have been deleted. */
+/** True if the leader epoch checkpoint has been written without entries. That happens when all records of the log have been deleted. */
 function wereEpochsEmptied({ environment, directory }: LogState, { hasLostEpochs }: FoundOffsets): boolean {
   return !hasLostEpochs && (environment.storage.status(`${directory}/${LEADER_EPOCH_CHECKPOINT}`)?.size ?? 0) > 0;
 }
 
-/** True if the leader epochs agree with the first and the last batch. A missing or outdated checkpoint does not. */
+/** True if the checkpointed leader epochs agree with the first and the last batch of the log. False if the checkpoint is missing or outdated. */
 export function areEpochsConfirmed({ segments, epochs }: LogState, logStartOffset: number): boolean {
   const last = segments.all().findLast(({ size }) => size > 0);
   if (last === undefined) return true;
@@ -66,7 +65,7 @@ export function areEpochsConfirmed({ segments, epochs }: LogState, logStartOffse
     if (epoch < 0 || nextOffset <= logStartOffset) return true;
     if (epochs.epochAt(nextOffset - 1) !== epoch) return false;
 
-    // Compaction removes the first batches of a segment, and those of the oldest formats have no epoch.
+    // The epochs need not cover the first segment's base offset: compaction may have removed the segment's first batches, and batches of the oldest formats have no epoch. So check the first actual batch too.
     const first = segments.first!;
     if (epochs.epochAt(Math.max(logStartOffset, first.baseOffset)) !== null) return true;
     const scan = new BatchScan(first.log, 0, first.size);

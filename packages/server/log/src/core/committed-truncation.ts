@@ -1,8 +1,7 @@
 /**
  * Prepares a truncation below the high watermark.
  *
- * The records above the high watermark were never committed, so the leader's word is enough to remove them. Those below
- * it were. A leader that lacks them has lost data or was elected uncleanly, and this replica may have the last copy.
+ * The records above the high watermark were never committed, so a follower may remove them whenever its leader lacks them. The records below the high watermark were committed. A leader that lacks such records has lost data or was elected uncleanly, and this replica may have the last copy.
  */
 import { StorageError } from '@skarab/base';
 import type { LogSegment } from './log-segment.ts';
@@ -12,7 +11,7 @@ import type { Steps } from './steps.ts';
 
 const REASON = 'they were committed, but the leader does not have them';
 
-/** Returns true if the log can be truncated without losing committed records. Otherwise it starts to quarantine them. */
+/** Returns true if the log can be truncated without losing committed records. Otherwise starts to quarantine those records, and returns false. */
 export function prepareTruncation(state: LogState, offset: number): boolean {
   if (Math.max(offset, state.localStartOffset) >= state.highWatermark) return true;
   const known = preparedFor(state, offset);
@@ -27,13 +26,13 @@ export function prepareTruncation(state: LogState, offset: number): boolean {
   state.environment.run(copyFrom(quarantine, segment, offset), (error) => {
     if (error === null) prepared.isCopied = true;
     else if (state.preparedTruncation === prepared) state.preparedTruncation = undefined;
-    // Errors of a closed log are ignored, because it may have been deleted together with its files.
+    // Errors of a closed log are ignored, because the log may have been deleted together with its files.
     if (error instanceof StorageError && !state.isClosed) state.environment.onStorageError(state.logDir, error);
   });
   return false;
 }
 
-/** Returns the preparation for a truncation at `offset`, if the log has not changed since it began. */
+/** Returns the preparation for a truncation at `offset`, if the log has not changed since the preparation began. */
 export function preparedFor(state: LogState, offset: number): PreparedTruncation | undefined {
   const prepared = state.preparedTruncation;
   const isCurrent = prepared?.endOffset === state.stagedEndOffset && prepared.truncationCount === state.truncationCount;

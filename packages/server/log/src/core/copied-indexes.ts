@@ -1,4 +1,4 @@
-/** Lookups in the indexes of a segment whose files were copied elsewhere, and whose bytes are in memory. */
+/** Lookups in the indexes of a segment that was copied elsewhere, such as to remote storage. The bytes of the indexes are in memory. */
 import type { StorageFile } from '@skarab/storage';
 import { OffsetIndex } from './offset-index.ts';
 import { TimeIndex } from './time-index.ts';
@@ -26,7 +26,7 @@ export function collectAbortedIn(
   return index.collect(startOffset, upperBoundOffset, found);
 }
 
-/** Returns the part of a file that lookups use. A truncation changes only the index's count of entries. */
+/** Wraps index bytes in the part of the `StorageFile` interface that lookups use. Truncating such an index changes only its count of entries, not the bytes. */
 function fileOf(bytes: Uint8Array): StorageFile {
   const file: Pick<StorageFile, 'path' | 'size' | 'read' | 'truncate'> = {
     path: 'a copied index',

@@ -17,7 +17,7 @@ const INITIAL_TAIL_ENTRIES = 16;
 
 const MAX_ENTRY_SIZE = 34;
 
-/** The most recently read block, shared by all files: lookups are short and never overlap. */
+/** The most recently read block. All files share it, because lookups are short and never run at the same time. */
 const block = {
   owner: null as EntryFile | null,
   firstSlot: 0,
@@ -35,7 +35,7 @@ export class EntryFile {
   #persisted: number;
   #tail: Uint8Array;
   #tailStart: number;
-  /** True from `startOver` until the next write: the file still has its former content. */
+  /** True from `startOver` until the next write. During that time, the file on disk still has its former content. */
   #isFileStale = false;
 
   /** `isNew`: the file is known to be absent or empty. */
@@ -65,7 +65,7 @@ export class EntryFile {
     return readSaturatedInt64(slot >= this.#tailStart ? this.#tail : block.bytes, position);
   }
 
-  /** Returns the greatest slot for which `isNotBeyond` holds, or -1. It must hold for all slots up to some point and for none after it. */
+  /** Returns the greatest slot for which `isNotBeyond` is true, or -1. The predicate must be true for all slots up to some point, and false for all later slots. */
   lastSlotWhere(isNotBeyond: (slot: number) => boolean): number {
     const count = this.count;
     let low = -1;
@@ -112,10 +112,7 @@ export class EntryFile {
     this.writePending();
   }
 
-  /**
-   * Like `reset`, but the file changes only with the next `writePending`, which overwrites it. So it keeps its blocks: freeing them can wait for the
-   * disk, and recovery would do that for every log.
-   */
+  /** Like `reset`, but the file changes only with the next `writePending`, which overwrites it. So the file keeps its disk blocks. Freeing them can block on the disk, and recovery would have to do so for every log. */
   startOver(): void {
     this.#invalidateBlock();
     this.#count = 0;
@@ -142,7 +139,7 @@ export class EntryFile {
     this.isDirty = true;
   }
 
-  /** Releases the memory of the tail. All entries must have been written. */
+  /** Releases the newest entries that are kept in memory. All entries must have been written. */
   releaseMemory(): void {
     assert(this.#count <= this.#persisted, 'index entries not written yet');
     this.#invalidateBlock();
@@ -157,7 +154,7 @@ export class EntryFile {
     this.#tailStart = this.#count;
   }
 
-  /** Returns the position of an entry in the tail, or in the shared block after reading it if necessary. */
+  /** Returns the position of an entry in memory: among the newest entries, or in the shared block, which is read from the file if necessary. */
   #positionOf(slot: number): number {
     assert(slot >= 0 && slot < this.count, `slot ${slot} out of range, count ${this.#count}`);
     if (slot >= this.#tailStart) return (slot - this.#tailStart) * this.entrySize;
@@ -181,7 +178,7 @@ export class EntryFile {
     if (block.owner === this) block.owner = null;
   }
 
-  /** Doubles the tail up to two blocks. At that size, drops the older block, which is then on file. */
+  /** Makes room for another entry in memory by doubling the buffer, up to two blocks. At that size, drops the older block, which has been written to the file by then. */
   #makeRoom(): void {
     const inMemory = this.#count - this.#tailStart;
     if (inMemory >= 2 * BLOCK_ENTRIES) {

@@ -67,7 +67,7 @@ export function transientDirectoryName(
 ): string {
   const uniqueId = Buffer.from(random.bytes(16)).toString('hex');
   const end = `-${partition}.${uniqueId}-${state}`;
-  // A future directory must keep the whole topic name, since its log becomes the current one.
+  // A future directory must keep the whole topic name, because the future log will become the partition's current log.
   const kept = state === 'future' ? topic : topic.slice(0, MAX_NAME_LENGTH - end.length);
   return `${kept}${end}`;
 }
@@ -96,9 +96,9 @@ export function isIndexFileName(name: string): boolean {
   return name.endsWith(INDEX_SUFFIX) || name.endsWith(TIME_INDEX_SUFFIX) || name.endsWith(TXN_INDEX_SUFFIX);
 }
 
-/** A marker file in a partition directory: the checkpoints may describe an earlier log of the same name. JVM Kafka removes the file because of its suffix. */
+/** A marker file in a partition directory. It means that the checkpoints may describe an earlier log of the same name. JVM Kafka removes the file because of its `.deleted` suffix. */
 export const STALE_CHECKPOINTS_MARKER = `stale-checkpoints${DELETED_SUFFIX}`;
-/** A file in a log directory with the time at which Skarab opened it, in milliseconds since the epoch. A clean shutdown removes it. */
+/** A file in a log directory that holds the time at which Skarab opened the directory, in milliseconds since the epoch. A clean shutdown removes the file. */
 export const OPENED_FILE = '.skarab_opened';
 /** A file in a log directory with the sizes of its logs at the last clean shutdown. */
 export const SUMMARIES_FILE = '.skarab_logs';

@@ -13,7 +13,7 @@ import type { LogState } from './log-state.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { findOffset } from './reading.ts';
 
-/** A log without a topic ID matches any topic: it lost the ID in a crash, before any of its records was durable. */
+/** Returns whether two logs have the same topic ID. A log without a topic ID matches any topic, because it lost its ID in a crash before any of its records was durable. */
 export function areOfSameTopic(log: PartitionLog, other: PartitionLog): boolean {
   return log.topicId === other.topicId || log.topicId === null || other.topicId === null;
 }
@@ -28,10 +28,9 @@ export function checkSameTopic(log: PartitionLog, other: PartitionLog): void {
 }
 
 /**
- * True if a log is more recent than another log of the same partition: it has a later epoch, or more records in the same epoch. If an epoch is
- * unknown, only the records count.
+ * True if a log is more recent than another log of the same partition: it has a later epoch, or more records in the same epoch. If an epoch is unknown, only the records count.
  *
- * After a crash or a directory failure during a move, this tells which of two logs was replaced or incompletely copied.
+ * After a crash or a directory failure during a move, the result shows which of the two logs was replaced or incompletely copied.
  */
 export function isAhead({ state, isEmpty }: PartitionLog, { state: other }: PartitionLog): boolean {
   const [epoch, otherEpoch] = [state.epochs.latestEpoch, other.epochs.latestEpoch];
@@ -40,10 +39,7 @@ export function isAhead({ state, isEmpty }: PartitionLog, { state: other }: Part
   return state.writtenEndOffset > other.writtenEndOffset && !(isEmpty && epoch === null);
 }
 
-/**
- * True if `log` has every record of `other`, or has deleted it: `other` is empty, or its last record has the same leader
- * epoch in both. Unknown epochs prove nothing.
- */
+/** True if `log` has, or has deliberately deleted, every record of `other`. That is the case if `other` is empty, or if the last record of `other` has the same leader epoch in both logs. Unknown epochs prove nothing. */
 export function includes({ state }: PartitionLog, { state: other }: PartitionLog): boolean {
   const endOffset = other.writtenEndOffset;
   if (other.segments.sizeInBytes === 0 || other.logStartOffset >= endOffset) return true;
@@ -65,14 +61,14 @@ export function keepBounds(log: PartitionLog, replaced: PartitionLog): void {
 export function alignFuture(future: PartitionLog, log: PartitionLog): void {
   const endOffset = Math.min(future.logEndOffset, log.logEndOffset);
   const commonEndOffset = future.state.epochs.commonEndOffset(log.state.epochs, endOffset);
-  // With remote records, the future log always starts over, because a power loss may have destroyed its producer state for them.
+  // If the log has records in remote storage only, the future log always starts over, because a power loss may have destroyed the future log's producer state for those records.
   const hasRemote = log.localStartOffset > log.logStartOffset;
   if (commonEndOffset <= future.logStartOffset || hasRemote) future.truncateFullyAndStartAt(log.logStartOffset);
   else if (commonEndOffset < future.logEndOffset) future.truncateTo(commonEndOffset);
   future.followStart(log);
 }
 
-/** True if a future log contains everything written to the current log, and the visible records are at least as safe in it. */
+/** True if a future log contains everything that was written to the current log, and the visible records are at least as durable in the future log. */
 export function isComplete({ state: future }: PartitionLog, { state: log }: PartitionLog): boolean {
   const hasAll = future.writtenEndOffset === log.writtenEndOffset && future.staged.isEmpty && log.staged.isEmpty;
   return hasAll && future.logEnd.offset >= log.logEnd.offset && future.recoveryPoint >= promisedDurable(log);
@@ -91,7 +87,7 @@ export function takeOver(future: PartitionLog, log: PartitionLog): void {
   state.config = log.config;
   state.highestRemoteOffset = log.state.highestRemoteOffset;
   state.epochs.replaceWith(log.epochEntries);
-  // Take over the producer state. Unlike the copied records, it includes producers whose records were deleted, and pending transaction verifications.
+  // Take over the producer state of the current log. Unlike the state built from the copied records, it includes producers whose records were deleted, and pending transaction verifications.
   state.producers = log.state.producers;
   // Unsynced records stay invisible until they are synced.
   state.logEnd = state.writtenEnd();

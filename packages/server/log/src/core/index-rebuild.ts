@@ -1,8 +1,7 @@
 /**
  * Rebuilds the indexes of a segment, with entries at the same distances as during appends.
  *
- * Recovery rebuilds them while it validates every batch. `indexBatches` reads only the headers, for an index that turns out to be wrong while
- * the log is being served: this costs little compared to serving from the wrong position.
+ * Recovery rebuilds the indexes while it validates every batch. `indexBatches` reads only the batch headers. It is for an index that turns out to be wrong while the log is being served, and costs little compared to serving records from the wrong position.
  */
 import type { StorageFile } from '@skarab/storage';
 import { BatchScan } from './batch-scan.ts';
@@ -41,7 +40,7 @@ export class IndexBuilder {
     if (maxTimestamp > segment.maxTimestamp.timestamp)
       segment.maxTimestamp = { timestamp: maxTimestamp, offset: lastOffset };
     if (position - this.#lastEntryPosition <= this.#intervalBytes) return;
-    // Segments of very old brokers may contain offsets that are out of range for the index; scanning finds them.
+    // Segments of very old brokers may contain offsets that are out of range for the index. Such batches get no index entry, and reads find them by scanning.
     if (!segment.offsetIndex.canAppendOffset(lastOffset)) return;
     segment.appendIndexEntry(lastOffset, position);
     this.#lastEntryPosition = position;

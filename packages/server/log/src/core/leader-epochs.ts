@@ -49,10 +49,7 @@ export class LeaderEpochs {
     if (this.#assign({ epoch, startOffset })) this.#onChange();
   }
 
-  /**
-   * Corrects the entries with a batch that recovery has read. The checkpoint may lack the epoch of the batch. It may also still have a later epoch
-   * that was truncated before the crash; a leader with that entry would make its followers truncate the same records again and again.
-   */
+  /** Corrects the entries with a batch that recovery has read. The checkpoint may lack the epoch of the batch. The checkpoint may also still have a later epoch that was truncated before the crash, and a leader with such an entry would make its followers truncate the same records again and again. */
   recover(epoch: number, baseOffset: number, lastOffset: number): void {
     if (this.epochAt(lastOffset) === epoch) return;
     const earlier = this.#entries.filter((entry) => entry.epoch <= epoch && entry.startOffset < baseOffset);
@@ -62,8 +59,8 @@ export class LeaderEpochs {
   }
 
   /**
-   * Returns the end offset of the greatest epoch up to the requested one: the start of the next epoch, or the log end for the latest.
-   * Returns null if it is unknown.
+   * Returns the end offset of the greatest epoch that is at most `requestedEpoch`. An epoch ends where the next epoch starts, and the latest epoch ends at the log end offset.
+   * Returns null if the end offset is unknown.
    */
   endOffsetFor(requestedEpoch: number, logEndOffset: number): EpochEndOffset | null {
     if (requestedEpoch < 0) return null;
@@ -74,7 +71,7 @@ export class LeaderEpochs {
     return { epoch: floor?.epoch ?? requestedEpoch, endOffset: higher.startOffset };
   }
 
-  /** Returns the offset, at most `endOffset`, up to which two logs have the same records: the last record before it has the same epoch in both. */
+  /** Returns the offset, at most `endOffset`, up to which two logs have the same records. That is the greatest offset whose preceding record has the same epoch in both logs. */
   commonEndOffset(other: LeaderEpochs, endOffset: number): number {
     let common = endOffset;
     while (common > 0) {
@@ -101,7 +98,7 @@ export class LeaderEpochs {
     this.#onChange();
   }
 
-  /** Removes epochs that end at or before the new log start offset; the oldest remaining one then starts there. */
+  /** Removes epochs that end at or before the new log start offset. The oldest remaining epoch then starts at the new log start offset. */
   truncateFromStart(startOffset: number): void {
     const last = this.#entries.findLastIndex((entry) => entry.startOffset <= startOffset);
     if (last < 0 || (last === 0 && this.#entries[0]!.startOffset === startOffset)) return;

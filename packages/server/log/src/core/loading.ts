@@ -5,7 +5,7 @@
  *  remove .deleted and .cleaned ─► complete or undo swaps ─► open segments ─► recover from the recovery point on (unclean shutdown only)
  *      ─► adjust epochs and start offset ─► restore producers from the newest snapshot
  * ```
- * After a clean shutdown, only names, sizes and the tail of the last segment are read; the tail must end with a complete batch.
+ * After a clean shutdown, only the names and sizes of the files and the end of the last segment are read. The last segment must end with a complete batch.
  * Source: org.apache.kafka.storage.internals.log.LogLoader.
  */
 
@@ -73,11 +73,11 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   if (segments.isEmpty)
     segments.add(createSegment(state, logStartOffset, { isDirectoryNew: options.fileNames.length === 0 }));
   const nextOffset = endOffset ?? segments.active.baseOffset;
-  // Only a flush advances the recovery point, and a clean shutdown ends with one.
+  // Only a flush advances the recovery point. A clean shutdown ends with a flush, so the recovery point is then the log end offset.
   state.recoveryPoint = options.isClean && endOffset !== null ? nextOffset : options.recoveryPoint;
 
   if (options.hasLostEpochs || !areEpochsConfirmed(state, logStartOffset)) readEpochsFromBatches(state);
-  // An empty tiered log keeps its epoch entry. The entry shows that the log never had records, rather than that it lost its directory.
+  // An empty tiered log keeps its epoch entry. The entry distinguishes a log that never had records from a log that has lost its directory.
   epochs.truncateFromEnd(Math.max(nextOffset, state.config.isTiered ? 1 : 0));
   state.logStartOffset = Math.max(logStartOffset, state.config.isTiered ? 0 : segments.first!.baseOffset);
   epochs.truncateFromStart(state.logStartOffset);
@@ -91,7 +91,7 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   state.setHighWatermark(state.logStartOffset);
 }
 
-/** True if a log was initialized from remote storage and has lost that producer snapshot. Dropping its epochs then makes the follower initialize it again. */
+/** True if a log was initialized from remote storage and has lost the producer snapshot that it got from there. The caller then drops the log's epochs, which makes the follower initialize the log again. */
 function hasLostProducers({ config, segments, snapshots }: LogState, { logStartOffset }: LoadOptions): boolean {
   if (!config.isTiered || segments.isEmpty || segments.sizeInBytes > 0) return false;
   const { baseOffset } = segments.first!;
@@ -110,7 +110,7 @@ function finishSwaps(state: LogState, names: readonly string[]): readonly string
   const isKept = (name: string): boolean =>
     name.endsWith(CHECKPOINT_DELETED_SUFFIX) || name === STALE_CHECKPOINTS_MARKER;
   names.filter((name) => name.endsWith(DELETED_SUFFIX) && !isKept(name)).forEach(remove);
-  // Files are renamed to .swap from the last to the first: a .swap file after a .cleaned one belongs to an incomplete swap.
+  // Files are renamed to .swap from the last to the first. So a .swap file that follows a .cleaned file belongs to an incomplete swap.
   swaps.filter((name) => (offsetOfFileName(name) ?? -1) >= firstCleaned).forEach(remove);
   cleaned.forEach(remove);
   completeSwaps(
@@ -174,7 +174,7 @@ function* openSegments(
       !names.has(segmentFileName(offset, INDEX_SUFFIX)) ||
       (hasTxnIndex && !isIntact(() => segment.txnIndex.check(offset)));
     if (!names.has(segmentFileName(offset, TIME_INDEX_SUFFIX))) segment.timeIndex.reset();
-    // Only rebuild segments that recovery will not reach. It rebuilds the indexes of the others anyway.
+    // Rebuild the indexes here only for segments that recovery will not reach. Recovery rebuilds the indexes of the other segments anyway.
     if (isDamaged && (options.isClean || offset < options.recoveryPoint)) {
       logger.warn({ log: state.name, baseOffset: offset }, 'rebuilding missing or damaged segment indexes');
       if (hasTxnIndex) segment.txnIndex.entries.reset();
@@ -184,10 +184,7 @@ function* openSegments(
   }
 }
 
-/**
- * Quarantines each segment whose offsets all lie within an earlier one. These are old files that have been restored beside
- * the segment that compaction made of them. Reads would skip the records that only the merged segment has.
- */
+/** Quarantines each segment whose offsets all lie within an earlier segment. Such segments are old files that have been restored next to the merged segment that compaction made of them. If they stayed, reads would skip the records that only the merged segment has. */
 function quarantineCoveredSegments(state: LogState): void {
   let endOffset = 0;
   const covered = state.segments.all().filter((segment) => {
@@ -241,10 +238,9 @@ function* recover(state: LogState, options: LoadOptions, damaged: Quarantine): S
 }
 
 /**
- * Truncates an incomplete batch at the end of a cleanly closed log, since appends must not follow it. This happens if the files were truncated or
- * copied incompletely.
+ * Truncates an incomplete batch at the end of a cleanly closed log, because appends must not follow it. Such a batch remains if the files were truncated or copied incompletely.
  *
- * Errors: `CorruptDataError` if the tail is unreadable.
+ * Errors: `CorruptDataError` if the end of the log is unreadable.
  */
 function* truncateIncompleteTail(state: LogState, { logStartOffset }: LoadOptions, damaged: Quarantine): Steps<void> {
   const { segments, environment } = state;
@@ -259,10 +255,9 @@ function* truncateIncompleteTail(state: LogState, { logStartOffset }: LoadOption
 }
 
 /**
- * True if a power loss has left a gap between a segment and the next one: a new segment can survive although the last writes to the previous one
- * did not. The next segment is then not a continuation of the log.
+ * True if a power loss has left a gap between a segment and the next segment. A new segment can survive although the last writes to the previous segment did not. The new segment is then not a continuation of the log.
  *
- * Not meaningful for logs that have ever been compacted, here or on the replica that the records came from: compaction leaves gaps as well.
+ * The result is not meaningful for a log that has ever been compacted, here or on the replica that the records came from, because compaction leaves gaps as well.
  */
 function isFollowedByGap(segment: LogSegment, next: LogSegment | undefined): boolean {
   return next !== undefined && segment.readNextOffset() < next.baseOffset;
@@ -323,7 +318,7 @@ function* recoverOne(
     removedBytes += recovered.removedBytes;
     isSparse = recovered.isSparse;
     isDone = !recovered.mustRepeat;
-    // The next segment starts with this producer state. Kafka also takes a snapshot after the last segment and reloads it, but a snapshot has only each producer's last batch. Skarab keeps the recovered state, which also identifies the earlier batches that clients may resend after a crash.
+    // Take a snapshot, because the next segment starts with this producer state. JVM Kafka also takes a snapshot after the last segment and reloads it, but a snapshot has only each producer's last batch. Skarab keeps the recovered state instead, which also identifies the earlier batches that clients may resend after a crash.
     if (isDone && !isLast) snapshots.take(producers);
   }
   segment.closeFiles();
@@ -331,9 +326,9 @@ function* recoverOne(
 }
 
 /**
- * Returns the log start offset, as far as it is checkpointed, and the log end offset, which is null without segments.
+ * Returns the checkpointed log start offset, and the log end offset, which is null if the log has no segments.
  *
- * A power loss can lose the end of a log after its start offset has advanced past it. The log then continues, empty, at its start offset.
+ * A power loss can lose the end of a log after the log start offset has advanced past that end. The log then continues, empty, at its start offset.
  */
 function findBounds(
   state: LogState,

@@ -21,11 +21,11 @@ export interface SegmentOptions {
   readonly baseOffset: number;
   readonly config: LogConfig;
   readonly nowMs: number;
-  /** Subtracted from `segment.ms`, so that many partitions do not roll at the same time. */
+  /** The random time that is subtracted from `segment.ms`, so that many partitions do not roll at the same time. */
   readonly rollJitterMs: number;
   /** Second suffix of the file names: `.cleaned` or `.swap`. */
   readonly transition?: string;
-  /** Size of an existing segment; absent for a new one, whose files are created. */
+  /** The size of an existing segment in bytes. Absent for a new segment, whose files must be created. */
   readonly existingSize?: number;
   /** The current value of `RecentWrites.total`. */
   readonly writesBefore: number;
@@ -44,7 +44,7 @@ interface PendingAppend {
   readonly nowMs: number;
 }
 
-/** A read buffer shared by all scans, which never overlap. */
+/** A read buffer that all scans share. Scans never run at the same time. */
 const shared = new Uint8Array(SCAN_BLOCK_SIZE);
 
 export class LogSegment {
@@ -138,10 +138,7 @@ export class LogSegment {
     this.timestamps.value = found;
   }
 
-  /**
-   * The timestamp for retention by time: the largest one of the records. The modification time of the file stands in
-   * for records without a timestamp, and for those that damage has made unreadable.
-   */
+  /** The timestamp that retention by time uses: the largest timestamp of the records. The file's modification time is used instead if the records have no timestamp, or if damage has made records unreadable. */
   get largestTimestamp(): number {
     const { timestamp } = this.maxTimestamp;
     return timestamp >= 0 && !this.timestamps.isLowerBound ? timestamp : Math.max(timestamp, this.modifiedMs);
@@ -154,13 +151,13 @@ export class LogSegment {
     return status.modifiedMs;
   }
 
-  /** The start of the compaction lag: the first batch's timestamp, or Infinity if there is none. */
+  /** The time from which the compaction lag is measured: the first batch's timestamp, or Infinity if there is none. */
   get firstBatchTimestamp(): number {
     const timestamp = this.#loadFirstTimestamp();
     return timestamp !== undefined && timestamp >= 0 ? timestamp : Number.POSITIVE_INFINITY;
   }
 
-  /** Returns a value of `RecentWrites.total` from before `position` was written; -Infinity if that was before this segment was opened. */
+  /** Returns a value that `RecentWrites.total` had before the bytes at `position` were written; -Infinity if they were written before this segment was opened. */
   writesBefore(position: number): number {
     if (position < this.#existingSize) return Number.NEGATIVE_INFINITY;
     return this.#writesBefore + position - this.#existingSize;
@@ -184,7 +181,7 @@ export class LogSegment {
   }
 
   /**
-   * Returns a scan that starts at or before the batch that contains `offset`. If the index points elsewhere, it is rebuilt.
+   * Returns a scan that starts at or before the batch that contains `offset`. If the offset index points to a wrong position, the indexes are rebuilt.
    *
    * Errors: `CorruptDataError`, `StorageError`.
    */
@@ -323,7 +320,7 @@ export class LogSegment {
     for (const file of this.files) file.delete();
   }
 
-  /** Sets the modification time, to that of the segments being replaced. */
+  /** Sets the modification time of the files. Compaction uses it to keep the modification time of the segments that it replaces. */
   setModifiedMs(modifiedMs: number): void {
     for (const file of [this.log, this.offsetIndex.entries.file, this.timeIndex.entries.file]) {
       this.#storage.setModifiedMs(file.path, modifiedMs);
@@ -367,7 +364,7 @@ export class LogSegment {
   }
 }
 
-/** Returns how long a segment receives appends at most. Compaction needs it closed within `max.compaction.lag.ms`. */
+/** Returns the longest time for which a segment may receive appends. In a compacted log, a segment must be closed within `max.compaction.lag.ms`, because the active segment is never cleaned. */
 export function maxSegmentMs(config: LogConfig): number {
   return config.compact && config.maxCompactionLagMs > 0
     ? Math.min(config.maxCompactionLagMs, config.segmentMs)

@@ -41,7 +41,7 @@ interface LogStateOptions {
 /** A truncation below the high watermark whose records are quarantined first. See committed-truncation.ts. */
 export interface PreparedTruncation {
   readonly offset: number;
-  /** The state of the log when the copy began. It must still be the same at the truncation. */
+  /** This field and the following ones record the state of the log when the copy to quarantine began. The log must still be in that state when it is truncated. */
   readonly endOffset: number;
   readonly truncationCount: number;
   readonly quarantine: { take(segments: readonly LogSegment[]): void };
@@ -55,7 +55,7 @@ export class LogState {
   readonly environment: LogEnvironment;
   readonly segments = new LogSegments();
   readonly epochs: LeaderEpochs;
-  /** Replaced when the log takes over the producers of the log that it replaces. */
+  /** The state of the producers. When a future log replaces the current log, it takes over this object from that log. */
   producers: ProducerState;
   readonly snapshots: ProducerSnapshots;
   readonly tail: LogTail;
@@ -80,7 +80,7 @@ export class LogState {
   dueOffset = 0;
   /** If tiering was disabled since the log was loaded: the end offset of the remote records that were dropped as a result. */
   disabledRemoteEnd = 0;
-  /** The base offset of the latest segment that, with its producer snapshot, survives a power loss. The recovery point does not guarantee that for a segment that begins exactly there. */
+  /** The base offset of the latest segment that survives a power loss together with its producer snapshot. The recovery point alone does not guarantee this for a segment that begins exactly at the recovery point. */
   durableBaseOffset = 0;
   /** The visible end of the log and its position. */
   logEnd: LogOffsetMetadata = { offset: 0, segmentBaseOffset: 0, position: 0 };
@@ -94,7 +94,7 @@ export class LogState {
   isClosed = false;
   /** True if the log has lost records before its end. See missing-records.ts. */
   hasMissingRecords = false;
-  /** If the log has lost its end and no operator has accepted the loss yet: the offset after the committed records. Otherwise 0. */
+  /** If the log has lost records at its end and no operator has accepted the loss yet, this is the offset after the committed records that it had. Otherwise it is 0. */
   lostEndOffset = 0;
   /** True during the last step of a move to another log directory. No further records become visible, so that the copy can catch up. */
   isPaused = false;
@@ -145,7 +145,7 @@ export class LogState {
     return baseName(this.directory).endsWith('-future');
   }
 
-  /** False for the metadata log, which has its own rule: records count only once they are synced. */
+  /** Whether written records become visible only once the storage has completed their writes. False for the metadata log, which has its own rule: its records count only once they are synced. */
   get waitsForStorage(): boolean {
     return this.#allowsBackgroundWrites;
   }

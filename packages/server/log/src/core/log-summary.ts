@@ -1,9 +1,7 @@
 /**
  * `.skarab_logs`: what each log of a directory held at a clean shutdown, so that the next start notices files that are gone.
  *
- * A segment or a `.txnindex` that has disappeared leaves a log that looks valid: compaction leaves gaps too, and most
- * segments have no aborted transactions. JVM Kafka ignores the file and does not renew it, so it counts only together with
- * the broker epoch of `.kafka_cleanshutdown`.
+ * A log whose segment or `.txnindex` has disappeared still looks valid, because compaction leaves gaps too, and most segments have no aborted transactions. JVM Kafka ignores `.skarab_logs` and does not update it. So the file counts only if its broker epoch matches the one in `.kafka_cleanshutdown`.
  *
  * Shape: `{"version":0,"brokerEpoch":17,"logs":{"orders-0":[1048576,34,0]}}`.
  */

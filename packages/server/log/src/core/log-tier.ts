@@ -84,7 +84,7 @@ export class LogTier {
     return { segments: pending.length, bytes: pending.reduce((sum, { size }) => sum + size, 0) };
   }
 
-  /** The size of the segments that are only local, with the active one. */
+  /** The total size of the segments that are only local, including the active segment. */
   get onlyLocalBytes(): number {
     return this.copyLag.bytes + this.#state.segments.active.size;
   }
@@ -134,10 +134,7 @@ export class LogTier {
     });
   }
 
-  /**
-   * Returns whether the log can tell where an epoch ends. After the loss of its checkpoint, it knows only the epochs
-   * of its local records, until `restoreEpochs` has added the earlier ones.
-   */
+  /** Returns whether the log can tell where an epoch ends. After the log has lost its leader epoch checkpoint, it knows only the epochs of its local records, until `restoreEpochs` has added the earlier epochs. */
   knowsEpoch(epoch: number): boolean {
     const { epochs, logStartOffset, localStartOffset } = this.#state;
     const { earliest } = epochs;
@@ -163,10 +160,10 @@ export class LogTier {
     const startOffset = segment.baseOffset;
     const nextOffset = segments.higher(startOffset)?.baseOffset;
     if (nextOffset === undefined || nextOffset > lastStableOffset) return undefined;
-    // Wait until the timestamps are verified, because the largest one decides when remote retention deletes the copy.
+    // Wait until the segment's timestamps are verified, because its largest timestamp decides when remote retention deletes the copy.
     if (!this.#state.onStorage(() => hasVerifiedTimestamps(this.#state, segment))) return undefined;
     const later = epochs.entries.filter((entry) => entry.startOffset > startOffset && entry.startOffset < nextOffset);
-    // Records of the oldest formats have no epoch, and deleted ones no longer have an entry.
+    // The segment's first offset may have no epoch: records of the oldest formats have none, and deleted records no longer have an epoch entry.
     const firstEpoch = epochs.epochAt(startOffset) ?? (later.length === 0 ? 0 : null);
     return this.#state.onStorage(() => ({
       startOffset,

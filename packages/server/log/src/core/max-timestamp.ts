@@ -1,8 +1,7 @@
 /**
- * The largest timestamp of a segment, which decides when retention deletes it.
+ * The largest timestamp of a segment, which decides when retention deletes the segment.
  *
- * A process knows the timestamps of the segments that it has written. For older ones it has only the last entry of the
- * time index, and no checksum covers that. Suppose that a segment has batches with the timestamps 100, 900 and 200:
+ * A process knows the timestamps of the segments that it has written. For older segments it has only the last entry of the time index, and no checksum covers that entry. Suppose that a segment has batches with the timestamps 100, 900 and 200:
  *
  * ```
  *  last entry   cause                               found by
@@ -10,9 +9,7 @@
  *  (100, 0)     the end of the index is missing     the last batch has a larger timestamp
  *  (900, 1)     none                                -
  * ```
- * Both checks take a few reads, and precede the first use of the entry. A missing entry can still hide a large timestamp
- * in the middle of the segment, so a deletion also waits for `verify`, which reads the headers after the entry's batch.
- * Indexes that fail a check are rebuilt.
+ * The two checks in the table take a few reads, and run before the entry is first used. A missing entry can still hide a large timestamp in the middle of the segment. So a deletion also waits for `verify`, which reads all batch headers after the batch of the last entry. Indexes that fail a check are rebuilt.
  */
 import type { StorageFile } from '@skarab/storage';
 import { BatchScan } from './batch-scan.ts';
@@ -62,7 +59,7 @@ export class MaxTimestamp {
     this.isLowerBound = false;
   }
 
-  /** Finds the value again after a truncation of the segment and its indexes. */
+  /** Determines the largest timestamp again after the segment and its indexes have been truncated. */
   reload(): void {
     const { timeIndex } = this.#segment;
     this.reset();
@@ -110,7 +107,7 @@ export class MaxTimestamp {
     return this.#value;
   }
 
-  /** Returns a scan of the batches after that of the last index entry, or null if no batch matches the entry. */
+  /** Returns a scan of the batches that follow the batch of the last time index entry, or null if no batch matches that entry. */
   #scanAfterEntry(): BatchScan | null {
     const { timeIndex, log, size } = this.#segment;
     if (timeIndex.entries.count === 0) return new BatchScan(log, 0, size);

@@ -1,15 +1,13 @@
 /**
  * Recognizes a log that has lost records before its end, and marks it until an operator has decided what to do.
  *
- * Suppose that a file system check removes the first segment of a replica. Kafka starts that log at the next segment. Once
- * the replica leads, its followers adopt the new log start offset, and delete the only copies that were left:
+ * Suppose that a file system check removes the first segment of a replica. JVM Kafka starts that log at the next segment. Once the replica becomes the leader, its followers adopt the new log start offset, and delete the only copies that were left:
  *
  * ```
  *  leader                            10.log ══════   20.log ═══
  *  follower        0.log ══════      10.log ══════   20.log ═══       deletes 0.log
  * ```
- * A lost end is a different matter: the replica fetches it again. So only a gap is marked, with the file `missing-records`
- * in the partition directory. The evidence is gone after one start, but the marker stays.
+ * Records that are lost at the end of a log are different, because the replica fetches them again. So only a gap before the end is marked, with the file `missing-records` in the partition directory. The evidence of the loss is gone after one start, but the marker stays.
  */
 import { Buffer } from 'node:buffer';
 import {
@@ -40,7 +38,7 @@ export interface FoundFiles {
 }
 
 /**
- * Marks the log if an index has lost its segment. Call it before such indexes are removed.
+ * Marks the log as missing records if an index file has no segment. Call this function before such index files are removed.
  *
  * @throws StorageError
  */
@@ -66,7 +64,7 @@ export function checkIndexesHaveSegments(state: LogState, found: FoundFiles): vo
 }
 
 /**
- * Marks a loaded log if it has lost bytes since its clean shutdown, other than at its end.
+ * Marks a loaded log as missing records if it has lost bytes since its clean shutdown, other than at its end.
  *
  * @throws StorageError
  */

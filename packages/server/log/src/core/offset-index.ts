@@ -33,7 +33,7 @@ export class OffsetIndex {
     return count === 0 ? this.#baseOffset : this.#offsetAt(count - 1);
   }
 
-  /** True if the file ends with zeros instead of an entry. The first batch, at position 0, never has one. */
+  /** True if the file ends with zeros instead of an entry. A real entry never has position 0, because the first batch of a segment is not indexed. */
   get isPadded(): boolean {
     const { count } = this.entries;
     return count > 0 && this.entries.int32(count - 1, 4) === 0;

@@ -28,9 +28,9 @@ import { writeStaged } from './writing.ts';
 
 /** The services for whole logs. */
 interface LogScheduler {
-  /** Called when batches have been staged. They must be written and published by the end of the event-loop turn. */
+  /** Called when batches have been staged. The scheduler must write and publish them by the end of the event-loop turn. */
   onStaged(log: PartitionLog): void;
-  /** Makes everything appended so far durable, then calls back. Calls during a flush share the next one. */
+  /** Makes everything appended so far durable, then calls back. Calls that arrive during a flush share the next flush. */
   flush(log: PartitionLog, onFlushed: (error: StorageError | null) => void): void;
 }
 
@@ -65,7 +65,7 @@ export class PartitionLog {
     return this.state.directory;
   }
 
-  /** The log directory that contains it. */
+  /** The log directory that contains the partition directory. */
   get logDir(): string {
     return this.state.logDir;
   }
@@ -87,7 +87,7 @@ export class PartitionLog {
     return this.state.logStartOffset;
   }
 
-  /** The first offset in the local segments. The records of a tiered log below it are in remote storage. */
+  /** The first offset in the local segments. In a tiered log, the records below this offset are only in remote storage. */
   get localStartOffset(): number {
     return this.state.localStartOffset;
   }
@@ -102,7 +102,7 @@ export class PartitionLog {
     return this.state.stagedEndOffset;
   }
 
-  /** True until all writes in the background have ended. The log must not be truncated before. */
+  /** True until all background writes have ended. The log must not be truncated while this is true. */
   get isBeingWritten(): boolean {
     return this.state.unfinishedWrites > 0;
   }
@@ -245,7 +245,7 @@ export class PartitionLog {
     this.maybeIncrementLogStartOffset(Math.min(logStartOffset, this.highWatermark));
   }
 
-  /** Returns true if `truncateTo` can follow; until then, committed records are being quarantined. Errors: `StorageError`. */
+  /** Returns true if `truncateTo` may be called now. Returns false while committed records are still being quarantined. Errors: `StorageError`. */
   prepareTruncation(offset: number): boolean {
     return this.state.onStorage(() => prepareTruncation(this.state, offset));
   }
@@ -265,7 +265,7 @@ export class PartitionLog {
   /**
    * Removes everything; the log continues, locally empty, after records that are in remote storage. Errors: `StorageError`.
    *
-   * The log must have been emptied and flushed before. A power loss could otherwise leave the new segment with the old epochs.
+   * The log must have been emptied and flushed before this call. Otherwise a power loss could leave the new segment together with the old leader epochs.
    */
   startAfter(history: LogHistory): void {
     this.state.onStorage(() => startAfter(this.state, history));
@@ -304,12 +304,12 @@ export class PartitionLog {
   }
 
   /**
-   * Starts the epoch of this replica as leader after everything accepted so far, even if no record will be written in it. Returns its start offset.
+   * Starts a leader epoch of this replica after all batches accepted so far, even if no record will be written in the epoch. Returns the epoch's start offset.
    * Errors: `StorageError`.
    */
   startLeaderEpoch(epoch: number): number {
     const { state } = this;
-    // Write the staged batches first, because that records their epochs, which precede this one.
+    // Write the staged batches first. Writing them records their leader epochs, which must precede the new epoch.
     this.state.onStorage(() => writeStaged(state));
     state.epochs.assign(epoch, state.writtenEndOffset);
     return state.writtenEndOffset;
@@ -329,10 +329,7 @@ export class PartitionLog {
     return [...this.state.producers.producers.values()].map((entry) => entry.describe());
   }
 
-  /**
-   * Starts the verification of a transaction. Returns the guard to append with, null if the transaction is already ongoing and needs none, or
-   * INVALID_PRODUCER_EPOCH.
-   */
+  /** Starts the verification of a transaction. Returns the guard to append with, null if the transaction is already ongoing and needs no guard, or INVALID_PRODUCER_EPOCH. */
   startTransactionVerification(
     producerId: number,
     sequence: number,

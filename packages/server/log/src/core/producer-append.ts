@@ -72,7 +72,7 @@ export class ProducerAppend {
     this.#verification = verification;
   }
 
-  /** Adds the producer's next batch; returns null if it is valid. `completedTxn` is then the transaction that it ended, or null. */
+  /** Adds the producer's next batch, and returns null if the batch is valid. `completedTxn` is then the transaction that the batch has ended, or null. */
   append(batch: RecordBatch, transactionVersion: number): ProducerFailure | null {
     this.completedTxn = null;
     if (!batch.isControlBatch) return this.#appendData(batch);
@@ -119,7 +119,7 @@ export class ProducerAppend {
   }
 
   #appendMarker(marker: Marker, transactionVersion: number): ProducerFailure | null {
-    // The leader has validated replicated markers by the rule for their version. Followers do not know the version and apply the weaker rule.
+    // The leader has already validated a replicated marker by the epoch rule of its transaction version. Followers do not know that version, so they apply the weaker rule of version 0.
     const version = transactionVersion === TRANSACTION_VERSION_UNKNOWN ? 0 : transactionVersion;
     const failure =
       this.#epochFailure(marker.producerEpoch, marker.offset, version) ?? this.#coordinatorFailure(marker);

@@ -1,5 +1,5 @@
 /**
- * Restores the producer state as of an offset: from the newest snapshot up to it, completed by `recallBatches`, and the batches after the snapshot.
+ * Restores the producer state as of an offset. It loads the newest snapshot up to that offset, adds the recent batches that the snapshot lacks (`recallBatches`), and applies the batches after the snapshot.
  *
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog (rebuildProducerState).
  */
@@ -63,10 +63,7 @@ export function rebuildProducers(state: LogState, endOffset: number, options: Re
   if (options.removesExpired === true) producers.removeExpired(nowMs, environment.settings.producerIdExpirationMs);
 }
 
-/**
- * Returns the bytes of the snapshot at the base offset of a segment. If it is missing or damaged, it is written again from an earlier snapshot and
- * the batches in between. Recovery deletes snapshots, and a log that was not tiered has not synced all of them.
- */
+/** Returns the bytes of the producer snapshot at the base offset of a segment. A missing or damaged snapshot is written again from an earlier snapshot and the batches in between. Snapshots can be missing because recovery deletes them, and because a log that was not tiered has not synced all of them. */
 export function snapshotAt(state: LogState, offset: number): Uint8Array {
   const { segments, snapshots, localStartOffset } = state;
   const intact = snapshots.readIntact(offset);

@@ -1,11 +1,9 @@
 /**
- * Restores recent batches of producers that a snapshot does not contain, by reading the log before it.
+ * Restores the recent batches of producers that a snapshot does not contain, by reading the log before the snapshot's offset.
  *
- * A snapshot has only the last batch of each producer. A client has up to five in flight, and resends all of them that got no response before the
- * broker stopped. Unless the log recognizes them, it rejects them as out of order. Clients then fail, or start a new epoch in which they write
- * records again that the log already has.
+ * A snapshot has only the last batch of each producer. A client has up to five batches in flight, and resends all batches that got no response before the broker stopped. If the log does not recognize them as duplicates, it rejects them as out of order. The client then fails, or starts a new epoch in which it writes records that the log already has.
  *
- * Kafka restores only the last batch.
+ * JVM Kafka restores only the last batch.
  */
 
 import { incrementSequence } from '@skarab/records';
@@ -16,7 +14,7 @@ import { BATCHES_TO_RETAIN, type BatchMetadata, firstSequence } from './producer
 import type { LogSegments } from './segments.ts';
 import { unlessCorrupt } from './unless-corrupt.ts';
 
-/** How far back the log is read: enough for the in-flight batches of a dozen producers with Kafka's batch size. */
+/** How many bytes before the snapshot are read. That is enough for the in-flight batches of a dozen producers with Kafka's default batch size. */
 const RECALLED_BYTES = 1 << 20;
 
 /** Restores earlier batches of the producers that were loaded from a snapshot at `endOffset`. Errors: `StorageError`. */
@@ -59,16 +57,13 @@ function scanEnd(segment: LogSegment, offset: number, bytes: number): { scan: Ba
   return { scan, bytes: Math.max(0, end - scan.end) };
 }
 
-/**
- * True if the sequence numbers are contiguous. Otherwise the producer had expired in between, and the earlier batches must not be restored: new
- * records may use the same sequence numbers.
- */
+/** True if the sequence numbers of `next` continue those of `batches`. If they do not, the producer expired in between. The earlier batches must then not be restored, because new records may use the same sequence numbers. */
 function isFollowedBy(batches: readonly BatchMetadata[], next: BatchMetadata): boolean {
   const last = batches.at(-1);
   return last === undefined || incrementSequence(last.lastSequence, 1) === firstSequence(next);
 }
 
-/** Collects the batches before the known ones. Errors: `CorruptDataError`, `StorageError`. */
+/** Collects each producer's batches that precede the batches in its known state. Errors: `CorruptDataError`, `StorageError`. */
 function collect(scan: BatchScan, { producers }: ProducerState, found: Map<number, BatchMetadata[]>): void {
   while (scan.next()) {
     const { header } = scan;

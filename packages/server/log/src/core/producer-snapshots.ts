@@ -16,7 +16,7 @@ export class ProducerSnapshots {
   #directory: string;
   /** Offsets of the existing snapshots, ascending. */
   #offsets: number[];
-  /** Offset of the newest snapshot taken or loaded; only a later one is taken. */
+  /** The offset of the newest snapshot that was taken or loaded. A new snapshot is taken only at a later offset. */
   #lastSnapshotOffset = 0;
   /** Offsets of the snapshots that were written but not synced yet. Only flushes of a tiered log clear this set. */
   readonly unsynced = new Set<number>();
@@ -70,7 +70,7 @@ export class ProducerSnapshots {
     return path;
   }
 
-  /** Loads the newest readable snapshot into an empty state. Without one, the state begins at `logStartOffset`. */
+  /** Loads the newest readable snapshot into an empty state. If no snapshot is readable, the state begins at `logStartOffset`. */
   loadLatest(state: ProducerState, logStartOffset: number, nowMs: number, expirationMs: number): void {
     for (let offset = this.latestOffset; offset !== null; offset = this.latestOffset) {
       const path = this.pathOf(offset);

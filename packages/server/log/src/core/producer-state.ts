@@ -16,7 +16,7 @@ import { type CompletedTxn, ProducerAppend } from './producer-append.ts';
 import { ProducerStateEntry } from './producer-state-entry.ts';
 import { VerificationGuard, VerificationState } from './verification-state.ts';
 
-/** How long after the maximum timeout a transaction is considered late. */
+/** How long after `transaction.max.timeout.ms` an open transaction is considered late. */
 const LATE_TRANSACTION_BUFFER_MS = 5 * 60 * 1000;
 
 /** A transaction in this partition. */
@@ -31,7 +31,7 @@ export class ProducerState {
   readonly #topicPartition: string;
   readonly #producers = new Map<number, ProducerStateEntry>();
   readonly #verifications = new Map<number, VerificationState>();
-  /** This list and the next are sorted by first offset. */
+  /** The open transactions. Both this list and `#unreplicated` are sorted by first offset. */
   readonly #ongoing: Txn[] = [];
   #unreplicated: Txn[] = [];
   mapEndOffset = 0;
@@ -116,7 +116,7 @@ export class ProducerState {
     this.mapEndOffset = mapEndOffset;
   }
 
-  /** Removes producers without an open transaction that have been inactive for `expirationMs`, and verifications as old as that. */
+  /** Removes producers that have no open transaction and have been inactive for `expirationMs`. Also removes verifications that are older than `expirationMs`. */
   removeExpired(nowMs: number, expirationMs: number): void {
     for (const [producerId, entry] of this.#producers) {
       if (isExpired(entry, nowMs, expirationMs)) this.#producers.delete(producerId);
@@ -160,7 +160,7 @@ export class ProducerState {
     return guard !== VerificationGuard.none && this.#verifications.get(producerId)?.guard === guard;
   }
 
-  /** Ends the verification of an accepted transactional batch, unless the batch is a marker and the verification is for the next transaction. */
+  /** Ends the producer's pending verification when a transactional batch is accepted. The verification continues if the batch is a marker and the verification is for the producer's next transaction. */
   onTransactionalBatch(producerId: number, producerEpoch: number, isControlBatch: boolean): void {
     const verification = this.#verifications.get(producerId);
     if (verification === undefined) return;

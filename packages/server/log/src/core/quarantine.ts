@@ -1,16 +1,14 @@
 /**
  * Keeps records that must leave a log although nothing proves that they are redundant.
  *
- * Suppose that recovery finds one flipped bit in the first of three segments. The log must end before it, because
- * consumers and followers cannot skip a gap. Kafka deletes all that follows, which may be the only copy:
+ * Suppose that recovery finds one flipped bit in the first of three segments. The log must end before the damaged batch, because consumers and followers cannot skip a gap. JVM Kafka deletes all records that follow, although they may be the only copy:
  *
  * ```
  *  orders-0/                       0.log ══════╳═════   40.log ══════════   80.log ═════
  *  orders-0/                       0.log ══════
  *  orders-0.<unique>-stray/        0.log       ╳═════   40.log ══════════   80.log ═════
  * ```
- * Whole segments are moved, and only the end of one is copied. Neither Skarab nor Kafka serves or deletes a directory with
- * the suffix `-stray`, and `kafka-dump-log.sh` reads its files.
+ * Whole segments are moved to the quarantine directory. Only the end of the damaged segment is copied. Neither Skarab nor JVM Kafka serves or deletes a directory with the suffix `-stray`, and `kafka-dump-log.sh` can read its files.
  */
 import { Buffer } from 'node:buffer';
 import { encodePartitionMetadata } from './checkpoint-text.ts';
@@ -24,7 +22,7 @@ const PIECE_SIZE = 1024 * 1024;
 export class Quarantine {
   readonly #state: LogState;
   readonly #reason: string;
-  /** Undefined until there is something to keep. */
+  /** The quarantine directory; undefined until there are records to keep. */
   #directory: string | undefined;
 
   /** `reason` completes the sentence "quarantined records of a log because …". */

@@ -48,7 +48,7 @@ function planWholeRead(state: LogState, options: ReadOptions): ReadResult {
   if (startOffset < state.logStartOffset || startOffset > state.stagedEndOffset) {
     return newResult(state, ErrorCode.OFFSET_OUT_OF_RANGE, unknownPlace(startOffset));
   }
-  // The reader got the preceding records from another replica. They will soon be visible here too, so the offset is not out of range.
+  // The offset is beyond the visible end, so the reader got the preceding records from another replica. Those records are already staged and will soon be visible here too, so the offset is not out of range.
   if (upperBound !== 'written' && startOffset > state.logEnd.offset)
     return noRecords(state, unknownPlace(startOffset), upperBound);
   const bound = boundOffset(state, upperBound);
@@ -104,7 +104,7 @@ function bytesOf(state: LogState, { segment, place }: Start, length: number, may
   return new FileSlice(segment.log, place.position, length, isRecent);
 }
 
-/** Returns the first batch that ends at or after `offset`, from the segment of that offset, or a later one if compaction left none there. */
+/** Returns the first batch that ends at or after `offset`. It is in the segment of that offset, or in a later segment if compaction has left no such batch there. */
 function findStart(state: LogState, offset: number): Start | null {
   let segment = state.segments.floor(offset);
   const cached = state.tail.find(offset);
@@ -130,7 +130,7 @@ function boundOffset(state: LogState, upperBound: UpperBound): number {
   }
 }
 
-/** Returns the position of an upper bound. Recent ones are cached, because many reads have the same bound. */
+/** Returns the position of a read's upper bound. The positions of recent bounds are cached, because many reads have the same bound. */
 function boundPlace(state: LogState, offset: number): LogOffsetMetadata {
   if (offset === state.logEnd.offset) return state.logEnd;
   if (offset === state.writtenEndOffset) return state.writtenEnd();

@@ -1,7 +1,7 @@
 /**
- * Estimates which log data is in the page cache: the last bytes that this process has written, up to the available memory.
+ * Estimates which log data is in the page cache: the last bytes that this process has written, up to the size of the available memory.
  *
- * Such data can be read synchronously. Reading other data could block the event loop.
+ * Data in the page cache can be read synchronously. Reading other data synchronously could block the event loop.
  */
 
 /** The default estimate of how much written data stays in the page cache. */
@@ -25,7 +25,7 @@ export class RecentWrites {
     this.#total += size;
   }
 
-  /** True if bytes that were written when the total was `total` or more are probably still in memory. */
+  /** True if the bytes that were written after the `total` getter returned this value are probably still in the page cache. */
   isRecent(total: number): boolean {
     return this.#total - total <= this.#capacity;
   }

@@ -9,7 +9,7 @@ import type { VerificationGuard } from './verification-state.ts';
 
 /** The result of validating a batch outside its append: in slices, or in another thread. */
 export interface Inspection {
-  /** The result is valid only while the log has this configuration. */
+  /** The configuration with which the batch was validated. The result is valid only while the log has this configuration. */
   readonly config: LogConfig;
   readonly outcome: InspectedBatch | ValidationFailure;
 }
@@ -22,10 +22,7 @@ export interface AppendOptions {
   readonly verificationGuard?: VerificationGuard;
   /** `transaction.version` of the coordinator that sends a marker; default 0. */
   readonly transactionVersion?: number;
-  /**
-   * Null if the caller can wait: a batch whose validation would block the event loop is then not appended, and the result has `needsInspection` set.
-   * The caller repeats the append with the result of `BatchInspector`. If undefined, the batch is validated synchronously in any case.
-   */
+  /** The result of an earlier inspection of the batch. Pass null if the caller can wait for an inspection: a batch whose validation would block the event loop is then not appended, and the result has `needsInspection` set. The caller then repeats the append with the result of `BatchInspector`. If undefined, the batch is always validated synchronously. */
   readonly inspection?: Inspection | null;
 }
 
@@ -72,7 +69,7 @@ export interface ReadOptions {
   readonly maxBytes: number;
   /** Return the first batch even if it is larger than `maxBytes`. */
   readonly minOneMessage: boolean;
-  /** True if a few recent bytes may be returned as a copy, which costs the caller memory until it has sent them. */
+  /** True if a small amount of recent data may be returned as a copy. The copy costs the caller memory until the caller has sent it. */
   readonly mayCopy?: boolean;
   readonly upperBound: UpperBound;
 }

@@ -35,7 +35,7 @@ export function deleteOldSegments(state: LogState, confirmedOffset: number): num
   const [bytes, ms] = config.copiesToRemote
     ? [config.localRetentionBytes, config.localRetentionMs]
     : [config.retentionBytes, config.retentionMs];
-  // Without copying, a deletion raises the log start offset past the remote segments. So retention by time is skipped: the age of a local segment says nothing about theirs.
+  // If the log no longer copies to remote storage, deleting a local segment raises the log start offset past all remote segments. So retention by time is skipped, because the age of a local segment says nothing about the age of the remote segments.
   const passesRemote = !config.copiesToRemote && state.localStartOffset > state.logStartOffset;
   const bySize = deleteBeyondSize(state, bytes, confirmedOffset);
   return deleted + bySize + (passesRemote ? 0 : deleteOlder(state, ms, confirmedOffset));
@@ -84,11 +84,11 @@ function deleteBeyondSize(state: LogState, retentionBytes: number, confirmedOffs
 function deleteOlder(state: LogState, retentionMs: number, confirmedOffset: number): number {
   if (retentionMs < 0) return 0;
   const nowMs = state.environment.clock.nowMs();
-  // In a tiered log, use the file's modification time instead of a timestamp in the future. That timestamp would keep all later segments on disk, although they are in remote storage (KAFKA-20609).
+  // In a tiered log, use the file's modification time if the segment's timestamp lies in the future. Such a timestamp would keep all later segments on disk, although they are in remote storage (KAFKA-20609).
   const timeOf = (segment: LogSegment): number =>
     state.config.copiesToRemote && segment.largestTimestamp > nowMs ? segment.modifiedMs : segment.largestTimestamp;
   const isExpired = (segment: LogSegment): boolean => nowMs - timeOf(segment) > retentionMs;
-  // Check again after verifying the timestamps, because verification may find a later one.
+  // Check the segment's age again after verifying its timestamps, because the verification may find a later timestamp.
   const isDeletable = (segment: LogSegment): boolean =>
     isExpired(segment) && hasVerifiedTimestamps(state, segment) && isExpired(segment);
   return deleteWhile(state, 'retention time', confirmedOffset, isDeletable);
@@ -116,9 +116,9 @@ function deleteWhile(
   return deletable.length > 0 && deleteSegments(state, deletable, reason) ? deletable.length : 0;
 }
 
-/** Returns whether the local segment that ends at `endOffset` can be deleted according to the remote metadata. If not, starts what is missing, such as a roll or a flush. */
+/** Returns whether the local segment that ends at `endOffset` can be deleted according to the remote log metadata. If it cannot, starts the step that is still needed, such as a roll or a flush. */
 function isSafeInRemote(state: LogState, endOffset: number, isActive: boolean): boolean {
-  // Only closed segments are copied.
+  // Roll the active segment, because only closed segments are copied to remote storage.
   if (isActive) roll(state);
   if (isActive || endOffset > state.pendingUploadOffset) return false;
   // The epochs and the producer snapshot after the segment must be durable first. Otherwise a power loss would leave a log that knows nothing of its remote records.

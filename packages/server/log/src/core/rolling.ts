@@ -17,7 +17,7 @@ export function createSegment(state: LogState, baseOffset: number, { isDirectory
   return segmentOf(state, baseOffset);
 }
 
-/** Opens the files of a segment, or creates them if `found` has no size. */
+/** Opens the files of a segment, or creates them if `found.existingSize` is absent. */
 export function segmentOf(state: LogState, baseOffset: number, found: Partial<SegmentOptions> = {}): LogSegment {
   const { storage, clock, recentWrites } = state.environment;
   return new LogSegment({
@@ -87,7 +87,7 @@ export function deleteSnapshotLater(state: LogState, offset: number): void {
   const path = state.snapshots.markDeleted(offset);
   if (path === null) return;
   state.environment.later(state.config.fileDeleteDelayMs, () => {
-    // Build the path only now, because the partition directory may have been renamed during the delay.
+    // Build the path only when the delay has passed, because the partition directory may have been renamed meanwhile.
     state.environment.remove([`${state.directory}${path.slice(path.lastIndexOf('/'))}`], state.logDir);
   });
 }

@@ -4,11 +4,11 @@ import type { Steps } from './steps.ts';
 import { eachWholeBatch } from './whole-batches.ts';
 
 export interface SegmentContent {
-  /** The size in bytes of the whole batches with valid checksums at its start. */
+  /** The size in bytes of the intact prefix of the segment: the complete batches with valid checksums at its start. */
   readonly intactSize: number;
-  /** The offset after those batches. */
+  /** The offset after the last batch of the intact prefix. */
   readonly nextOffset: number;
-  /** True if those batches have a record at every offset from the base offset on, so they show no sign of compaction. */
+  /** True if the intact prefix has a record at every offset from the base offset on, so that it shows no sign of compaction. */
   readonly isDense: boolean;
 }
 

@@ -38,7 +38,7 @@ interface RecoveryTargets {
 export interface RecoveredSegment {
   /** Number of invalid bytes removed from the end. */
   readonly removedBytes: number;
-  /** True if a batch that was already applied turned out to have a wrong offset. It is removed, and the segment must be recovered again. */
+  /** True if a batch that was already applied turned out to have a wrong offset. That batch has been removed, and the segment must be recovered again. */
   readonly mustRepeat: boolean;
   /** True if offsets are missing between or within the batches from the log start offset on, as compaction leaves them. */
   readonly isSparse: boolean;
@@ -69,7 +69,7 @@ export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): 
     }
     if (overflow !== null) throw overflow;
     if (!segment.offsetIndex.canAppendOffset(batch.lastOffset)) {
-      // Do not throw yet, because the next batch may show that this batch's offset is merely corrupt.
+      // Do not throw the overflow error yet, because the next batch may show that this batch's offset is merely corrupt.
       overflow = new SegmentOverflow(segment, batch.lastOffset);
       order.add(batch, position);
       return true;
@@ -91,7 +91,7 @@ export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): 
   return { removedBytes: fileSize - segment.size, mustRepeat: cut !== null, isSparse: order.isSparse };
 }
 
-/** True if the segment ends with one partial batch at `position`, as a crash during a write leaves it. No reader can have seen its records. A corrupt length field looks similar, but is recognized by the batches that follow it. */
+/** True if the segment ends with one partial batch at `position`, which is what a crash during a write leaves. No reader can have seen the records of that batch. A corrupt length field looks similar, but is recognized by the batches that follow it. */
 export function isTornWrite({ log, size }: LogSegment, position: number, maxBatchBytes: number): boolean {
   const left = size - position;
   if (left < RECORD_BATCH_OVERHEAD) return true;
@@ -128,15 +128,12 @@ class OffsetOrder {
     this.#lastOffset = segment.baseOffset - 1;
   }
 
-  /** True if the batch starts after the previous one. The CRC does not cover the base offset. */
+  /** True if the batch starts after the previous batch. This must be checked separately, because the CRC does not cover the base offset. */
   isAfterLast({ baseOffset }: RecordBatch): boolean {
     return baseOffset > this.#lastOffset;
   }
 
-  /**
-   * For a batch that is out of order, returns the start of the gap before the previous batch if this batch fits there: the previous batch then had
-   * the wrong offset.
-   */
+  /** Takes a batch that is out of order. If the batch fits into the gap before the previous batch, the previous batch had the wrong offset, and the start of that gap is returned. */
   gapBefore({ baseOffset }: RecordBatch): { readonly position: number; readonly offset: number } | null {
     return this.#gap !== null && baseOffset >= this.#gap.offset ? this.#gap : null;
   }

@@ -1,7 +1,7 @@
 /**
  * Batches that have their offsets and will be written to the active segment together.
  *
- * Keeps their buffers from being reused until then: the request that they came in may be completed before they are written.
+ * Keeps the batches' buffers from being reused until the write, because the request that contained a batch may be completed before the batch is written.
  *
  * ```
  *  [ being written in the background │ staged since ]     begin ─► takeWritten

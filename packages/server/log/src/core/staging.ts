@@ -28,7 +28,7 @@ import type { BatchMetadata } from './producer-state-entry.ts';
 import type { AppendOptions, AppendResult } from './results.ts';
 import { roll } from './rolling.ts';
 
-/** A disk counts as hanging once a write takes `HANGING_MS`. Its backlog is then limited, because it holds request memory that other disks need. */
+/** A disk counts as hanging once a write takes `HANGING_MS`. The backlog of a hanging disk is limited, because the backlog holds request memory that appends to other disks need. */
 const HANGING_MS = 1000;
 const MAX_HANGING_BYTES = 16 * 1024 * 1024;
 
@@ -125,7 +125,7 @@ export function stageWithOffsets(
   return stageOneByOne(state, accepted, origin);
 }
 
-/** Stages batches that exceed one segment in bytes or offsets: a follower may fetch them from a leader with larger segments, or from several. */
+/** Stages batches one at a time, because together they exceed one segment in bytes or offsets. A follower may fetch such batches from a leader with larger segments, or from several of the leader's segments at once. */
 function stageOneByOne(state: LogState, accepted: Accepted, origin: AppendOrigin): AppendResult {
   let result = rejected(state, ErrorCode.NONE, null);
   for (const batch of accepted.batches) {

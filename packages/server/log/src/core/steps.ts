@@ -12,7 +12,7 @@ interface ReadStep {
   readonly position: number;
 }
 
-/** A sync that the generator waits for. `runStepsNow` cannot wait, and skips it. */
+/** A sync that the generator waits for. `runStepsNow` cannot wait, so it skips the sync. */
 interface SyncStep {
   readonly sync: StorageFile;
 }

@@ -36,7 +36,7 @@ export interface TimestampAndOffset {
   readonly timestamp: number;
   readonly offset: number;
   readonly leaderEpoch: number | null;
-  /** Set if the record is in a batch that takes too long to search; the fields above then describe the start of that batch. */
+  /** Set if the record is in a batch that takes too long to search. The timestamp, offset and epoch then describe the start of that batch. */
   readonly within?: LargeBatch;
 }
 
@@ -79,7 +79,7 @@ export function offsetForTimestamp(state: LogState, timestamp: number, fromOffse
       for (const segment of segments.all()) {
         if (segment.largestTimestamp < timestamp) continue;
         const found = findByTimestamp(segment, timestamp, Math.max(logStartOffset, fromOffset));
-        // Kafka stops here even if the matching records are below the log start offset. A tiered log often has such segments until retention runs.
+        // JVM Kafka stops at this segment even if all its matching records are below the log start offset. A tiered log often has such segments until retention runs, so its search continues.
         if (found !== null || !state.config.isTiered) return found;
       }
       return null;

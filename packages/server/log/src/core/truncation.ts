@@ -17,14 +17,14 @@ import { writeStaged } from './writing.ts';
 export function truncateTo(state: LogState, targetOffset: number): boolean {
   writeStaged(state);
   if (targetOffset >= state.writtenEndOffset) {
-    // An epoch may have started at the log end without a record; the leader may have started a different one there.
+    // Remove an epoch that has started at the log end without a record, because the leader may have started a different epoch at that offset.
     state.epochs.truncateFromEnd(state.writtenEndOffset);
     return false;
   }
   const removed = state.segments.all().filter((segment) => segment.baseOffset > targetOffset);
   preparedFor(state, targetOffset)?.quarantine.take(removed);
   if (state.segments.first!.baseOffset > targetOffset) {
-    // A tiered log cannot rebuild its producer state at the target offset. It starts over, and restores that state from remote storage.
+    // The target offset is below the first local segment, so a tiered log cannot rebuild its producer state there. The log starts over, and restores that state from remote storage.
     startAfter(state, noHistory(Math.min(targetOffset, state.logStartOffset)));
     return true;
   }
@@ -45,7 +45,7 @@ export function truncateTo(state: LogState, targetOffset: number): boolean {
 /** The leader epochs and producer state of the records before a log's first local segment. */
 export interface LogHistory {
   readonly logStartOffset: number;
-  /** The offset after those records. They are in remote storage if it is above the log start offset. */
+  /** The offset after the records that precede the first local segment. If it is above the log start offset, those records are in remote storage. */
   readonly endOffset: number;
   readonly epochs: readonly EpochEntry[];
   /** The bytes of a producer snapshot as of `endOffset`. */
@@ -72,7 +72,7 @@ export function startAfter(state: LogState, history: LogHistory): void {
   deleteSnapshotsLater(state, removed);
   removeSegments(state, removed.toReversed());
   state.snapshots.deleteAll();
-  // Write the snapshot and the epochs before the segment, so that a crash in between never leaves a segment without them.
+  // Write the producer snapshot and the epochs before creating the segment, so that a crash in between never leaves a segment without them.
   if (producerSnapshot !== null) state.snapshots.put(endOffset, producerSnapshot);
   state.epochs.replaceWith(history.epochs.filter(({ startOffset }) => startOffset < endOffset));
   state.epochs.truncateFromStart(logStartOffset);
@@ -94,7 +94,7 @@ function finishTruncation(state: LogState, endOffset: number): void {
   if (state.highestRemoteOffset !== 'unknown')
     state.highestRemoteOffset = Math.min(state.highestRemoteOffset, endOffset - 1);
   state.durableBaseOffset = 0;
-  // Have the next flush sync the directory. Until then, a power loss would undo the truncation.
+  // Make the next flush sync the directory. Until that sync, a power loss would undo the truncation.
   state.isDirectoryDirty = true;
   state.setEnd(endOffset);
   state.knownBounds = [];

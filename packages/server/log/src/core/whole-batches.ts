@@ -1,7 +1,7 @@
 /**
  * Reads a range of a segment in large pieces and visits each batch.
  *
- * For operations that need the records or check the CRC. `BatchScan` is for those that need only headers.
+ * Use it for operations that need the records or check the CRC. Operations that need only the batch headers use `BatchScan`.
  */
 
 import { checkMessageCrc, MAGIC_V2, nextBatchSize, RecordBatch } from '@skarab/records';
@@ -12,7 +12,7 @@ import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
 const PIECE_SIZE = 1024 * 1024;
 const MAGIC_POSITION = 16;
 
-/** Visits the batch in `size` bytes from `at` on; `batch` is null for a valid message of an older format. Returns false to stop before it. */
+/** Visits the batch in `size` bytes from `at` on; `batch` is null for a valid message of an older format. Returns false to stop reading before this batch. */
 type BatchVisitor = (
   batch: RecordBatch | null,
   position: number,

@@ -23,7 +23,7 @@ export function writeStaged(state: LogState): void {
   if (staged.isEmpty) return;
   const segment = state.segments.active;
   segment.log.write(staged.chunks, segment.size);
-  // This supersedes a background write of the same batches. That one still writes the same bytes to the same position, which is harmless.
+  // This write supersedes a background write of the same batches. The background write still writes the same bytes to the same position, which is harmless.
   state.backgroundWrite = null;
   onWritten(state, staged.batches);
   staged.clear();
@@ -84,7 +84,7 @@ export function planFlush(state: LogState): FlushPlan | null {
   return { end, files, smallFiles, directory, truncationCount: state.truncationCount };
 }
 
-/** Returns the small files that were written without a sync: the topic ID, and the newest producer snapshot. A tiered log needs all of them. */
+/** Returns the small files that were written without a sync: `partition.metadata`, and the newest producer snapshot. For a tiered log, returns all unsynced snapshots. */
 function filesOfDirectory({ environment, snapshots, directory, config }: LogState): StorageFile[] {
   const offsets = new Set(snapshots.offsets.slice(-1)).union(config.isTiered ? snapshots.unsynced : new Set<number>());
   if (config.isTiered) snapshots.unsynced.clear();
@@ -94,7 +94,7 @@ function filesOfDirectory({ environment, snapshots, directory, config }: LogStat
 
 /** Advances the recovery point after the files of a plan have been synced. */
 export function completeFlush(state: LogState, plan: FlushPlan): void {
-  // Do not advance after a truncation, because the synced offsets may have been replaced by other records.
+  // Do not advance the recovery point if the log was truncated during the flush, because the synced offsets may now hold other records.
   if (plan.truncationCount !== state.truncationCount) return;
   state.durableBaseOffset = plan.end.segmentBaseOffset;
   if (plan.end.offset <= state.recoveryPoint) return;

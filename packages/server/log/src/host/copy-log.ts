@@ -19,8 +19,7 @@ export interface LogCopy {
 }
 
 /**
- * Copies the next bytes: up to `maxBytes`, but at least one batch. Returns their number; 0 if the copy is currently complete. It waits for the
- * disk of the copy only once, so a larger `maxBytes` is faster on a disk whose writes take long.
+ * Copies the next bytes: up to `maxBytes`, but at least one batch. Returns the number of bytes copied; 0 if the future log is currently complete. Each call waits for the future log's disk only once, so a larger `maxBytes` is faster on a disk whose writes take long.
  *
  * Errors: rejects with `StateError` if the log is damaged, with `StorageError`.
  */
@@ -41,7 +40,7 @@ export async function copyNext(host: LogHost, copy: LogCopy, maxBytes: number): 
   return copied;
 }
 
-/** Keeps the copy from running ahead of its disk. Errors: rejects with `StorageError`. */
+/** Waits until the pending writes of a log's directory have completed, so that the copy does not run ahead of its disk. Errors: rejects with `StorageError`. */
 async function whenWritten(host: LogHost, { logDir }: PartitionLog): Promise<void> {
   await host.storage.whenWritten?.(logDir)?.catch((error: StorageError) => {
     host.onStorageError(logDir, error);
@@ -55,7 +54,7 @@ export function copyRemaining(host: LogHost, copy: LogCopy, maxBytes: number): v
   appendCopy(host, copy, toBytes(records));
 }
 
-/** Returns a value that changes when one of the logs is truncated or closed. Bytes read before that must not be appended. */
+/** Returns a value that changes when the log or its future log is truncated or closed. Bytes that were read before such a change must not be appended. */
 function versionOf({ log, future }: LogCopy): number {
   if (log.state.isClosed || future.state.isClosed) return -1;
   return log.state.truncationCount + future.state.truncationCount;
@@ -92,7 +91,7 @@ function appendCopy(host: LogHost, { log, future }: LogCopy, bytes: Uint8Array):
   if (bytes.length > 0) {
     const append = (): AppendResult => future.appendAsFollower(bytes, { leaderEpoch: log.latestEpoch ?? 0 });
     let result = append();
-    // The log starts or ends in the middle of this batch, so the copy gets the whole batch too. The batch's first offset is taken from the append result, because the header of a compressed v0 or v1 message has only the last one.
+    // The log starts or ends in the middle of this batch, so the future log gets the whole batch too. The batch's first offset is taken from the append result, because the header of a compressed v0 or v1 message has only the last offset.
     if (result.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       if (future.isEmpty) future.truncateFullyAndStartAt(result.firstOffset);
       else future.truncateTo(result.firstOffset);
@@ -105,7 +104,7 @@ function appendCopy(host: LogHost, { log, future }: LogCopy, bytes: Uint8Array):
     }
     host.writer.writeNow(future);
   } else if (future.stagedEndOffset < log.state.writtenEndOffset) {
-    // Compaction or a truncation has removed all records before the end.
+    // Compaction or a truncation has removed all remaining records before the log's end, so move the future log's end there directly.
     future.state.setEnd(log.state.writtenEndOffset);
   }
   future.followStart(log);

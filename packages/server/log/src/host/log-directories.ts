@@ -11,14 +11,14 @@ export interface LogDirectoryDescription {
   readonly isOnline: boolean;
 }
 
-/** The maximum number of preferred directories. The oldest is dropped beyond it, because its log may never be created. */
+/** The maximum number of remembered directory preferences. Beyond it, the oldest preference is dropped, because its log may never be created. */
 const MAX_PREFERENCES = 10_000;
 
 export class LogDirectories {
   readonly all: readonly LogDirectory[];
   readonly #isOnline: (path: string) => boolean;
   #cordoned: ReadonlySet<string> = new Set();
-  /** The paths for logs that don't exist yet, by their names. */
+  /** The preferred log directory for each log that does not exist yet, by log name. */
   readonly #preferred = new Map<string, string>();
 
   constructor(all: readonly LogDirectory[], isOnline: (path: string) => boolean) {
@@ -48,13 +48,13 @@ export class LogDirectories {
     return this.all.map(({ path, id }) => ({ path, id, isOnline: this.#isOnline(path) }));
   }
 
-  /** Returns the known IDs of the online or offline log directories; the latter if they were read before the failure. */
+  /** Returns the IDs of the online or of the offline log directories. The ID of an offline directory is known only if it was read before the directory failed. */
   ids(which: 'online' | 'offline'): Uuid[] {
     const isOnline = which === 'online';
     return this.all.flatMap(({ path, id }) => (id !== null && this.#isOnline(path) === isOnline ? [id] : []));
   }
 
-  /** Excludes these log directories from new logs, unless there are no others. */
+  /** Excludes these log directories from receiving new logs, unless no other directory is available. */
   cordon(paths: readonly string[]): void {
     this.#cordoned = new Set(paths);
   }
@@ -65,7 +65,7 @@ export class LogDirectories {
     if (this.#preferred.size > MAX_PREFERENCES) this.#preferred.delete(this.#preferred.keys().next().value!);
   }
 
-  /** Returns the preferred log directory of a new log if it still takes logs, and forgets it. */
+  /** Returns the preferred log directory of a new log if that directory still accepts logs, and forgets the preference. */
   takePreferred(name: string): LogDirectory | undefined {
     const path = this.#preferred.get(name);
     this.#preferred.delete(name);
@@ -81,7 +81,7 @@ export class LogDirectories {
     return candidates.reduce((a, b) => (countIn(b.path) < countIn(a.path) ? b : a));
   }
 
-  /** Returns a function that gives the offset up to which a log was committed and durable at the last clean shutdown, according to the high watermark and recovery point checkpoints. It gives 0 if that is unknown. The checkpoints are released by the first call. */
+  /** Returns a function that gives the offset up to which a log was committed and durable at the last clean shutdown, according to the high watermark and recovery point checkpoints. The function gives 0 if that offset is unknown. The first call of this method releases the checkpoints from memory. */
   takeCommittedOffsets(): (topicPartition: TopicPartition) => number {
     const lookups = this.online().flatMap(({ closedOffsets }) => closedOffsets ?? []);
     for (const directory of this.all) directory.closedOffsets = undefined;

@@ -55,11 +55,11 @@ export class LogDirectory {
   id: Uuid | null = null;
   /** True if the previous process shut down cleanly. */
   wasClean = false;
-  /** True if the machine has been restarted since Skarab last opened the directory. If that is unknown, it is false, as Kafka assumes. */
+  /** True if the machine has been restarted since Skarab last opened the directory. If that is unknown, the value is false, which is also what JVM Kafka assumes. */
   mayHaveLostPower = false;
   /** The broker epoch of the previous process, if it was recorded. */
   previousBrokerEpoch: number | null = null;
-  /** Looks up the checkpoints of a clean shutdown. It is set only from the loading of the logs until `takeCommittedOffsets`. */
+  /** Looks up a log in the checkpoints of the last clean shutdown. This field is set when the logs are loaded, and cleared by `takeCommittedOffsets`. */
   closedOffsets: ((log: string) => CheckpointedOffsets) | undefined;
   /** True once all logs have been loaded, so that the next shutdown can be marked as clean. */
   isLoaded = false;
@@ -106,8 +106,7 @@ export class LogDirectory {
   }
 
   /**
-   * Checks that a formatted directory is still there. A new log in the empty mount point of its disk would be hidden, and
-   * so lost, when the disk is mounted again.
+   * Checks that a formatted directory is still mounted. If the disk is not mounted, a new log would be created in the empty mount point, and would be hidden and so lost when the disk is mounted again.
    *
    * @throws StorageError
    */
@@ -120,7 +119,7 @@ export class LogDirectory {
     );
   }
 
-  /** Records that the logs are complete as of now, for `mayHaveLostPower` of the next start. Errors: rejects with `StorageError`. */
+  /** Records the time at which the directory was opened. The next start compares that time with the machine's last restart to determine `mayHaveLostPower`. Errors: rejects with `StorageError`. */
   async markOpened(nowMs: number): Promise<void> {
     await this.#storage.replaceFileDurably(`${this.path}/${OPENED_FILE}`, new TextEncoder().encode(`${nowMs}\n`));
   }
@@ -161,7 +160,7 @@ export class LogDirectory {
     });
   }
 
-  /** Removes logs from `closedOffsets`. Checkpoints have only names, which a new topic may have taken since. */
+  /** Removes logs from `closedOffsets`. Checkpoints identify logs only by name, and a new topic may have taken the name since the shutdown. */
   forgetClosed(names: ReadonlySet<string>): void {
     const offsetsOf = this.closedOffsets;
     this.closedOffsets = offsetsOf && ((log) => (names.has(log) ? NOT_CHECKPOINTED : offsetsOf(log)));

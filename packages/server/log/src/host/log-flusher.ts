@@ -1,5 +1,5 @@
 /**
- * Makes logs durable, with at most one flush per log at a time. Requests during a flush share the next one.
+ * Makes logs durable, with at most one flush per log at a time. Requests that arrive during a flush share the next flush.
  *
  * ```
  *  flush ─► write what is only in memory ─► epochs settled, files synced, directory synced ─► recovery point, visible end ─► callbacks
@@ -13,7 +13,7 @@ import type { PartitionLog } from '../core/partition-log.ts';
 import { completeAppend, completeFlush, type FlushPlan, planFlush } from '../core/writing.ts';
 import type { EpochCheckpoints } from './epoch-checkpoints.ts';
 
-/** Maximum number of concurrent syncs in one log directory: each holds a descriptor, and the thread pool runs only a few at a time. */
+/** The maximum number of concurrent syncs in one log directory. Each sync holds a file descriptor, and the thread pool runs only a few syncs at a time anyway. */
 const MAX_SYNCS = 16;
 
 type OnFlushed = (error: StorageError | null) => void;
@@ -65,7 +65,7 @@ export class LogFlusher {
       const plan = state.isClosed ? null : planFlush(state);
       await this.#epochs.settled(log);
       if (plan !== null) await this.#sync(log, plan);
-      // Fail if the log directory went offline meanwhile: after another sync has failed, earlier data may be lost as well.
+      // Fail if the log directory went offline meanwhile. After another sync in the directory has failed, data that this flush covers may be lost as well.
       this.#checkOnline(log);
       if (plan === null) return null;
       const { offset } = state.logEnd;

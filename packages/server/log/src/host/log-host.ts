@@ -1,7 +1,7 @@
 /**
  * The environment of logs: writer, flusher, epoch checkpoints, timers, and the set of offline log directories.
  *
- * There is one per server. Logs outside the `LogManager` (KRaft's) use the same one.
+ * Each server has one host. KRaft's metadata log, which the `LogManager` does not manage, uses the same host.
  */
 import {
   type Clock,
@@ -56,7 +56,7 @@ export class LogHost implements LogEnvironment {
   listener: LogListener;
   /** Called after a truncation: checkpointed offsets may now be too high. */
   onTruncated: (log: PartitionLog) => void = () => {};
-  /** The directories with quarantined records. An operator may have deleted some since. */
+  /** The directories into which records were quarantined. An operator may have deleted some of these directories since. */
   readonly quarantined = new Set<string>();
   readonly #flusher: LogFlusher;
   readonly #epochs: EpochCheckpoints;
@@ -148,10 +148,7 @@ export class LogHost implements LogEnvironment {
     else this.#postponed.push(() => this.later(delayMs, action));
   }
 
-  /**
-   * Runs `load`, and starts the delays of `later` only after it. Recovery reads one log after the other, and each read would wait in the thread pool
-   * behind the syncs and deletions of the logs before.
-   */
+  /** Runs `load`, and postpones all actions scheduled with `later` until it has finished. Recovery reads one log after the other, and each read would otherwise wait in the thread pool behind the syncs and deletions of the logs that were recovered earlier. */
   async whileLoading(load: () => Promise<void>): Promise<void> {
     const postponed: (() => void)[] = [];
     this.#postponed = postponed;

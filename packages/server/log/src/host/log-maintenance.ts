@@ -14,7 +14,7 @@ import type { OffsetCheckpoint } from './offset-checkpoint.ts';
 export interface MaintenanceIntervals {
   /** `log.retention.check.interval.ms` */
   readonly retentionCheckMs: number;
-  /** `log.flush.scheduler.interval.ms`; with Kafka's default, `flush.ms` has no effect because logs are never checked. */
+  /** `log.flush.scheduler.interval.ms`. With JVM Kafka's default value, `flush.ms` has no effect, because logs are never checked. */
   readonly flushCheckMs: number;
   /** `log.flush.offset.checkpoint.interval.ms` */
   readonly recoveryPointCheckpointMs: number;
@@ -24,7 +24,7 @@ export interface MaintenanceIntervals {
   readonly highWatermarkCheckpointMs: number;
   /** `producer.id.expiration.check.interval.ms` */
   readonly producerExpirationCheckMs: number;
-  /** `log.initial.task.delay.ms`. A task with a shorter interval starts after that interval, unlike in Kafka. */
+  /** `log.initial.task.delay.ms`. Unlike in JVM Kafka, a task whose interval is shorter than this delay first runs after its interval. */
   readonly initialDelayMs: number;
 }
 
@@ -49,17 +49,17 @@ export interface MaintenanceOwner
   isLeftToCleaner(log: PartitionLog): boolean;
 }
 
-/** How often index entries are written for tools that read the files of a running broker. Kafka maps its index files, so they appear immediately. */
+/** How often index entries are written for tools that read the files of a running broker. JVM Kafka memory-maps its index files, so its entries appear immediately. */
 const EXPOSE_INDEXES_MS = 1000;
-/** Maximum number of logs whose indexes are written per interval. If more logs receive appends, it takes longer. */
+/** The maximum number of logs whose indexes are written per interval. If more logs receive appends, their index entries take several intervals to appear. */
 const MAX_EXPOSED_LOGS = 200;
-/** A write that takes this long is logged, and again at this interval. */
+/** A write that has been pending for this long is logged, and is logged again at this interval while it lasts. */
 const HANG_WARNING_MS = 5000;
 
 export class LogMaintenance {
   readonly #owner: MaintenanceOwner;
   readonly #timers = new Map<string, Timer>();
-  /** Logs that the last round did not reach. */
+  /** The logs whose indexes the last round did not write, because it reached `MAX_EXPOSED_LOGS`. */
   #unexposed: PartitionLog[] = [];
   #isStopped = false;
 

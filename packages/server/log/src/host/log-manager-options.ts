@@ -17,7 +17,7 @@ export interface LogManagerOptions extends LogHostOptions {
   readonly configFor: (topic: string) => LogConfig;
   /** Returns true if a loaded log does not belong on this broker. It is then set aside. */
   readonly isStray?: (log: PartitionLog) => boolean;
-  /** Returns false if the metadata has the replica of a loaded log in another log directory. */
+  /** Returns false if the metadata assigns the replica of a loaded log to another log directory. */
   readonly isAssigned?: (log: PartitionLog, directoryId: Uuid | null) => boolean;
   readonly intervals?: Partial<MaintenanceIntervals>;
   /** `log.cleaner.…`. */

@@ -77,7 +77,7 @@ export class LogManager implements MaintenanceOwner {
   /**
    * Locks the log directories and loads all logs. A directory that fails goes offline.
    *
-   * Errors: rejects with `StateError` if a directory is in use, or contains a log of a deleted topic that has the name of another log's topic; with
+   * Errors: rejects with `StateError` if a directory is in use, or if two logs of the same name belong to different topics, one of which was deleted; with
    * `StorageError` if all directories have failed.
    */
   static async open(options: LogManagerOptions): Promise<LogManager> {
@@ -161,7 +161,7 @@ export class LogManager implements MaintenanceOwner {
   /** Resolves once the log start offset is durable, so that a crash does not restore deleted records, or once its log directory has failed. */
   async persistLogStart(topicPartition: TopicPartition): Promise<void> {
     let kept: PartitionLog | undefined;
-    // Repeat if the future log has replaced the log during the write.
+    // Repeat if the future log has replaced the current log while the start offset was being written.
     for (let log = this.get(topicPartition); log !== undefined && log !== kept; log = this.get(topicPartition)) {
       kept = log;
       const copies = log.future === null ? [log] : [log, log.future];
@@ -183,7 +183,7 @@ export class LogManager implements MaintenanceOwner {
 
   /** Takes a log that does not belong on this broker out of service, without deleting it. Errors: `StorageError`. */
   setAsideStray(log: PartitionLog): void {
-    // Unregister only this very log. During loading, the partition may be registered with its valid log from another directory.
+    // Unregister the partition only if it is registered with this log object. During loading, the partition may be registered with its valid log from another directory.
     if (this.getFuture(log.topicPartition) === log) this.moves.forget(log);
     if (this.get(log.topicPartition) === log) this.#current.delete(log.name);
     if (!log.isFuture) this.#cleaner?.onRemoved(log.topicPartition, log.logDir);
@@ -267,7 +267,7 @@ export class LogManager implements MaintenanceOwner {
     });
     await Promise.all(loads);
     await this.moves.resolveLoaded(duplicates, this.#options.isAssigned ?? (() => true));
-    // Rewrite the checkpoints after an unclean shutdown. The recovery point of a log that was truncated just before the crash may be too high, so that new records would count as durable.
+    // Rewrite the checkpoints after an unclean shutdown. If a log was truncated just before the crash, its checkpointed recovery point may be too high, and new records below it would wrongly count as durable.
     const unclean = this.onlineLogDirectories().filter(({ wasClean }) => !wasClean);
     await Promise.all(unclean.map(({ path }) => this.#partitionDirectories.renewCheckpoints(path, this.logsIn(path))));
     if (this.onlineDirectories().length > 0) return;
@@ -288,7 +288,7 @@ export class LogManager implements MaintenanceOwner {
       if (logs.get(log.name) === undefined) logs.set(log.name, log);
       else duplicates.push(log);
     }
-    // Setting a log aside writes the checkpoints of all known logs, so the others must be known first.
+    // Set the strays aside last. Setting a log aside writes the checkpoints of all known logs, so the other logs must be registered first.
     for (const log of strays) this.setAsideStray(log);
     directory.forgetClosed(new Set(Array.from(strays, ({ name }) => name)));
     for (const path of found.quarantined) this.host.quarantined.add(path);

@@ -31,14 +31,14 @@ import type { PartitionDirectories } from './partition-directories.ts';
 
 /** How many bytes may be missing in a copy when it replaces its log. They are copied synchronously. */
 const MAX_REMAINING_BYTES = 1 << 20;
-/** The bytes copied per disk wait while the log is paused. */
+/** How many bytes `catchUp` copies before it waits for the disk. The current log is paused meanwhile. */
 const CATCH_UP_BYTES = 8 << 20;
 
 interface LogMovesDependencies {
   readonly host: LogHost;
   readonly directories: LogDirectories;
   readonly partitionDirectories: PartitionDirectories;
-  /** The logs of partitions, and their future logs. */
+  /** The current logs of the partitions. The next field holds their future logs. */
   readonly current: LogTable;
   readonly future: LogTable;
   /** Returns null if compaction is disabled. */
@@ -98,8 +98,7 @@ export class LogMoves {
   }
 
   /**
-   * Pauses the log, and makes the copy at least as complete and as durable as what clients have seen of it. Appends go on, but are not acknowledged
-   * before `maybeReplace` or `delete`, one of which must follow. Without the pause, a busy log would always be ahead of a disk with slow syncs.
+   * Pauses the log, and makes its copy at least as complete and as durable as the records that clients have seen. Appends continue, but are not acknowledged until `maybeReplace` or `delete` is called, and the caller must call one of the two. Without the pause, a busy log would always be ahead of a copy on a disk with slow syncs.
    *
    * Errors: rejects with `StateError`, `StorageError`.
    */
@@ -121,10 +120,9 @@ export class LogMoves {
   }
 
   /**
-   * Copies the last few bytes and replaces the log with the copy, which is returned; the old log is deleted. Returns null if the copy is still
-   * incomplete, and copying must continue.
+   * Copies the last few bytes, replaces the log with its copy, and deletes the old log. Returns the copy, or null if the copy is still incomplete and copying must continue.
    *
-   * Call `settle` first. If a crash in between leaves two logs, the next start keeps the more recent one. Errors: `StateError`, `StorageError`.
+   * Call `settle` first. If a crash during the replacement leaves two logs, the next start keeps the more recent log. Errors: `StateError`, `StorageError`.
    */
   maybeReplace(topicPartition: TopicPartition): PartitionLog | null {
     const { host } = this.#deps;
@@ -137,7 +135,7 @@ export class LogMoves {
     }
     takeOver(future, log);
     this.#replace(log, future, true);
-    // Records that the log had written but not published become visible, and are acknowledged, once they are safe in the copy.
+    // Records that the old log had written but not published become visible, and are acknowledged, once they are safe in the copy.
     host.clock.soon(() => host.writer.publish(future));
     return future;
   }
@@ -171,14 +169,14 @@ export class LogMoves {
     for (const future of [...this.#deps.future.values()]) await this.#resolveFuture(future, isAssigned);
   }
 
-  /** Keeps the more recent of two logs of a partition. An interrupted move can leave them, and so can a disk that returns. */
+  /** Keeps the more recent of two logs of the same partition. Two logs can remain after an interrupted move, or when a missing disk returns. */
   async #resolveDuplicate(log: PartitionLog, isAssigned: IsAssigned): Promise<void> {
     const { host, directories, current, future } = this.#deps;
     if (!host.isOnline(log.logDir)) return;
     const logs = log.isFuture ? future : current;
     const other = logs.get(log.name);
     if (other !== undefined) checkSameTopic(log, other);
-    // If both logs end at the same offset, one may still be an incomplete manual copy.
+    // If both logs end at the same offset, prefer the larger log, because the smaller one may be an incomplete manual copy.
     const isBetter = (candidate: PartitionLog): boolean =>
       isAhead(log, candidate) ||
       (!isAhead(candidate, log) &&
@@ -189,7 +187,7 @@ export class LogMoves {
     // Adopt the other log's start offset only if it results from a deletion of records, not from missing segments.
     if (isRedundant && replaced.logStartOffset > replaced.segmentBaseOffsets[0]!) keepBounds(kept, replaced);
     else if (isRedundant) kept.updateHighWatermark(Math.max(kept.highWatermark, replaced.highWatermark));
-    // The kept log must be at least as durable as the deleted one was.
+    // Flush the kept log first, so that it is at least as durable as the log that is deleted.
     if (!(await this.#isFlushed(kept))) return;
     logs.set(log.name, kept);
     if (replaced === undefined) return;
@@ -198,10 +196,9 @@ export class LogMoves {
   }
 
   /**
-   * Resolves an interrupted move. A crash may have undone the renames, so the records decide: if the copy is more recent
-   * than the log, it had already replaced it. Otherwise the move can continue from the records that both have in common.
+   * Resolves an interrupted move. A crash may have undone the renames of the directories, so the records decide. If the copy is more recent than the log, the copy had already replaced the log. Otherwise the move can continue from the records that the log and the copy have in common.
    *
-   * A copy without a log is complete only if the metadata has the replica in its directory. Else the disk of the log is gone.
+   * A copy without a log is complete only if the metadata assigns the replica to the copy's directory. Otherwise the disk of the log is gone.
    */
   async #resolveFuture(future: PartitionLog, isAssigned: IsAssigned): Promise<void> {
     const { directories, partitionDirectories, current } = this.#deps;
@@ -238,7 +235,7 @@ export class LogMoves {
     }
   }
 
-  /** Ends the pause of `catchUp`. A log that has been replaced by then publishes nothing. */
+  /** Resumes a log that `catchUp` has paused. If the log has been replaced by its copy meanwhile, it publishes nothing. */
   #resume(log: PartitionLog): void {
     const { host } = this.#deps;
     if (!log.state.isPaused) return;
@@ -254,7 +251,7 @@ export class LogMoves {
     throw new StateError(`No current and future log for ${name}`);
   }
 
-  /** Makes a copy the partition's log. Errors: `StorageError` of its log directory. A failure of the old one only takes that offline. */
+  /** Makes a copy the partition's log. Errors: `StorageError` if the copy's log directory fails. If the old log's directory fails, that directory only goes offline. */
   #replace(log: PartitionLog | undefined, future: PartitionLog, isRedundant: boolean): void {
     const { partitionDirectories, current, cleaner } = this.#deps;
     const { name, topicPartition } = future;

@@ -4,9 +4,9 @@
  * ```
  *  turn:   append a ─ append b ─ append a ─ … ─ soon: write a (both appends), write b ─ publish a, publish b
  * ```
- * Large amounts are written as soon as the current caller returns, while they are in the CPU cache and before the next request takes another buffer.
- * While the disk is too slow for that, they are left to the `BackgroundWriter`.
- * With several log directories, the storage itself writes in the background, and batches become visible when it has done so.
+ * Large amounts of data are written as soon as the current caller returns, while the data is in the CPU cache and before the next request takes another buffer.
+ * While the disk is too slow for synchronous writes, large amounts are left to the `BackgroundWriter`.
+ * With several log directories, the storage itself writes in the background, and batches become visible when the storage has written them.
  * If a write fails, its log directory goes offline and the other logs in that directory are skipped; the remaining logs are written.
  */
 
@@ -22,7 +22,7 @@ interface LogWriterOwner extends Pick<LogEnvironment, 'clock' | 'storage' | 'isO
   flush(log: PartitionLog, onFlushed: (error: StorageError | null) => void): void;
 }
 
-/** Total staged bytes that are written without waiting for the end of the turn. */
+/** Once this many bytes are staged in total, they are written without waiting for the end of the event-loop turn. */
 const EARLY_WRITE_BYTES = 256 * 1024;
 
 export class LogWriter {

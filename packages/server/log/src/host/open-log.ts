@@ -136,7 +136,7 @@ function prepare(host: LogHost, directory: string, options: OpenLogOptions): { l
 function readTopicId({ storage }: LogHost, directory: string): Uuid | null {
   const path = `${directory}/${PARTITION_METADATA}`;
   const bytes = storage.readFile(path);
-  // An empty or truncated file counts as missing. A power loss can leave one, but only before any record was durable.
+  // An empty or truncated `partition.metadata` counts as missing. A power loss can leave such a file, but only before any record was durable.
   return bytes === null || isIncomplete(bytes) ? null : decodePartitionMetadata(bytes, path);
 }
 

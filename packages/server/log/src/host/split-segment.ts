@@ -5,7 +5,7 @@
  *  write .cleaned ─► sync ─► rename to .swap, from the last to the first ─► sync the directory ─► load again, which completes the swap
  *                      └── if the log is in use: `CleaningPlan.commitSplit` replaces the old segment
  * ```
- * After a crash before the last rename to `.swap`, the old segment remains; after a later one, the new segments (see `loading.ts`).
+ * If the process crashes before the last rename to `.swap`, the next start keeps the old segment. If it crashes later, the next start keeps the new segments (see `loading.ts`).
  */
 
 import type { CleanedSegmentWriter } from '../core/cleaner/cleaned-segment-writer.ts';

@@ -1,7 +1,7 @@
 /**
  * Keeps the checkpoints of a deleted log from being applied to a new log of the same name.
  *
- * Checkpoints identify logs only by name, and are written in the background. A log that is created while they still list its predecessor gets a marker file, which is removed once they have been rewritten. After a crash, the checkpoints are ignored for a log that has the marker.
+ * Checkpoints identify logs only by name, and are written in the background. If a log is created while the checkpoints still list its deleted predecessor, the new log gets a marker file. The marker is removed once the checkpoints have been rewritten. After a crash, the checkpoints are ignored for a log that has the marker.
  */
 import { StorageError } from '@skarab/base';
 import { STALE_CHECKPOINTS_MARKER } from '../core/file-names.ts';
@@ -10,7 +10,7 @@ import type { LogHost } from './log-host.ts';
 
 export class StaleCheckpoints {
   readonly #host: LogHost;
-  /** By log directory and name: resolves once the checkpoints no longer describe the deleted log, and the marker of its successor is gone. */
+  /** A promise for each deleted log, by log directory and log name. It resolves once the checkpoints no longer describe the deleted log, and the marker of its successor is gone. */
   readonly #pending = new Map<string, Promise<void>>();
 
   constructor(host: LogHost) {

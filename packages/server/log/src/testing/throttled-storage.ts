@@ -1,7 +1,7 @@
 import type { StorageError } from '@skarab/base';
 import { MemoryStorage, type StorageFile } from '@skarab/storage';
 
-/** A storage that throttles writes: asynchronous ones end on demand. */
+/** A storage whose asynchronous writes stay pending until the test calls `endWrites`. */
 export class ThrottledStorage extends MemoryStorage {
   override blockingWriteBytes = 1000;
   readonly #pending: ((error?: StorageError) => void)[] = [];

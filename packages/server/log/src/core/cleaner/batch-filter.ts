@@ -36,7 +36,7 @@ interface Retained {
 export class BatchFilter {
   /** True to retain tombstones of older formats, which cannot store a delete horizon. Set for each segment. */
   retainsLegacyTombstones = true;
-  /** True if a tombstone below the cleaner checkpoint turned out never to have been cleaned. Its key may still have earlier values. */
+  /** True if a tombstone below the cleaner checkpoint turned out never to have been cleaned. The log may then still have earlier values for the tombstone's key. */
   hasFoundUncleaned = false;
   readonly #firstDirtyOffset: number;
   readonly #map: OffsetMap;
@@ -62,7 +62,7 @@ export class BatchFilter {
 
   /** Returns the batch itself, a rewritten one, or null if it is dropped. Errors: `CorruptDataError`. */
   filter(batch: RecordBatch): Uint8Array | null {
-    // A rewritten batch gets a new, valid CRC, so the old one must be checked first.
+    // Check the old CRC first. A rewritten batch gets a new, valid CRC, which would hide any damage.
     batch.ensureValid();
     const { isControlBatch, deleteHorizonMs } = batch;
     const isObsolete = isControlBatch ? this.#transactions.onControl(batch) : this.#transactions.onData(batch);
@@ -93,7 +93,7 @@ export class BatchFilter {
     return upgradeMessages(retained, compression, hasTombstones ? this.#newHorizonMs : null);
   }
 
-  /** Returns an empty batch in place of a batch without retained records, or null to drop it. */
+  /** Handles a batch of which no record is retained. Returns an empty batch to keep in its place, or null to drop it. */
   #withoutRecords(batch: RecordBatch): Uint8Array | null {
     const mustStay = this.#isLastOfProducer(batch) || batch.nextOffset === this.#upperBoundOffset;
     return mustStay ? emptyBatch(batch) : null;

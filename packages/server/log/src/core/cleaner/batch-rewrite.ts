@@ -1,7 +1,7 @@
 /**
  * Rewrites batches for compaction: with fewer records, with a delete horizon, in the newest format, or without records.
  *
- * Offsets do not change. The first and last offset of a batch v2 are also kept, and thereby the sequence numbers of its producer.
+ * The offsets of the records do not change. A batch of format v2 also keeps its first and last offset, and thereby the sequence numbers of its producer.
  * Source: org.apache.kafka.common.record.internal.MemoryRecords (buildRetainedRecordsInto).
  */
 import {
@@ -33,12 +33,12 @@ export function rewriteBatch(
   return builder.build();
 }
 
-/** Returns the batch without its records. It preserves the producer's last sequence number, or the end of the cleaned range. */
+/** Returns the batch without its records. An empty batch is kept to preserve the producer's last sequence number, or the end offset of the cleaned range. */
 export function emptyBatch(batch: RecordBatch): Uint8Array {
   return new BatchBuilder({ ...headerOf(batch), maxTimestamp: batch.maxTimestamp }).build();
 }
 
-/** Converts messages of an older format to a batch. There must be at least one. */
+/** Converts messages of an older format to a batch. At least one message must be given. */
 export function upgradeMessages(
   messages: readonly LegacyMessage[],
   compression: CompressionType,

@@ -1,6 +1,4 @@
-/**
- * Writes a new segment as `.cleaned` files with indexes, which replace old segments once they are durable.
- */
+/** Writes a new segment and its indexes as `.cleaned` files. Once those files are durable, they replace the old segments. */
 import { CorruptDataError } from '@skarab/base';
 import { batchAt } from '@skarab/records';
 import { CLEANED_SUFFIX } from '../file-names.ts';

@@ -5,7 +5,7 @@
  *  plan ─► clean a group, elsewhere, while the log is in use ─► log not truncated, same segments? ── no ─► abort
  *                                                                 └── yes ─► .cleaned → .swap, old ones → .deleted, .swap → final
  * ```
- * The log changes only here, synchronously, so that readers never see a partial swap; nor does a restart after a crash (see `loading.ts`).
+ * Compaction changes the log only here, and synchronously, so that readers never see a partial swap. After a crash, loading completes or undoes a partial swap (see `loading.ts`).
  * Source: org.apache.kafka.storage.internals.log.LocalLog (replaceSegments).
  */
 import { CLEANED_SUFFIX, SWAP_SUFFIX } from '../file-names.ts';
@@ -55,7 +55,7 @@ export class CleaningPlan {
     };
   }
 
-  /** False if the log has been truncated, moved or closed since it was planned. */
+  /** False if the log has been truncated, moved or closed since the cleaning was planned. */
   get isValid(): boolean {
     const { isClosed, truncationCount, directory } = this.#state;
     return !isClosed && truncationCount === this.#truncationCount && directory === this.task.directory;
@@ -97,7 +97,7 @@ function openCleaned(state: LogState, { baseOffset, size, hasTxnIndex }: Omit<Cl
   return segmentOf(state, baseOffset, { transition: CLEANED_SUFFIX, existingSize: size, hasTxnIndex });
 }
 
-/** Swaps files from the last to the first. After a crash, a `.cleaned` file before `.swap` files shows that the swap is incomplete. */
+/** Swaps the new segments into the log, renaming their files from the last segment to the first. So after a crash, a `.cleaned` file that precedes `.swap` files shows that the swap is incomplete. */
 function swapIn(state: LogState, added: readonly LogSegment[], replaced: readonly LogSegment[]): void {
   for (const segment of added.toReversed()) segment.renameFiles(CLEANED_SUFFIX, SWAP_SUFFIX);
   for (const old of replaced) {

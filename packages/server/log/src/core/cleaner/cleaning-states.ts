@@ -57,7 +57,7 @@ export class CleaningStates {
     return this.#states.get(log)?.isCancelled === true;
   }
 
-  /** Cancels the running cleaning, if any. It must not change the log from now on. */
+  /** Cancels the running cleaning of a log, if there is one. That cleaning must not change the log from now on. */
   cancel(log: string): void {
     const state = this.#states.get(log);
     if (state === undefined || state.cancel === null || state.isCancelled) return;
@@ -88,7 +88,7 @@ export class CleaningStates {
     this.#forgetFree(log, state);
   }
 
-  /** Calls back once no cleaning is running and the partition directory is no longer in use by one. */
+  /** Calls back once no cleaning of the log is running, so that the cleaner no longer uses the partition directory. */
   whenIdle(log: string, callback: () => void): void {
     const state = this.#states.get(log);
     if (state === undefined || state.cancel === null) callback();

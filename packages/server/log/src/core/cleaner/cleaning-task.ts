@@ -43,15 +43,15 @@ export interface CleaningTask {
   readonly nowMs: number;
   /** Records before this offset have already been cleaned. */
   readonly firstDirtyOffset: number;
-  /** The position in its segment from which to search for `firstDirtyOffset`. */
+  /** The byte position from which to search for `firstDirtyOffset` in the segment that contains it. */
   readonly firstDirtyPosition: number;
   /** Base offset of the first segment that must not be cleaned. */
   readonly upperBoundOffset: number;
-  /** All segments below the upper bound, oldest first. */
+  /** All segments below `upperBoundOffset`, oldest first. */
   readonly segments: readonly SegmentToClean[];
-  /** The other segments. They are read only as far as the markers of transactions that begin before them. */
+  /** The segments from `upperBoundOffset` on. They are read only to find the markers of transactions that begin in earlier segments. */
   readonly laterSegments: readonly Pick<SegmentToClean, 'baseOffset' | 'size'>[];
-  /** All aborted transactions that overlap these segments. */
+  /** All aborted transactions that overlap the segments of this task. */
   readonly abortedTransactions: readonly AbortedTxn[];
   readonly lastRecords: readonly LastRecord[];
   readonly limits: CleaningLimits;

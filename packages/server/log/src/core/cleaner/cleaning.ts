@@ -58,7 +58,7 @@ export class Cleaning {
     return this.#filter.hasFoundUncleaned ? this.#task.segments[0]!.baseOffset : this.endOffset;
   }
 
-  /** Reads the dirty section until the map is full, and then on to the markers of the transactions in the map. */
+  /** Reads the dirty section into the offset map until the map is full. Then reads on until it has found the markers of all transactions that have records in the map. */
   *buildMap(): Steps<void> {
     const { segments, laterSegments, firstDirtyOffset, firstDirtyPosition, upperBoundOffset } = this.#task;
     const builder = new MapBuilder(this.#task, this.#map, this.stats);
@@ -69,7 +69,7 @@ export class Cleaning {
       const start = isFirst ? firstDirtyPosition : 0;
       yield* this.#read(segment, start, (piece) => builder.add(piece));
       if (builder.isFull && !builder.awaitsMarkers) break;
-      // Advance to the end of the segment, because offsets missing there have no records to map.
+      // Let the map cover the segment up to its end. Offsets that are missing at the end of the segment have no records to map.
       if (!builder.isFull) this.#map.latestOffset = nextBaseOffset - 1;
     }
     for (const segment of laterSegments)
@@ -77,7 +77,7 @@ export class Cleaning {
     this.stats.bufferUtilization = this.#map.utilization;
   }
 
-  /** Returns the groups of segments that are each rewritten into one new segment. Requires the map. */
+  /** Returns the groups of segments that are each rewritten into one new segment. `buildMap` must have been called. */
   groups(): readonly (readonly SegmentToClean[])[] {
     const { segments, config, upperBoundOffset } = this.#task;
     const { endOffset } = this;
@@ -139,7 +139,7 @@ export class Cleaning {
   }
 }
 
-/** Returns the modification time up to which a segment's tombstones of older formats can be removed. */
+/** Returns the horizon for tombstones of older formats: they can be removed from segments that were last modified at or before this time. */
 function legacyHorizonMs({ segments, firstDirtyOffset, config }: CleaningTask): number {
   const lastClean = segments.findLast(({ baseOffset }) => baseOffset < firstDirtyOffset);
   return lastClean === undefined ? 0 : lastClean.modifiedMs - config.deleteRetentionMs;

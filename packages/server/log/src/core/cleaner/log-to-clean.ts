@@ -18,11 +18,11 @@ export interface LogToClean {
   readonly upperBoundOffset: number;
   readonly cleanBytes: number;
   readonly cleanableBytes: number;
-  /** Cleanable bytes as a fraction of all bytes below the upper bound; 0 if there are none. */
+  /** The cleanable bytes as a fraction of all bytes below `upperBoundOffset`; 0 if there are no such bytes. */
   readonly cleanableRatio: number;
   /** How long the oldest dirty record has exceeded `max.compaction.lag.ms`; 0 if it has not. */
   readonly compactionDelayMs: number;
-  /** True if the checkpoint was outside the log; `firstDirtyOffset` is then the log start offset. */
+  /** True if the cleaner checkpoint was outside the log's offset range. `firstDirtyOffset` is then the log start offset. */
   readonly isCheckpointInvalid: boolean;
 }
 
@@ -49,7 +49,7 @@ export function assessLog(log: PartitionLog, checkpoint: number | null, nowMs: n
   };
 }
 
-/** True if the log is dirty enough, or has waited long enough. */
+/** True if the log is dirty enough, or if its oldest dirty record has exceeded `max.compaction.lag.ms`. */
 export function needsCleaning({ log, cleanableBytes, cleanableRatio, compactionDelayMs }: LogToClean): boolean {
   return (compactionDelayMs > 0 && cleanableBytes > 0) || cleanableRatio > log.config.minCleanableDirtyRatio;
 }

@@ -1,8 +1,8 @@
 /**
  * Builds the offset map from the dirty section of a log.
  *
- * Ignores data of aborted transactions. If the map is full, stops in the middle of a batch and leaves the rest dirty.
- * Nothing has been removed at this point, so this is where the transaction index is compared with the markers.
+ * Ignores data of aborted transactions. If the map is full, stops in the middle of a batch and leaves the remaining records dirty.
+ * The transaction index is also checked against the markers here, because the cleaning has not removed anything yet.
  * Source: org.apache.kafka.storage.internals.log.Cleaner (buildOffsetMapForSegment).
  */
 import { CorruptDataError, readSaturatedInt64 } from '@skarab/base';
@@ -92,7 +92,7 @@ export class MapBuilder {
     return lastOffset;
   }
 
-  /** Errors: `CorruptDataError` if the marker aborts records that would supersede committed ones. */
+  /** Checks a marker against the transaction index. Errors: `CorruptDataError` if the marker aborts records that are in the map, where they would supersede committed records. */
   #confirm(marker: RecordBatch): void {
     if (!this.#unconfirmed.delete(marker.producerId)) return;
     const { value: record } = marker.records().next();

@@ -4,8 +4,7 @@
  * ```
  *  entry of 24 bytes: hash of the key (4 words) | offset + 1 (high word, low word), both zero if free
  * ```
- * An open-addressing table with double hashing and a prime number of slots. It starts small and grows fourfold up to the maximum size; the old
- * table exists until the entries are copied. Keys cannot be removed. Source: org.apache.kafka.storage.internals.log.SkimpyOffsetMap.
+ * The map is an open-addressing table with double hashing and a prime number of slots. It starts small and grows fourfold up to the maximum size. While it grows, the old table stays in memory until its entries are copied. Keys cannot be removed. Source: org.apache.kafka.storage.internals.log.SkimpyOffsetMap.
  */
 import { assert } from '@skarab/base';
 import { hashKey } from './key-hash.ts';
@@ -88,7 +87,7 @@ export class OffsetMap {
     return this.#table[at + 4]! * TWO_32 + this.#table[at + 5]! - 1;
   }
 
-  /** Returns the index of the entry with the hash at `from` of `source`, or of the free entry for it. */
+  /** Looks up the hash that starts at index `from` of `source`. Returns the index of its entry, or of the free entry where it belongs. */
   #find(source: Uint32Array, from: number): number {
     const table = this.#table;
     const slots = this.#slots;
@@ -96,7 +95,7 @@ export class OffsetMap {
     const h2 = source[from + 1]!;
     const h3 = source[from + 2]!;
     const h4 = source[from + 3]!;
-    // With a prime number of slots, any smaller step reaches all of them.
+    // The number of slots is prime, so probing with any step below that number reaches all slots.
     const step = 1 + (h2 % (slots - 1));
     let slot = h1 % slots;
     for (;;) {
@@ -124,7 +123,7 @@ export class OffsetMap {
   }
 }
 
-/** Returns the next greater prime, so that there is always a free slot. */
+/** Returns the smallest prime above `bound`. The table is made larger than its capacity, so that it always has a free slot. */
 function primeAbove(bound: number): number {
   let candidate = bound + 1;
   while (!isPrime(candidate)) candidate++;

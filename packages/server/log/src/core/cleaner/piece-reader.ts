@@ -9,7 +9,7 @@ import { nextBatchSize } from '@skarab/records';
 import type { StorageFile } from '@skarab/storage';
 import type { Steps } from '../steps.ts';
 
-/** Processes a piece, a view of a buffer that is reused; returns false to stop. */
+/** Processes a piece, and returns false to stop reading. The piece is a view of a buffer that will be reused. */
 type PieceVisitor = (piece: Uint8Array, position: number) => boolean;
 
 export class PieceReader {
@@ -39,7 +39,7 @@ export class PieceReader {
   }
 }
 
-/** Returns the size of the batch at an index of a piece; -1 if too little of it is in the piece. */
+/** Returns the size of the batch at an index of a piece; -1 if the piece ends before the batch's size field. */
 function batchSize(piece: Uint8Array, at: number, file: StorageFile, position: number): number {
   try {
     return nextBatchSize(piece, at);

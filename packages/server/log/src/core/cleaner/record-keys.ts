@@ -8,7 +8,7 @@ import { CorruptDataError } from '@skarab/base';
 import { decompress, type RecordBatch } from '@skarab/records';
 
 export class RecordKeys {
-  /** These fields describe the current record until the next step. `key` is a view of the batch or of its decompressed records. */
+  /** This field and the following ones describe the current record until the next call of `next`. `key` is a view of the batch or of its decompressed records. */
   offset = -1;
   key: Uint8Array | null = null;
   hasValue = false;

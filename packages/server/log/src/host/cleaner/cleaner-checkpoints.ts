@@ -1,9 +1,7 @@
 /**
  * The offset up to which each log is clean, in `cleaner-offset-checkpoint` of every log directory.
  *
- * A compacted log has an entry from the cleaner's first assessment on, and keeps it if its topic is no longer compacted: the entry tells recovery
- * that offsets may be missing in the log. The files are written in the background from the values in memory. If an entry is lost, the log is cleaned
- * from its start again.
+ * A compacted log gets an entry when the cleaner first assesses it. The log keeps the entry even if its topic is no longer compacted, because the entry tells recovery that offsets may be missing in the log. The files are written in the background from the values in memory. If an entry is lost, the log is cleaned from its start again.
  * Source: org.apache.kafka.storage.internals.log.LogCleanerManager (updateCheckpoints).
  */
 
@@ -43,7 +41,7 @@ export class CleanerCheckpoints {
     this.#update(log.logDir, (offsets) => offsets.set(log.name, { ...log.topicPartition, offset }));
   }
 
-  /** Lowers the checkpoint to `offset` if it is greater. */
+  /** Lowers the log's checkpoint to `offset` if the checkpoint is greater. */
   cap(log: PartitionLog, offset: number): void {
     if ((this.get(log) ?? 0) > offset) this.set(log, offset);
   }

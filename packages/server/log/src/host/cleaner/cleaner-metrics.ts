@@ -5,9 +5,9 @@ import type { CleanerStats } from '../../core/cleaner/cleaner-stats.ts';
 import type { LogToClean } from '../../core/cleaner/log-to-clean.ts';
 
 export class CleanerMetrics {
-  /** `max-dirty-percent`: of the dirtiest log in the last assessment. */
+  /** `max-dirty-percent`: the dirty percentage of the dirtiest log in the last assessment. */
   maxDirtyPercent = 0;
-  /** `max-compaction-delay-secs`: from the last assessment that found a log to clean. */
+  /** `max-compaction-delay-secs`, as of the last assessment that found a log to clean. */
   maxCompactionDelaySecs = 0;
   /** Time of the last assessment. */
   lastRunMs: number;

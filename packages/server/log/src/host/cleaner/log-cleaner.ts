@@ -103,7 +103,7 @@ export class LogCleaner {
     if (this.#isStarted) this.#wakeAfter(0);
   }
 
-  /** True if a log is being cleaned. Its retention must then wait. */
+  /** True if a log is being cleaned. Retention must not delete its segments meanwhile. */
   isCleaning(log: PartitionLog): boolean {
     return this.#states.isRunning(log.name);
   }
@@ -113,7 +113,7 @@ export class LogCleaner {
     return this.#checkpoints.get(log);
   }
 
-  /** Cancels the cleaning of a log. Resolves once it no longer uses the partition directory. */
+  /** Cancels the cleaning of a log. Resolves once the cleaning no longer uses the partition directory. */
   abortCleaning(topicPartition: TopicPartition): Promise<void> {
     const name = logDirectoryName(topicPartition);
     this.#states.cancel(name);
@@ -143,7 +143,7 @@ export class LogCleaner {
     this.#checkpoints.remove(topicPartition, logDir);
   }
 
-  /** Called after a log was copied, including its gaps. Resolves once the copy has the same checkpoint. */
+  /** Called after a log was copied to its future log, including the gaps that compaction has left. Resolves once the future log has the same cleaner checkpoint. */
   async onCopied(log: PartitionLog, future: PartitionLog): Promise<void> {
     const firstDirtyOffset = this.#checkpoints.get(log);
     if (firstDirtyOffset !== null) this.#checkpoints.set(future, firstDirtyOffset);
@@ -187,7 +187,7 @@ export class LogCleaner {
     });
   }
 
-  /** Starts cleanings and applies retention. A call while it is running makes it run once more. */
+  /** Starts cleanings and applies retention. If this method is called while it is already running, it runs once more afterwards. */
   async #work(): Promise<void> {
     this.#isWanted = true;
     if (this.#isWorking) return;
@@ -308,7 +308,7 @@ export class LogCleaner {
 
   #plan(found: LogToClean): CleaningPlan {
     const size = this.#settings.dedupeBufferSize;
-    // Kafka's default assumes a 1 GB heap, so it is scaled to the available memory. A smaller map only needs more cleaning rounds.
+    // JVM Kafka's default size of the offset map assumes a 1 GB heap, so the default is scaled to the available memory. A smaller map only makes compaction take more rounds.
     const dedupeBufferSize = size === defaultCleanerSettings.dedupeBufferSize ? memoryShare(1 / 8, size) : size;
     return new CleaningPlan(found, {
       limits: limitsOf({ ...this.#settings, dedupeBufferSize }),
@@ -342,7 +342,7 @@ export class LogCleaner {
   }
 
   #onFailure(log: PartitionLog, plan: CleaningPlan | null, error: unknown): void {
-    // Ignore the failure of a superseded cleaning. Deletions, moves and truncations do not wait for it, so it may find missing or changed files.
+    // Ignore the failure of a cleaning that was cancelled or whose log has changed. Deletions, moves and truncations do not wait for a cleaning, so the cleaning may find missing or changed files.
     if (plan !== null && (this.#states.isCancelled(log.name) || !plan.isValid)) return;
     if (error instanceof StorageError) {
       this.#owner.onStorageError(log.logDir, error);

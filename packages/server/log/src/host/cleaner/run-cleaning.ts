@@ -147,7 +147,7 @@ class CleaningRun {
     this.#checkWanted();
   }
 
-  /** Throws if the cleaning was cancelled. Must be called after each `await` and before changing a file: a deleted log's directory has been renamed, and an asynchronous write to the old path would be mistaken for a disk failure. */
+  /** Throws if the cleaning was cancelled. Must be called after each `await` and before changing a file. The directory of a deleted log has been renamed, and a failed asynchronous write to the old path would be mistaken for a disk failure. */
   #checkWanted(): void {
     if (this.#signal.aborted) throw new CleaningAborted();
   }

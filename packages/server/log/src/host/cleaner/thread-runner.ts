@@ -1,8 +1,7 @@
 /**
  * Cleans in worker threads, so that decompression and hashing do not block the event loop.
  *
- * Threads are started on demand and stopped after a few idle seconds. Small logs are cleaned on the event loop, unless one of their batches would
- * block it. So are all logs if no thread can be started.
+ * Threads are started on demand and stopped after a few idle seconds. Small logs are cleaned on the event loop, unless one of their batches would block it. If no thread can be started, all logs are cleaned on the event loop.
  */
 
 import { CorruptDataError, type Logger, realTimers, startThread } from '@skarab/base';
@@ -60,7 +59,7 @@ export class ThreadRunner implements CleaningRunner {
     }
   }
 
-  /** Cleans on the event loop. Returns null if a batch was too large or damaged and nothing has been committed: a thread must then clean the log. */
+  /** Cleans on the event loop. Returns null if a batch was too large or damaged and nothing has been committed yet. The caller must then clean the log in a thread. */
   async #runSmall(task: CleaningTask, commit: CommitCleaned, signal: AbortSignal): Promise<CleaningOutcome | null> {
     const limits = { ...task.limits, batchBytes: ONE_TURN.decompressedBytes };
     let hasCommitted = false;
@@ -73,7 +72,7 @@ export class ThreadRunner implements CleaningRunner {
     } catch (error) {
       if (!(error instanceof CorruptDataError)) throw error;
       if (!hasCommitted) return null;
-      // The log has changed since it was planned. The next cleaning starts over, in a thread.
+      // Some cleaned segments were already committed, so the plan no longer matches the log. The next cleaning starts over, in a thread.
       this.#heavy.add(task.name);
       return { isComplete: false, endOffset: task.firstDirtyOffset, stats: new CleanerStats() };
     }
@@ -137,7 +136,7 @@ class CleanerThread {
     return outcome;
   }
 
-  /** Stops the thread and calls back, unless it receives a task first. */
+  /** After `delayMs`, stops the thread and calls back, unless the thread receives a task first. */
   endIfIdle(delayMs: number, onEnd: () => void): void {
     this.#idleTimer = realTimers.setTimeout(() => {
       onEnd();

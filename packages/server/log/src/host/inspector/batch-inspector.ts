@@ -1,9 +1,8 @@
 /**
  * Validates and searches batches that are too expensive for one event-loop turn, in slices of a fraction of a millisecond.
  *
- * Runs a few at a time in order of arrival, and yields to the event loop between slices. Each takes at most some hundred KB of memory, whatever it
- * decompresses to. Callers must not change the bytes in the meantime, and must preserve the order of their appends.
- * A node with several cores also has ordinary compressed batches validated ahead of their append, by `InspectorThreads`.
+ * Runs a few inspections at a time in order of arrival, and yields to the event loop between slices. Each inspection takes at most a few hundred KB of memory, however large the decompressed batch is. Callers must not change the bytes in the meantime, and must preserve the order of their appends.
+ * On a node with several cores, `InspectorThreads` also validates ordinary compressed batches ahead of their append.
  */
 import { type Clock, ConcurrencyLimit } from '@skarab/base';
 import { findRecord, inspectBatch, needsCodec, type Pause } from '@skarab/records';
@@ -16,7 +15,7 @@ import type { InspectorThreads } from './inspector-threads.ts';
 /** Two inspections run at once, so that one can use the event loop while the other waits for a node:zlib thread. */
 const CONCURRENCY = 2;
 const SLICE_MS = 1;
-/** As many requests as a JVM broker queues (`queued.max.requests`). */
+/** The maximum number of requests that may wait for an inspection. A JVM broker queues as many (`queued.max.requests`). */
 const MAX_WAITING = 500;
 /** Maximum memory held by the waiting requests. */
 const MAX_WAITING_BYTES = 256 * 1024 * 1024;
@@ -47,7 +46,7 @@ export class BatchInspector {
   }
 
   /**
-   * Validates `bytes` after an append returned `needsInspection`, for the next attempt. Returns null if too many requests are waiting.
+   * Validates `bytes` after an append returned `needsInspection`. The caller passes the result to its next attempt to append. Returns null if too many requests are waiting.
    * `requestBytes` is the memory that the request holds while it waits.
    */
   inspect(log: PartitionLog, bytes: Uint8Array, requestBytes: number = bytes.length): Promise<Inspection> | null {
@@ -63,10 +62,7 @@ export class BatchInspector {
     });
   }
 
-  /**
-   * Completes `find`, a search by timestamp from an offset on (`offsetForTimestamp`). If it ends at a large batch that may contain the record, also
-   * searches the batch, and continues after it if necessary. Errors: `CorruptDataError`, and those of `find`.
-   */
+  /** Runs `find`, which searches by timestamp from an offset on (`offsetForTimestamp`). If that search stops at a large batch that may contain the record, searches the batch in slices, and calls `find` again after the batch if necessary. Errors: `CorruptDataError`, and those of `find`. */
   async locate<Found extends TimestampAndOffset | number | null>(
     find: (fromOffset: number) => Found,
   ): Promise<Found | TimestampAndOffset | null> {

@@ -19,13 +19,13 @@ const mailbox = mailboxOfThread<InspectionResponse, InspectionRequest>((rules, b
   flushAfterGroup();
 });
 
-/** Returns null to leave the batch to the main thread. There, an error fails only one request. */
+/** Validates a batch. Returns null to leave the batch to the main thread, where an unexpected error fails only one request. */
 function validate(bytes: Uint8Array, rules: InspectionRequest): ValidatedBatch | ValidationFailure | null {
   try {
     const result = validateAtOnce(bytes, rules, allowance);
     return result?.ok === true && result.bytes.length > MAX_GROWTH * bytes.length ? null : result;
   } catch (error) {
-    // Rethrow outside the call, so that the main thread logs the error. It may not recur when the main thread validates the batch.
+    // Rethrow the error outside this call, so that the main thread logs it. Otherwise it could go unnoticed, because it may not recur when the main thread validates the batch.
     realTimers.queueMicrotask(() => {
       throw new Error(`cannot validate a batch in a thread: ${stackOf(error)}`);
     });
