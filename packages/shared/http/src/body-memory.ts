@@ -22,7 +22,7 @@ interface Share {
   readonly bodies: Map<Body, number>;
 }
 
-/** A client or body displaces another only if the other is this many times as large. Otherwise, no body would ever finish during an overload. */
+/** A client or body may displace another one only if that other one needs this many times as much memory. Without this margin, bodies would keep aborting each other during an overload, and none would finish. */
 const DISPLACING_RATIO = 2;
 
 export class BodyMemory {

@@ -9,7 +9,7 @@ import { ANONYMOUS_CALLER, type Caller } from './caller.ts';
 import { HttpError } from './http-error.ts';
 import type { Incoming } from './http-port.ts';
 
-/** The reason for aborting a request. No client receives this error, so one shared instance suffices. nginx logs the same status. */
+/** The reason for aborting a request whose client has disconnected. No client receives this error, so one shared instance suffices. nginx logs the same status, 499, for such requests. */
 const CLIENT_GONE = new HttpError(499, 'the client has gone');
 
 export class Exchange {

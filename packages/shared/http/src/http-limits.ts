@@ -15,7 +15,7 @@ export interface HttpLimits {
    * quarter of this size.
    */
   readonly maxTotalBodyBytes: number;
-  /** The maximum number of connections. At the limit, a new connection replaces one that has had no request admitted, or one from an address with far more connections. If there is neither, the new connection is closed. */
+  /** The maximum number of connections. At the limit, a new connection replaces a connection on which no request has been admitted, or a connection from an address that has far more connections. If no such connection exists, the new connection is closed. */
   readonly maxConnections: number;
   /** The most connections from one IPv4 address or IPv6 network. Further connections are closed immediately. */
   readonly maxConnectionsPerAddress: number;

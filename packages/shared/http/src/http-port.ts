@@ -76,11 +76,11 @@ export class HttpPort {
     };
     const settings = {
       headersTimeout: limits.headersMs,
-      // `HttpRequest.bytes` enforces the time limit for bodies, because some bodies are endless streams.
+      // Turn off Node's request timeout, because some bodies are endless streams. `HttpRequest.bytes` enforces the time limit for the other bodies.
       requestTimeout: 0,
       connectionsCheckingInterval: limits.headersMs / 2,
       maxHeaderSize: limits.maxHeaderBytes,
-      // In cleartext, Java's client offers an upgrade to HTTP/2 with every request. Without this check, such requests would be treated as WebSockets.
+      // Upgrade only requests for WebSockets. In cleartext, Java's HTTP client offers an upgrade to HTTP/2 with every request, and those requests must not be treated as WebSockets.
       shouldUpgradeCallback: ({ headers }: IncomingMessage) =>
         onUpgrade !== undefined && headers.upgrade?.toLowerCase() === 'websocket',
     };
@@ -191,7 +191,7 @@ export class HttpPort {
   }
 
   #serveHttp2(socket: Socket): void {
-    // Node's HTTP/1.1 server allows half-open connections, with which an HTTP/2 session would outlive its client.
+    // Node's HTTP/1.1 server allows half-open connections. Turn that off here, because an HTTP/2 session would otherwise stay open after its client has closed the connection.
     socket.allowHalfOpen = false;
     this.#http2 ??= this.#newHttp2Server();
     this.#http2.emit('connection', socket);
@@ -202,7 +202,7 @@ export class HttpPort {
     const settings = { maxConcurrentStreams: MAX_STREAMS, maxHeaderListSize: limits.maxHeaderBytes };
     const server = process.getBuiltinModule('node:http2').createServer({ settings }, onRequest);
     server.on('session', (session) => this.#onSession(session));
-    // A session's error also ends its requests, and is handled there.
+    // Ignore session errors. Such an error also ends the session's requests, and each request handles it.
     server.on('sessionError', () => {});
     return server;
   }
@@ -216,7 +216,7 @@ export class HttpPort {
       if (!stream.endAfterHeaders) joinSmallChunks(stream, this.#options.clock);
       let deadline: Timer | undefined;
       stream.once('finish', () => {
-        // The rest of the request is no longer needed, but some clients send all of it before they read the response. Give them limited time.
+        // The rest of the request is no longer needed, but some clients send the whole request before they read the response. Give such clients a limited time to finish.
         if (!stream.destroyed)
           deadline = this.#options.clock.after(this.#options.limits.requestMs, () => stream.close());
       });

@@ -63,7 +63,7 @@ export class HttpRequest {
     });
   }
 
-  /** Uses events for HTTP/1.1, because Node's iterators take three times as long. HTTP/2 needs an iterator to notice that the client has left. */
+  /** Reads the whole body. Over HTTP/1.1 it listens to stream events, because Node's async iterators take three times as long. Over HTTP/2 it needs an iterator to notice that the client has left. */
   #readAll(): Promise<Uint8Array> {
     return this.#exchange.incoming.httpVersionMajor === 1 ? this.#collect() : this.#iterate();
   }
@@ -82,7 +82,7 @@ export class HttpRequest {
       };
       let hasEnded = false;
       const onGone = (): void => {
-        // `close` also follows a complete request, and creating an error for each request would be expensive.
+        // The `close` event also follows a complete request. Create the error only for an incomplete request, because creating one for each request would be expensive.
         if (!hasEnded) reject(incomplete());
       };
       if (incoming.destroyed) onGone();

@@ -58,7 +58,7 @@ export interface HttpServerOptions {
   readonly callerLimits?: CallerLimits;
   /** The web pages that may call the server. Default: requests from pages of other origins are refused. */
   readonly cors?: CorsRules;
-  /** The allowed values of the Host header, such as `registry.example.com` or `*.example.com`. IP addresses, `ownHosts` and names that cannot exist in the public DNS are always allowed. Default: no others, or all if TLS or authentication protects the server. */
+  /** The allowed values of the Host header, such as `registry.example.com` or `*.example.com`. IP addresses, `ownHosts` and names that cannot exist in the public DNS are always allowed. By default, no other names are allowed, unless TLS or authentication protects the server: then all names are. */
   readonly allowedHosts?: readonly string[];
   /** The names that the server is known to have, such as the one that it advertises. */
   readonly ownHosts?: readonly string[];
@@ -117,7 +117,7 @@ export class HttpServer {
     const { routes, sockets = [], keepsProcessAlive = true, certificates, clock = systemClock, logger } = options;
     this.#clock = clock;
     this.#options = options;
-    // The largest body must fit, also in a small container.
+    // The memory limit for all bodies must be at least the size of the largest allowed body, even in a container with little memory.
     const share = memoryShare(1 / 4, defaultHttpLimits.maxTotalBodyBytes);
     const maxTotalBodyBytes = Math.max(share, options.limits?.maxBodyBytes ?? 0);
     this.#limits = { ...defaultHttpLimits, maxTotalBodyBytes, ...options.limits, ...options.connectionLimits };

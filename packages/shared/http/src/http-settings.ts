@@ -48,7 +48,7 @@ export const httpSettings = {
   scopes: restricting(list('authentication.scopes', [])),
   /** Whether clients may or must present a certificate (mTLS). By default, they are not asked for one. */
   clientAuthentication: restricting(optionalChoice('ssl.client.authentication', ['NONE', 'REQUESTED', 'REQUIRED'])),
-  /** The former way to write `ssl.client.authentication=REQUIRED`. */
+  /** An older setting that means the same as `ssl.client.authentication=REQUIRED`. */
   needsCertificate: restricting(flag('ssl.client.auth', false)),
   /** The secret with which the nodes of a service sign the caller's name when they forward a request. It must be the same on all nodes. */
   nodeSecret: secret(

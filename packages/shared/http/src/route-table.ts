@@ -2,7 +2,7 @@
  * Finds the handler of a request by its method and path.
  *
  * A path consists of literal segments and `:name` segments, as in `/subjects/:subject/versions`. The first matching route wins.
- * GET routes also serve HEAD, and ignore a trailing slash. Other methods do not by default, because the slash may mean a missing name, as in `DELETE /config/`.
+ * GET routes also serve HEAD, and ignore a trailing slash. By default, routes with other methods do not accept a trailing slash, because it may mean that a name is missing, as in `DELETE /config/`.
  */
 import { TrieRouter } from 'hono/router/trie-router';
 import { HttpError } from './http-error.ts';
@@ -19,7 +19,7 @@ export interface Route {
   readonly handle: (request: HttpRequest) => HttpResponse | Promise<HttpResponse>;
   /** Whether the route is served without authentication. Default: false. */
   readonly isPublic?: boolean;
-  /** Whether links and redirects of other sites may lead to the route. It must then change nothing. Default: false. */
+  /** Whether links and redirects from other sites may lead to the route. Such a route must not change any state. Default: false. */
   readonly isPage?: boolean;
   /** Whether a trailing slash is accepted even though the method is not GET. Default: false. */
   readonly acceptsEndSlash?: boolean;
@@ -30,7 +30,7 @@ export interface RouteMatch<Found> {
   readonly params: Readonly<Record<string, string>>;
 }
 
-/** All routes are registered under this method, so that a match lists every method of the path, which a 405 needs. */
+/** All routes are registered under this one method, so that a match returns the routes of every method for the path. A 405 response must list those methods. */
 const ANY_METHOD = 'ALL';
 
 export class RouteTable<Found extends Pick<Route, 'method' | 'path' | 'acceptsEndSlash'> = Route> {

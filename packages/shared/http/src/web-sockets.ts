@@ -73,7 +73,7 @@ class Channel implements WebSocketChannel {
       this.#nextPing.cancel();
       this.#onChange?.();
     });
-    // The connection closes after each error.
+    // Ignore errors: the connection closes after each error, and the close is handled.
     connection.on('error', () => {});
   }
 
@@ -112,7 +112,7 @@ class Channel implements WebSocketChannel {
   }
 
   #checkAlive(): void {
-    // A paused connection does not read the response to a ping.
+    // Do not treat a paused connection as dead, because it cannot read the response to a ping.
     if (!this.#isAlive && !this.#connection.isPaused) this.#connection.terminate();
     this.#isAlive = false;
     this.#connection.ping();

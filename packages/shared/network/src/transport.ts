@@ -53,8 +53,8 @@ export interface TransportEvents {
 }
 
 /**
- * The number of bytes sent, or why none were. `queued`: earlier writes must be flushed first. `full`: the socket accepts nothing now; a short
- * ordinary write completes once it does again. `unable`: the next piece must be sent by an ordinary write.
+ * The number of bytes sent, or the reason why none were sent. `queued`: earlier writes must be flushed first. `full`: the socket accepts nothing now; to learn when it is writable again,
+ * make a short ordinary write and wait for it to complete. `unable`: the next piece must be sent by an ordinary write.
  */
 export type SendFileResult = number | 'queued' | 'full' | 'unable';
 

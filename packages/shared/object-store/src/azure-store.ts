@@ -152,7 +152,7 @@ export class AzureStore implements ObjectStore {
       blob.getBlockList('uncommitted', { abortSignal }),
     );
     if (!blocks?.uncommittedBlocks?.length) return;
-    // Azure discards the uncommitted blocks of a new blob only on a commit, so commit an empty blob and delete that.
+    // Azure discards the uncommitted blocks of a new blob only on a commit. So commit an empty blob, and then delete that blob.
     await this.#requests.send(what, signal, (abortSignal) => blob.commitBlockList([], { abortSignal }));
     await remove();
   }

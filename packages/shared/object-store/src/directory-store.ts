@@ -23,11 +23,11 @@ export interface DirectoryStoreOptions extends RequestOptions {
 
 /** The directory below the root that has the files of unfinished uploads. It exists only while they do. */
 const UPLOADS = '.uploads';
-/** The deletion of another key removes directories that are empty, so a step that needs one may have to be retried. */
+/** How often a step that needs a directory is tried. Deleting another key removes empty directories, and may remove the directory that the step has just created. */
 const MAX_ATTEMPTS = 10;
 /** An upload is synced each time it has grown by this much. That keeps each sync short, also for the logs that share the disk. */
 const SYNC_BYTES = 16 << 20;
-/** Limits how many threads of Node's pool all directory stores together may use. The logs need the others, even while a network file system hangs. The work in a slot makes one system call at a time, and keeps the slot beyond its deadline, because a system call cannot be aborted. */
+/** Limits how many threads of Node's pool all directory stores together may use. The logs need the remaining threads, even while a network file system hangs. The work in a slot makes one system call at a time. It keeps the slot beyond its deadline, because a system call cannot be aborted. */
 const threads = new ConcurrencyLimit(2);
 
 export class DirectoryStore implements ObjectStore {
@@ -157,7 +157,7 @@ export class DirectoryStore implements ObjectStore {
       return info;
     } finally {
       const cleaning = opening && this.#cleanUp(key, upload, opening);
-      // A caller that has aborted does not wait for a directory that hangs.
+      // Wait for the cleanup unless the caller has aborted, because the directory may hang.
       if (!signal.aborted) await cleaning;
     }
   }

@@ -84,7 +84,7 @@ export class GcsClient {
   async send({ signal, headers, accepts }: GcsRequest, call: GcsCall): Promise<GcsResponse> {
     const response = await call({
       rootUrl: this.#endpoint,
-      // Add the token here. If the SDK did it, an error status from the token endpoint would look like one from the bucket.
+      // Add the access token here. If the SDK fetched it, an error status from the token endpoint would look like an error status from the bucket.
       headers: { ...(await this.#authorization()), ...headers },
       agent: this.#agent,
       signal,

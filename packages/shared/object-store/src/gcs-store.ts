@@ -111,7 +111,7 @@ export class GcsStore implements ObjectStore {
     }
   }
 
-  /** Unfinished uploads cannot be found by their key. `upload` cancels its own; those of a crash cost nothing, and expire after a week. */
+  /** Deletes an object, but not its unfinished uploads, because Cloud Storage cannot find them by their key. `upload` cancels its own upload when it fails. Uploads left by a crash cost nothing, and expire after a week. */
   async delete(key: string, signal: AbortSignal): Promise<void> {
     await this.#requests.find(`delete ${key}`, signal, (limited) =>
       this.#drained({ signal: limited }, (options) =>
@@ -201,7 +201,7 @@ export class GcsStore implements ObjectStore {
     return response;
   }
 
-  /** Throws if the result is missing. For a request that needs no existing object, that can only mean that the bucket is missing. */
+  /** Returns the result of a request that does not need an existing object, such as an upload. If such a request gets "not found", the bucket itself is missing, so this throws. */
   #inBucket<Result>(result: Result | undefined): Result {
     if (result !== undefined) return result;
     throw new ObjectStoreError(

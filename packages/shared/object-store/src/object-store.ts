@@ -44,7 +44,7 @@ export interface ObjectStore {
   get(key: string, signal: AbortSignal): Promise<StoredObject | undefined>;
   /** Returns undefined if there is no such object. */
   describe(key: string, signal: AbortSignal): Promise<ObjectInfo | undefined>;
-  /** Reads a range, or the part of it that the object has. Returns how many bytes that were, or undefined if there is no such object. */
+  /** Reads a range, or the part of the range that lies within the object. Returns the number of bytes read, or undefined if there is no such object. */
   read(key: string, options: ReadOptions): Promise<number | undefined>;
   /**
    * Stores an object of any size with bounded memory. Readers see all of it or nothing. The source may reuse a piece once the next one is requested.

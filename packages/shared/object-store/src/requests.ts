@@ -16,7 +16,7 @@ interface Reason {
   readonly reason: string;
 }
 
-/** The classification of a provider's error. `missing` means that the key is missing, never the bucket. */
+/** The classification of a provider's error. `missing` means that the key does not exist. It is never used for a missing bucket. */
 export type Failure = Reason | 'missing';
 
 type Request<Result> = (signal: AbortSignal) => Promise<Result>;
@@ -88,7 +88,7 @@ export class Requests {
         return await attempt(limitMs);
       } catch (error) {
         const { code, retriable } = error as ObjectStoreError;
-        // After a failed attempt, the conflict may be with that attempt's own write, whose response was lost. So report the earlier error.
+        // After a failed attempt, a conflict may be caused by that attempt's own write, whose response was lost. So report the error of the earlier attempt instead of the conflict.
         if (code === 'CONFLICT') throw previous ?? error;
         if (!retriable || signal.aborted || failures + 1 >= maxAttempts || clock.monotonicMs() >= endMs) throw error;
         previous = error;

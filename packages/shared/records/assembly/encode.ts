@@ -21,7 +21,7 @@ export function encodeLz4(table: usize, from: usize, end: usize, to: usize): usi
   return encode(false, table, from, end, to);
 }
 
-/** The same for the elements of a raw Snappy block. */
+/** Like `encodeLz4`, but writes the elements of a raw Snappy block. */
 export function encodeSnappy(table: usize, from: usize, end: usize, to: usize): usize {
   return encode(true, table, from, end, to);
 }

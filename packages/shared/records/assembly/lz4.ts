@@ -24,7 +24,7 @@ const SHORT_SEQUENCE_ROOM: usize = 48;
 export function decodeLz4(from: usize, end: usize, first: usize, limit: usize): i32 {
   let to = first;
   while (from < end) {
-    // Most sequences are short, and far from both ends. This loop has no calls, so its values stay in registers. It leaves all others to the code below.
+    // A fast loop for the common sequences, which are short and far from the ends of the input and the output. It has no calls, so its values stay in registers. The code below handles all other sequences.
     while (end - from >= SHORT_SEQUENCE_ROOM && limit - to >= SHORT_SEQUENCE_ROOM) {
       const token: usize = load<u8>(from);
       const literals = token >>> 4;

@@ -57,7 +57,7 @@ export function crc32c(bytes: Uint8Array, start = 0, end: number = bytes.length,
   return crcOfMany(start === 0 && end === bytes.length ? bytes : bytes.subarray(start, end), seed);
 }
 
-/** The same using only lookup tables, eight bytes at a time. */
+/** Like `crc32c`, but uses only lookup tables, eight bytes at a time. */
 export function crc32cByTable(bytes: Uint8Array, start = 0, end: number = bytes.length, seed = 0): number {
   let crc = ~seed;
   let i = start;

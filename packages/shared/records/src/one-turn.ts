@@ -5,24 +5,24 @@
  */
 export const ONE_TURN = {
   decompressedBytes: 2 * 1024 * 1024,
-  /** The limit for the fast scan, which only skips over fields. */
+  /** The most records that the fast scan, which only skips over fields, may process in one turn. */
   scannedRecords: 200_000,
-  /** The limit for the thorough check. */
+  /** The most records that the thorough check may read in one turn. */
   readRecords: 10_000,
-  /** The limit for recompression. */
+  /** The most bytes that may be recompressed in one turn. */
   compressedBytes: 128 * 1024,
 } as const;
 
 /** How many bytes batches may decompress to in one turn in addition to `ordinaryBytes`. */
 const EXTRAORDINARY_BYTES = 8 * 1024 * 1024;
 
-/** Returns the decompressed size that is normal for a compressed size; it does not count towards the allowance. */
+/** Returns the decompressed size that is normal for a compressed size. Only bytes beyond that size count towards the `ExpansionAllowance`. */
 function ordinaryBytes(compressedBytes: number): number {
   return 64 * 1024 + 16 * compressedBytes;
 }
 
 /**
- * The process-wide allowance for batches with extreme compression ratios. A thousand connections that each send one at the same time would block the
+ * Limits how many bytes batches with extreme compression ratios may decompress to in one turn, for the whole process. A thousand connections that each send such a batch at the same time would block the
  * event loop just like a single huge batch. Once the allowance is used up, such batches are validated piece by piece.
  */
 export class ExpansionAllowance {

@@ -23,7 +23,7 @@ export interface RecordOutline {
 const MAX_INT_SHIFT = 28;
 const MAX_LONG_BYTES = 10;
 
-/** The next field to decode. The bytes of a key or value are skipped before it. */
+/** The next field to decode. The bytes of a preceding key or value are skipped before the field is read. */
 const Field = {
   SIZE: 0,
   ATTRIBUTES: 1,

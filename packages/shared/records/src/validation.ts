@@ -5,7 +5,7 @@
  * Source: org.apache.kafka.storage.internals.log.LogValidator, RecordValidationException, AppendOrigin.
  */
 
-/** The origin of an append. `client` is validated completely; the others may also write what only brokers are allowed to. */
+/** The origin of an append. Batches from a `client` are validated completely. Batches of the other origins may also contain what only brokers are allowed to write. */
 export type AppendOrigin = 'client' | 'coordinator' | 'raftLeader' | 'replication';
 
 /** The protocol's error codes for validation failures. */

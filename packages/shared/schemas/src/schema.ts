@@ -32,7 +32,7 @@ export interface ParsedSchema {
   validate(): void;
 }
 
-/** The longest full name of a type. The names of its members repeat it, so a small schema with a long name could take gigabytes. */
+/** The longest allowed full name of a type. The full name of each member repeats the type's name, so without a limit, a small schema with a long name could take gigabytes. */
 const MAX_NAME_LENGTH = 500;
 
 /** Returns the name. Errors: SchemaError if it is too long. */

@@ -22,12 +22,12 @@ export type ResourceType = 'TOPIC' | 'GROUP' | 'CLUSTER' | 'TRANSACTIONAL_ID' | 
 export const CLUSTER_NAME = 'kafka-cluster';
 
 /**
- * Which decisions about an action belong in the audit log. `if allowed`: the client can do without the permission, or did not ask for the
- * resource. `never`: the decision only describes permissions. Kafka's terms are logIfAllowed and logIfDenied.
+ * Which decisions about an action belong in the audit log. Use `if allowed` if the client can do without the permission, or did not ask for the
+ * resource. Use `never` if the decision only serves to describe the client's permissions. JVM Kafka's terms are logIfAllowed and logIfDenied.
  */
 export type Audit = 'always' | 'if allowed' | 'never';
 
-/** The request whose client performs an action, for authorizers whose policies depend on more than the client. */
+/** The request in which a client performs an action. Some authorizers have policies that depend on the request, and not only on the client. */
 export interface RequestDetails {
   readonly apiKey: number;
   readonly apiVersion: number;

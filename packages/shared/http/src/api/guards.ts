@@ -1,8 +1,8 @@
-/** Checks that an API makes before it looks at a request. */
+/** Checks that an API applies before it processes a request. */
 import { nearest } from '@skarab/base';
 import { HttpError } from '../http-error.ts';
 
-/** Errors: HttpError 400 for a query parameter that the call does not have, which would otherwise be silently ignored. */
+/** Rejects query parameters that the route does not declare, because they would otherwise be silently ignored. Errors: HttpError 400. */
 export function checkParameters(declared: object, query: URLSearchParams): void {
   if (query.size === 0) return;
   const known = Object.keys(declared);

@@ -1,4 +1,4 @@
-/** Routes that are declared with schemas of valibot. They have their own entry point, so that a broker, which serves only metrics, does not load that library. */
+/** Routes that are declared with valibot schemas. They have their own entry point, so that a broker, which serves only metrics over HTTP, does not load valibot. */
 export { check, checkQuery, longList, type QueryOf, type Refuse } from './check.ts';
 export {
   type ApiStyle,

@@ -74,7 +74,7 @@ async function openApiDocument(info: ApiInfo, routes: readonly Described[]): Pro
     info: { title: info.title, version: '1', description: info.description },
     servers: [{ url: '/' }],
     paths,
-    // Any one scheme suffices. The empty entry allows for a service without authentication.
+    // Any one security scheme suffices. The empty entry means that a service may also run without authentication.
     security: [{}, ...Object.keys(SECURITY_SCHEMES).map((name) => ({ [name]: [] }))],
     components: { schemas, securitySchemes: SECURITY_SCHEMES },
   };
@@ -114,7 +114,7 @@ function operationOf(route: Described, { error, params = {} }: ApiInfo, convert:
   };
 }
 
-/** Returns the operation ID, after which code generators name the function: `getTopicsTopicPartitions` for `GET /topics/:topic/partitions`. */
+/** Returns the operation ID, such as `getTopicsTopicPartitions` for `GET /topics/:topic/partitions`. Code generators use it as the name of the function. */
 function nameOf(method: string, path: string): string {
   const words = path.split(/[^A-Za-z0-9]+/).filter((word) => word !== '');
   return method.toLowerCase() + words.map((word) => word[0]!.toUpperCase() + word.slice(1)).join('');

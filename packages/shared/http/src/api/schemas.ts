@@ -1,7 +1,7 @@
 /**
- * What JSON APIs need besides valibot's own schemas. Use these for objects in requests: valibot's take a list for an object, and drop keys such as `constructor`.
+ * The schemas that JSON APIs need besides valibot's own. Use them for objects in requests, because valibot's object schemas accept a list as an object, and drop keys such as `constructor`.
  *
- * OpenAPI describes a pipe by its last schema and the actions after it. So a pipe can accept more than it documents, such as `"7"` for a number.
+ * OpenAPI describes a valibot pipe by its last schema and the actions after that schema. So a pipe can accept more than it documents, such as `"7"` for a number.
  */
 import * as v from 'valibot';
 
@@ -97,7 +97,7 @@ export function noted<Value>(note: string, schema: Schema<Value>): Schema<Value>
   return describedAs(v.pipe(schema, v.description(note)), schema);
 }
 
-/** Makes the schema a component in OpenAPI, after which code generators name a type. */
+/** Makes the schema a named component in OpenAPI. Code generators use `title` as the name of the type. */
 export function titled<Value>(title: string, schema: Schema<Value>): Schema<Value> {
   return describedAs(v.pipe(schema, v.title(title)), schema);
 }

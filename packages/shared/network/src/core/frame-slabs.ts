@@ -1,7 +1,7 @@
 /**
  * Allocates small frames from slabs, and reuses a slab once all of its frames are released.
  *
- * A frame that is never released prevents the reuse of its slab. Both are then garbage-collected together.
+ * A frame that is never released prevents the reuse of its slab. The frame and the slab are then garbage-collected together.
  */
 import { Buffer } from 'node:buffer';
 import { ReusedMemory } from '@skarab/base';

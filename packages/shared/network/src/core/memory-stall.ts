@@ -1,11 +1,11 @@
 /**
- * Detects a connection that holds request memory without making progress: its client sends a large request very slowly or not at all, or the request waits behind a parked one.
+ * Detects a connection that holds request memory without making progress. Its client may send a large request very slowly or not at all, or the request may wait behind a parked request.
  *
  * A connection makes progress when it has received or finished a tenth of the bytes that it holds. So no request holds its memory for much longer than 100 seconds. Clients give up on a request after 30 seconds by default.
  */
 
 const MAX_STALL_MS = 10_000;
-/** The longer time without progress that is allowed while the node itself delays the connection, because of a quota or slow replicas. */
+/** How long a connection may go without progress while the node itself delays it, because of a quota or slow replicas. This is longer than the normal limit. */
 const MAX_EXCUSED_MS = 60_000;
 const MIN_KEPT_BYTES = 256 << 10;
 const PROGRESS_SHARE = 0.1;

@@ -4,9 +4,9 @@
  * Each connection has a small credit of its own, so that none starves. Beyond that, it borrows from an allowance that all connections of the thread share.
  */
 
-/** The main thread confirms what it has taken in steps of at least this size. */
+/** The main thread confirms the bytes that it has consumed in steps of at least this size. */
 export const CONFIRMATION_BYTES: number = 32 * 1024;
-/** Each connection's own credit. It exceeds what the main thread may leave unconfirmed, so a connection without credit is sure to get a confirmation. */
+/** Each connection's own read credit. It is larger than the amount that the main thread may leave unconfirmed, so a connection that has used up its credit is sure to get a confirmation. */
 const OWN_BYTES = 2 * CONFIRMATION_BYTES;
 /** The most unconfirmed bytes of one connection. This is the usual size of a large request, so one request can be decrypted while the previous one is handled. */
 const MAX_CONNECTION_BYTES = 1024 * 1024;
@@ -14,7 +14,7 @@ const SHARED_BYTES = 3 * 1024 * 1024;
 
 const borrowed = (bytes: number): number => Math.max(0, bytes - OWN_BYTES);
 
-/** What the connections of one thread have borrowed. */
+/** The read credit that the connections of one thread have borrowed from their shared allowance. */
 export interface SharedCredit {
   borrowedBytes: number;
 }

@@ -5,8 +5,8 @@
  *  a large request begins ─► reserve ── true ─► received completely ─► onArrived ─► onStarted ─► response: release
  *                               └── false ──► its connection stops reading until `onFree` is called
  * ```
- * While the budget is used up, connections with queued requests stop reading. Other connections may always begin a request, so that none starves.
- * The last large request that gets memory may exceed the limit, so that even one above the whole budget can be received.
+ * While the budget is used up, connections with queued requests stop reading. Other connections may always begin a request, so that no connection starves.
+ * The last large request that gets memory may exceed the limit, so that even a request larger than the whole budget can be received.
  * Source: `queued.max.requests` and `queued.max.request.bytes` of kafka.network.RequestChannel, SocketServer and SimpleMemoryPool.
  */
 export class RequestBudget {

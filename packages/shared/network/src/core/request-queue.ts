@@ -1,10 +1,10 @@
 /**
- * The order of one connection: which request may start next, and which response may be sent next.
+ * Orders the requests of one connection: it decides which request may start next, and which response may be sent next.
  *
- * Kafka runs one request of a connection at a time. Here, Produce requests may also start while earlier ones wait for replication (`overlaps`).
+ * JVM Kafka runs one request of a connection at a time. In Skarab, a Produce request may also start while earlier Produce requests wait for replication (`overlaps`).
  * Clients cannot tell the difference, because the batches are staged in the order of the requests.
  *
- * Shape: reactor. Invariants: responses are sent in request order; a request that does not overlap starts only when no other one is running.
+ * Shape: reactor. Invariants: responses are sent in request order; a request that does not overlap starts only when no other request is running.
  */
 
 /** One request from its frame to its response. */

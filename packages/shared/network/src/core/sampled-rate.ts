@@ -1,7 +1,7 @@
 /**
- * Measures a rate over the last time windows, including the current one.
+ * Measures a rate over the last time windows, including the current window.
  *
- * Values older than all windows are dropped. The rate is averaged over at least all windows but one, so that a first burst does not count as a high
+ * Values older than all windows are dropped. The rate is always averaged over at least the length of N - 1 of the N windows, so that a first burst does not count as a high
  * rate. Pure. Source: org.apache.kafka.common.metrics.stats.Rate, SampledStat; org.apache.kafka.server.quota.QuotaUtils.
  */
 
@@ -26,7 +26,7 @@ export class SampledRate {
     this.#windows = windows;
   }
 
-  /** Adds a value to the current window; a negative one reverses an earlier one. */
+  /** Adds a value to the current window. A negative value reverses a value that was recorded earlier. */
   record(value: number, nowMs: number): void {
     this.#forgetOld(nowMs);
     let current = this.#samples.at(-1);

@@ -28,7 +28,7 @@ export interface ListenerOptions {
   readonly maxIdleMs: number;
   /** Maximum number of connections. Default: no limit. */
   readonly maxConnections?: () => number;
-  /** Whether it gets connections even if all listeners together have reached their limit. */
+  /** Whether this listener accepts connections even if all listeners together have reached their connection limit. */
   readonly isProtected?: boolean;
   /** Limits connections; may be shared with other listeners. Default: no limits. */
   readonly slots?: ConnectionSlots;
@@ -137,8 +137,8 @@ export class Listener implements ServerListener {
   }
 
   /**
-   * Binds the port. Connections wait until `open`.
-   * Errors: TransportError LISTEN with what to do about it.
+   * Binds the port. New connections wait until `open` is called.
+   * Errors: TransportError LISTEN, whose message says how to fix the problem.
    */
   bind(): Promise<void> {
     const { name, host, port, backlog, buffers = {} } = this.#options;
@@ -309,7 +309,7 @@ export class Listener implements ServerListener {
       const nowMs = clock.monotonicMs();
       this.closeWhere((connection) => connection.isUnusedSince(nowMs - maxIdleMs));
       this.closeWhere((connection) => connection.isUnauthenticatedSince(nowMs - maxAuthenticationMs));
-      // A parked request would otherwise outlast the credentials of its client.
+      // Close connections whose credentials were revoked. A parked request would otherwise keep such a connection in use.
       this.closeWhere((connection) => connection.sasl?.isRevoked === true);
       this.#endStalled(intervalMs);
       // Check the waiting connections again, because the limits may have been raised.

@@ -1,7 +1,7 @@
 /**
- * Makes an open socket read into the caller's buffer, which Node offers only for sockets that the program creates itself.
+ * Makes an open socket read into the caller's buffer. Node offers this only for sockets that the program creates itself.
  *
- * TLS sockets otherwise allocate memory for each 16 KiB record, and the full garbage collections that free it take a quarter of the CPU time.
+ * TLS sockets otherwise allocate memory for each 16 KiB record, and the full garbage collections that free this memory take a quarter of the CPU time.
  */
 import type { Buffer } from 'node:buffer';
 import { Socket } from 'node:net';

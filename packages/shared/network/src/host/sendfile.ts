@@ -1,9 +1,9 @@
 /**
  * The optional fast path for file bytes: `sendfile(2)` from a segment to a plain TCP socket, without a copy through this process. Linux only.
  *
- * libc is called through `node:ffi`, which is experimental and missing on some platforms. `sendFileRegion` then returns `unable`, and the caller
- * reads and writes the next piece. The result is the same for bytes outside the page cache, which `preadv2(2)` with RWF_NOWAIT detects, because the
- * event loop must not wait for a disk. The call bypasses the socket's stream, so bytes are sent only while nothing is queued there.
+ * libc is called through `node:ffi`, which is experimental and missing on some platforms. Without it, `sendFileRegion` returns `unable`, and the caller
+ * reads and writes the next piece itself. It also returns `unable` for bytes outside the page cache, because the event loop must not wait for a disk.
+ * `preadv2(2)` with RWF_NOWAIT detects such bytes. `sendfile` bypasses the socket's stream, so it is used only while nothing is queued in that stream.
  */
 import type { Socket } from 'node:net';
 import { type ByteSource, loadLibc } from '@skarab/base';

@@ -66,7 +66,7 @@ export class ServerConnection implements PeerConnection {
   /** Memory reserved for the large request that is being received. */
   #reservedBytes = 0;
   readonly #stall = new MemoryStall();
-  /** Whether the request that started last may overlap with others, as only Produce does. */
+  /** Whether the request that started last may overlap with other requests. Only Produce requests may. */
   #isAppending = false;
   readonly #onMemory = (): void => this.#pump();
   #busyAtMs = Number.NEGATIVE_INFINITY;
@@ -307,7 +307,7 @@ export class ServerConnection implements PeerConnection {
     this.#transport.resume();
   }
 
-  /** Like Kafka, handles the requests that a client has sent before it closed: with acks=0, it does not wait for them. */
+  /** Handles the requests that a client has sent before it closed the connection, as JVM Kafka does. A producer with acks=0 closes without waiting for its requests to be handled. */
   #onEnded(): void {
     if (this.#requests.waiting === 0) {
       this.close();

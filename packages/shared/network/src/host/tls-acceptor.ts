@@ -5,9 +5,9 @@
  *  accepted ─► waiting: no ClientHello yet ─► queued ─► handshake ─┬─ done ─► frames over the secured socket
  *                                                                  └─ failed, timed out, too many ─► closed
  * ```
- * A handshake with an RSA key takes about a millisecond of CPU time, so only one starts in each turn of the event loop. When a thousand clients
- * connect at once, the requests of other clients are delayed by about a millisecond, not by a second. A `tls.Server` that never listens runs the handshakes,
- * because Node verifies client certificates only there.
+ * A handshake with an RSA key takes about a millisecond of CPU time, so only one handshake starts in each turn of the event loop. When a thousand clients
+ * connect at once, the requests of other clients are delayed by about a millisecond, not by a second. The handshakes run in a `tls.Server` that never listens,
+ * because Node verifies client certificates only in a `tls.Server`.
  */
 import type { Socket } from 'node:net';
 import type { Server, TLSSocket } from 'node:tls';
@@ -79,7 +79,7 @@ export class TlsAcceptor implements Acceptor {
 
   /** Returns the error of a connection that has ended during its handshake without an error event. */
   errorWithoutEvent(): Error {
-    // Node closes the connection of a client whose certificate is required, but not trusted.
+    // If a client certificate is required but not trusted, Node closes the connection without an error event.
     if (this.#requiresCertificate)
       return new Error('closed during the handshake; perhaps the client certificate is not trusted');
     return Object.assign(new Error('closed by the client'), { code: 'ECONNRESET' });
@@ -106,7 +106,7 @@ export class TlsAcceptor implements Acceptor {
   }
 }
 
-/** Closes the oldest connection of the phase if there are too many, because it is the least likely to continue. */
+/** Adds a connection to a handshake phase. If the phase then has too many connections, the oldest is closed, because it is the least likely to continue. */
 function addToPhase(phase: Set<TlsTransport>, transport: TlsTransport, limit: number): void {
   phase.add(transport);
   const [oldest] = phase;

@@ -108,7 +108,7 @@ export class TlsTransport extends SocketTransport {
     this.socket.destroy();
   }
 
-  /** The bytes stay in the accepted socket, from which the TLS socket reads them. */
+  /** Called when the first bytes arrive. They are left in the accepted socket, because the TLS socket reads them from there. */
   #onReadable(): void {
     const first: Buffer | null = this.#accepted.read(1);
     if (first === null) {
@@ -134,7 +134,7 @@ export class TlsTransport extends SocketTransport {
 export interface TlsConfiguration {
   /** Keys, certificates, and whether clients need a certificate. */
   readonly options: ServerTlsOptions;
-  /** The value of `ssl.principal.mapping.rules`. A client to whose certificate no rule applies is disconnected. */
+  /** The value of `ssl.principal.mapping.rules`. If no rule applies to a client's certificate, the client is disconnected. */
   readonly principalRules: string;
   /** The connection is closed if its handshake takes longer than this. */
   readonly handshakeTimeoutMs: number;

@@ -6,7 +6,7 @@ import type { FilePart } from './messages.ts';
 
 const readAsync = promisify(read);
 
-/** Bytes that may not be in the page cache are read in the background, because the thread has other connections. */
+/** Returns a source for a part of a file. Bytes that may not be in the page cache are read asynchronously, so that a slow disk does not block the thread's other connections. */
 export function filePartSource({ fd, position, byteLength, isRecent }: FilePart, release: () => void): ByteSource {
   return {
     byteLength,

@@ -13,7 +13,7 @@ export interface FilePart extends FileRegion {
 /** A part of a write: either a file region, or a count of bytes to take from the buffer that comes with the message. */
 export type WritePart = number | FilePart;
 
-/** The fields of an error that explain it. Copying an `Error` to another thread would lose OpenSSL's. */
+/** The fields that explain an error. Copying an `Error` to another thread would lose the fields that OpenSSL adds. */
 export interface Failure {
   readonly message: string;
   readonly code: string | undefined;

@@ -1,6 +1,4 @@
-/**
- * One connection in a network thread: passes what its transport receives to the main thread, and sends what that writes. `ThreadTransport` is the other end.
- */
+/** One connection in a network thread. It passes the bytes that its transport receives to the main thread, and sends the bytes that the main thread writes. `ThreadTransport` is the other end. */
 import type { Buffer } from 'node:buffer';
 import { nextTurn, systemClock } from '@skarab/base';
 import { keptBytes, type Mailbox } from '@skarab/threads';
@@ -11,10 +9,10 @@ import type { Transport } from '../transport.ts';
 import { filePartSource } from './file-part-source.ts';
 import { type FromConnection, failureOf, type ToConnection, type WritePart } from './messages.ts';
 
-/** Writes are confirmed without waking the main thread until they add up to this size. The main thread stops starting requests only at a multiple of it. */
+/** Writes are confirmed without waking the main thread until they add up to this size. This is safe because the main thread stops starting requests only when several times this size is unconfirmed. */
 const URGENT_BYTES = 128 * 1024;
 
-/** How often the main thread learns that a long response advances, so that it does not take the connection for idle. */
+/** How often the main thread is told that a long response is still being sent, so that it does not treat the connection as idle. */
 const PROGRESS_MS = 100;
 
 /** What all connections of a thread share. */
@@ -130,7 +128,7 @@ export class Relay {
     if (this.#isConfirming) return;
     this.#isConfirming = true;
     const transport = this.#transport;
-    // A TLS socket reports even a write that was accepted at once only at the end of the turn.
+    // Wait for the next turn of the event loop. A TLS socket reports a write as complete only at the end of the turn, even if the operating system accepted it at once.
     await nextTurn(systemClock);
     while (transport.queuedBytes > 0 && !transport.isClosed) await transport.flushed();
     this.#isConfirming = false;
@@ -159,7 +157,7 @@ export class Relay {
     this.#reportIfReleased();
   }
 
-  /** A read may outlast the connection. Until it ends, its descriptor must not be closed and given to another file. */
+  /** Tells the main thread once the closed connection reads no file any more. A file read may outlast the connection, and until the read ends, its descriptor must not be closed and reused for another file. */
   #reportIfReleased(): void {
     if (this.#isClosed && this.#openFiles === 0) this.#settings.mailbox.post({ kind: 'released', id: this.#id });
   }

@@ -180,12 +180,12 @@ export class ThreadTransport implements Transport {
     this.#unconfirmedBytes = 0;
   }
 
-  /** The caller of `resume` or `close` may be inside an event, so further events follow later. */
+  /** Delivers the backlog later, not synchronously, because the caller of `resume` or `close` may itself be inside an event handler. */
   #passBacklogSoon(): void {
     if (!this.#backlog.isEmpty || this.#closure !== undefined) realTimers.queueMicrotask(() => this.#passBacklog());
   }
 
-  /** The end of the stream and a failure come after all bytes, because a client with acks=0 may close at once. */
+  /** Delivers the buffered bytes, and only then the end of the stream or a failure. The order matters because a producer with acks=0 may close the connection right after its last request. */
   #passBacklog(): void {
     while (!this.#isPaused && !this.#backlog.isEmpty) this.#backlog.shift((bytes) => this.#pass(bytes));
     if (!this.#backlog.isEmpty) return;

@@ -75,7 +75,7 @@ export class FaultyObjectStore implements ObjectStore {
   }
 
   async upload(key: string, pieces: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
-    // Only the start has a deadline, because the source may take any time.
+    // Only the start of an upload has a deadline, because the source of its pieces may take any amount of time.
     const fault = await this.#request('upload', key, signal, 0, async (chosen) => chosen);
     await this.memory.upload(key, this.#transferred(key, pieces, fault === 'half', signal), signal);
     if (fault === 'lostResponse')
@@ -115,7 +115,7 @@ export class FaultyObjectStore implements ObjectStore {
     yield* await this.#request('list', prefix, signal, 0, () => Array.fromAsync(this.memory.list(prefix)));
   }
 
-  /** The store stays usable, as a bucket does for the next process. */
+  /** Does nothing. The store stays usable after `close`, just as a real bucket stays usable for the next process. */
   close(): void {}
 
   async #request<Result>(

@@ -58,10 +58,7 @@ export interface RequestFrame {
  * partitions with all their replicas take a fifth of this limit.
  */
 const MAX_REQUEST_ELEMENTS = 250_000;
-/**
- * The limit for requests that change named entities one by one, which costs far more than reading them. They cannot change more than 10,000 at once
- * anyway, as in JVM Kafka.
- */
+/** The limit on array elements for requests that change named entities one by one, which costs far more than reading them. As in JVM Kafka, such a request cannot change more than 10,000 entities anyway. */
 const MAX_ALTERATION_ELEMENTS = 50_000;
 const ALTERATIONS: ReadonlySet<number> = new Set([
   ApiKey.ALTER_CONFIGS,
@@ -72,7 +69,7 @@ const ALTERATIONS: ReadonlySet<number> = new Set([
   ApiKey.CREATE_ACLS,
   ApiKey.DELETE_ACLS,
 ]);
-/** The limit for alterations with long values, such as the throttled replicas of 5,000 topics. */
+/** The limit on array elements for requests that change entities and contain long values, such as the throttled replicas of 5,000 topics. */
 const MAX_LONG_ALTERATION_ELEMENTS = 15_000;
 
 function limitedReader(frame: Uint8Array): Reader {

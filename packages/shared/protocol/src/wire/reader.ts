@@ -19,8 +19,8 @@ const LONG_STRING = 512;
 /** The default limit on array elements in a request that contains a long string. */
 const MAX_ELEMENTS_WITH_LONG_STRING = 5000;
 /**
- * From this length on, V8 hashes a string by its length alone. A map with thousands of such keys takes seconds to fill, since each is compared with
- * all others.
+ * From this length on, V8 hashes a string by its length alone. A map with thousands of such keys takes seconds to fill, because each new key is compared with
+ * all other keys of the same length.
  */
 const UNHASHED_STRING = 0x4000;
 /** How much a string of at least `UNHASHED_STRING` bytes is charged against the element limit. */
@@ -51,7 +51,7 @@ export class Reader {
     this.#elementsLeft = maxElements;
   }
 
-  /** Lowers the element limit for a request that contains a long string. Call it for a client's bytes: request handlers copy and compare names for each element, which is cheap for valid names, but would block the event loop for seconds with long ones. */
+  /** Lowers the limit on array elements if the request contains a long string. Call it for bytes that come from a client. Request handlers copy and compare names for each element. That is cheap for valid names, but would block the event loop for seconds with long names. */
   limitLongStrings(maxElements = MAX_ELEMENTS_WITH_LONG_STRING): void {
     this.#longStringCost = Math.max(0, this.#elementsLeft - maxElements);
     this.#unhashedStringCost = UNHASHED_STRING_COST;

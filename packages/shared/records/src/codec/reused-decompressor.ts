@@ -7,7 +7,7 @@
 import { tooLarge } from './node-zlib.ts';
 import { scratchOf } from './scratch.ts';
 
-/** Larger results are left to the caller. This also limits how much of its window the context ever fills. */
+/** The largest result that this class produces. For a larger result, the caller must use the functions of node:zlib. The limit also bounds the memory of the decompressor's window. */
 const MAX_OUTPUT_BYTES = 2 * 1024 * 1024;
 
 type Range = [bytes: Uint8Array, position: number, size: number];

@@ -1,7 +1,7 @@
 /**
- * Snappy as used by Kafka clients: the chunked stream of the Java clients (snappy-java, "xerial"), and the raw blocks of some others.
+ * Snappy as used by Kafka clients: the chunked stream of the Java clients (snappy-java, "xerial"), and the raw blocks of some other clients.
  *
- * Both are read; the stream is written. They cannot be confused, because the first byte of the stream's header would start a block with a copy.
+ * This module reads both formats, and writes the stream. The formats cannot be confused: read as a raw block, the stream's header would begin with a copy, which is invalid.
  * Shape of the stream: `0x82 "SNAPPY" 0 | version int32 | lowest compatible version int32 | { chunk size int32 | block }`, big-endian. Streams may be
  * concatenated. Source: snappy-java's SnappyOutputStream and SnappyInputStream.
  */
@@ -24,7 +24,7 @@ function isStreamHeader(bytes: Uint8Array, position: number): boolean {
   return STREAM_MAGIC.every((byte, i) => bytes[position + i] === byte);
 }
 
-/** Returns the blocks of a stream; if `bytes` is a raw block, only that. */
+/** Yields the position of each block of a stream. If `bytes` is a raw block, it yields only that block. */
 function* blocksIn(bytes: Uint8Array): Generator<{ readonly from: number; readonly end: number }> {
   if (!isStreamHeader(bytes, 0)) {
     yield { from: 0, end: bytes.length };

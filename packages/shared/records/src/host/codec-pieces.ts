@@ -1,11 +1,11 @@
 /**
  * Compresses and decompresses piece by piece, for data that as a whole would block the event loop or exceed the memory.
  *
- * gzip and zstd run in node:zlib's threads. Snappy and LZ4 run here, block by block; the consumer decides when to yield to the event loop.
- * The consumer owns the pieces it receives.
+ * gzip and zstd run in node:zlib's threads. Snappy and LZ4 run in this thread, block by block, and the caller decides when to yield to the event loop.
+ * The caller owns the pieces that it receives.
  *
- * A thread cannot be cancelled. If its output is abandoned, for example after the first malformed record, it continues to read its input while the
- * request is completed and its memory is freed, which would crash the process. Threads therefore get copies only.
+ * A zlib thread cannot be cancelled. If its output is abandoned, for example after the first malformed record, the thread continues to read its input. Meanwhile the
+ * request is completed and its memory is freed, and reading freed memory would crash the process. Threads therefore get only copies of the input.
  */
 import { Buffer } from 'node:buffer';
 import { pipeline, type Transform } from 'node:stream';

@@ -3,7 +3,7 @@ import { isJsonArray, isJsonObject, type JsonNode, JsonNumber } from '../json/js
 import { SchemaError } from '../schema.ts';
 import type { AvroNamedType, AvroType } from './avro-type.ts';
 
-/** Limits the check, because nested unions of records have exponentially many combinations. */
+/** The most steps that the check of defaults may take. Nested unions of records have exponentially many combinations. */
 const MAX_STEPS = 1_000_000;
 
 /** Errors: SchemaError if a default does not fit the type of its field, or if the check takes too many steps. */

@@ -1,5 +1,5 @@
 /**
- * Decides whether a reader's Avro schema resolves every record of a writer's.
+ * Decides whether a reader's Avro schema can resolve every record that is written with a writer's schema.
  *
  * Source: "Schema Resolution" in the Avro specification 1.12; names of incompatibilities and paths as in org.apache.avro.SchemaCompatibility.
  */
@@ -70,7 +70,7 @@ export class AvroCompatibility {
     this.changedMeanings.push({ type: 'LOGICAL_TYPE_CHANGED', path: path || '/', message });
   }
 
-  /** The reader must read each branch, because the writer may have chosen any. */
+  /** Compares the reader with a writer's union. The reader must be able to read every branch, because the writer may have chosen any of them. */
   #readUnion(reader: AvroType, writer: AvroUnion, path: string): readonly Incompatibility[] {
     return writer.branches.flatMap((branch, index) => {
       const found = this.compare(reader, branch, path);

@@ -95,7 +95,7 @@ export class Comparisons {
     try {
       const found = [...new Set(comparison.compare())].slice(0, MAX_REPORTED);
       comparison.found = found;
-      // The assumption was wrong. Drop the results that may rely on it, so that another branch of a union does not reuse them.
+      // A recursive comparison assumed that this comparison finds no incompatibility, and that was wrong. Drop the results that may rely on the assumption, so that another branch of a union does not reuse them.
       if (comparison.isAssumed && found.length > 0) this.#forgetAfter(comparison.key);
       return found;
     } finally {

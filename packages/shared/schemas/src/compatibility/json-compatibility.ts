@@ -1,5 +1,5 @@
 /**
- * Decides whether every document that is valid under a writer's JSON Schema is also valid under a reader's.
+ * Decides whether every document that is valid under a writer's JSON Schema is also valid under a reader's JSON Schema.
  *
  * A keyword of the reader is compatible if the writer's keywords imply it. Annotations such as `format` and `default` are ignored on both sides.
  * As in Confluent's Schema Registry, the reader's `oneOf` counts as `anyOf`: a document may satisfy several of its schemas.

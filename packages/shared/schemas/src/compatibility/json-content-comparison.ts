@@ -37,7 +37,7 @@ export class JsonContentComparison {
   compareProperties(reader: JsonObject, parts: readonly JsonObject[], path: string): readonly Incompatibility[] {
     const all = [reader, ...parts];
     const names = new Set(all.flatMap((schema) => [...membersOf(schema, 'properties').keys()]));
-    // Each name is looked up in each schema and matched with each pattern, and each pattern is compared with the others.
+    // Count the steps of this search in advance: each name is looked up in each schema and matched with each pattern, and each pattern is compared with the other patterns.
     const patterns = all.reduce((sum, schema) => sum + membersOf(schema, 'patternProperties').size, 0);
     this.#search(names.size * (all.length + patterns) + patterns * patterns);
     const required = requiredBy([reader]);

@@ -70,7 +70,7 @@ export class ProtobufCompatibility {
     this.#compareOneofs(reader, writer, path);
   }
 
-  /** A reader keeps only the last field of a oneof, so the writer must not set two of them. */
+  /** Compares the oneofs of two messages. A reader keeps only the last field of a oneof, so the writer must not be able to set two fields that are in the same oneof of the reader. */
   #compareOneofs(reader: DescMessage, writer: DescMessage, path: string): void {
     const fields = new Map(writer.fields.map((field) => [field.number, field]));
     for (const { name, fields: choices } of reader.oneofs) {

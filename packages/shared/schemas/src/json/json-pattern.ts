@@ -1,6 +1,6 @@
 /**
  * Compiles the regular expressions of JSON Schemas. The specification prescribes JavaScript's dialect, but Confluent's
- * serializers use Java's, so registries hold both.
+ * serializers use Java's dialect, so registries hold patterns of both dialects.
  */
 import { JavaPattern } from '@skarab/base/java-regex';
 import { SchemaError } from '../schema.ts';
@@ -13,7 +13,7 @@ export interface JsonPattern {
 
 /** Matches constructs that are valid in both dialects, but were certainly meant as in Java: class intersections and POSIX class names. */
 const JAVA_MEANING = /&&|\\[pP]\{(?:Alpha|Lower|Upper)\}/;
-/** Without the flag `u`, JavaScript accepts `\-`, `[\w-.]` and a lone `{`. But it also misreads Java's escapes and nested classes. */
+/** Matches the constructs of Java that JavaScript misreads without the flag `u`: Java's escapes and nested classes. Without that flag, JavaScript has the advantage that it accepts `\-`, `[\w-.]` and a lone `{`. */
 const MISREAD = /\\[^dDwWsSbBnrtf\W_]|\[(?:\\.|[^\]\\])*\[/;
 
 /**

@@ -49,7 +49,7 @@ export class OptionTexts {
     return this.#prepared.get(options)?.slice() ?? this.#write(options);
   }
 
-  /** Does the work of `of` in advance. */
+  /** Formats the options in advance, so that a later call of `of` is fast. */
   prepare(options: Options): void {
     this.#prepared.set(options, this.#write(options));
   }

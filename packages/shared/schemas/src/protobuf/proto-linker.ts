@@ -24,7 +24,7 @@ import { protobufRuntime, type Runtime } from './runtime.ts';
 
 type SymbolKind = 'message' | 'enum' | 'extension';
 
-/** The most options that one declaration may have. The cost of setting an option grows with the number of the others. */
+/** The most options that one declaration may have. The limit is needed because setting an option takes longer the more options are already set. */
 const MAX_OPTIONS = 200;
 export const OPTIONS_PER_TURN = 1000;
 

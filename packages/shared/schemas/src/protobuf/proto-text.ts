@@ -5,8 +5,8 @@
  *  syntax ─ package ─ imports ─ options ─ messages ─ enums ─ extensions ─ services
  *  message: reserved ─ options ─ fields ─ oneofs ─ ranges ─ extensions ─ messages ─ enums
  * ```
- * Invariant: the text declares messages in the order of the descriptor, because records refer to them by position. So a group is written at the position of its
- * message, together with its oneof. And a map's message is written out if ordinary messages follow it, because the parser puts the messages of `map<…>` last.
+ * Invariant: the text declares messages in the order of the descriptor, because records refer to messages by position. So a group is written at the position of its
+ * message, together with its oneof. A map's entry message is written out explicitly if ordinary messages follow it, because the parser puts the entry messages of `map<…>` fields last.
  */
 import type {
   DescriptorProto,
@@ -244,7 +244,7 @@ class ProtoWriter {
   #oneof(index: number, members: Members): string[] {
     const { name, options } = members.oneofs[index]!;
     const fields = members.byOneof.get(index)!;
-    // The messages of groups must keep their order.
+    // Do not sort the fields if one of them is a group, because the messages of groups must keep their order.
     const ordered = fields.some((field) => this.#isGroup(field)) ? fields : this.#byNumber(fields);
     const lines = ordered.flatMap((field) => this.#field(field, members));
     return block(`oneof ${name}`, paragraphs(this.#options(options), lines));

@@ -16,7 +16,7 @@ interface RuleEvaluator {
   readonly search: (steps: number) => void;
 }
 
-/** What a schema says about the members that it does not declare: true allows all, and false none. */
+/** The schema for the members that an object or array schema does not declare. True allows all such members, and false allows none. */
 type Rest = JsonShape | boolean;
 
 export class JsonContentRules {

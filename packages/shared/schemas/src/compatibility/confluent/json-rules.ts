@@ -73,7 +73,7 @@ export class ConfluentJsonRules {
     if (choices?.some((choice) => this.#accepts(choice, writer))) return true;
     const demands = writer.kind === 'allOf' || writer.members?.length === 1 ? writer.members : undefined;
     if (demands?.some((demand) => this.#accepts(reader, demand))) return true;
-    // Kafka Connect has changed the type with which it writes decimals.
+    // Accept a change of type between two decimals of Kafka Connect, because Connect has changed the type with which it writes them.
     return [reader, writer].every(({ keywords }) => keywords.get('connect.type') === 'bytes');
   }
 
