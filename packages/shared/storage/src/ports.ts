@@ -58,7 +58,7 @@ export interface StorageFile {
 /** The changes of a directory that have not reached the operating system yet. */
 export interface WriteBacklog {
   readonly bytes: number;
-  /** How long the disk has been busy with the oldest of them. */
+  /** How long the disk has been busy with the oldest of the pending changes. */
   readonly waitedMs: number;
 }
 
@@ -66,11 +66,11 @@ export interface Storage {
   /** True if other threads and processes find the same files at the same paths. */
   readonly isOnDisk?: boolean;
   /**
-   * Only in a storage that applies changes later. Resolves once all changes up to now of the directory that contains `path` survive a crash of the
-   * process. Returns undefined if they already do. Errors: rejects with `StorageError`.
+   * Resolves once all changes made so far in the directory that contains `path` would survive a crash of the process. Returns undefined if they already would.
+   * Only a storage that applies changes later has this method. Errors: rejects with `StorageError`.
    */
   whenWritten?(path: string): Promise<void> | undefined;
-  /** Only in a storage that applies changes later. Returns the pending changes of the directory that contains `path`. */
+  /** Returns the pending changes of the directory that contains `path`. Only a storage that applies changes later has this method. */
   backlog?(path: string): WriteBacklog;
   /** Synchronous writes of this size or larger would block the event loop now; Infinity unless a recent write had to wait for the disk. */
   readonly blockingWriteBytes: number;

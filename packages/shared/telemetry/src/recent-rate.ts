@@ -4,7 +4,7 @@ import type { GaugeRead } from './registry.ts';
 const WINDOW_MS = 30_000;
 
 /**
- * Returns a gauge of the increase per second over the last half minute or longer, as Kafka's rates. It looks at the count only when it is read: the
+ * Returns a gauge of the increase of `count` per second over the last half minute or longer, like the rates of JVM Kafka. The gauge samples the count only when it is read, so its
  * first value is the rate since this call.
  */
 export function recentRate(count: () => number, monotonicMs: () => number): GaugeRead {

@@ -72,7 +72,7 @@ const LATENCY_BOUNDS_SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05,
 export class MetricsRegistry {
   readonly #families = new Map<string, Family>();
   readonly #preparations: (() => Promise<void> | void)[] = [];
-  /** False until `prepare` is called for the first time. Metrics that cost time or memory can begin then. */
+  /** False until `prepare` is called for the first time. Metrics that cost time or memory to collect can wait until this is true. */
   isScraped = false;
 
   /** Returns all metrics in the order of their registration. */

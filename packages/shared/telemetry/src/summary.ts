@@ -1,8 +1,8 @@
 /**
- * Quantiles of the values observed lately, like those of Kafka's histograms.
+ * Quantiles of recently observed values, like those of JVM Kafka's histograms.
  *
- * Values are counted in buckets that grow by a quarter of a power of two, so a quantile is at most 12 % off. Observing is two additions; the window
- * moves only when the quantiles are read, at most once a minute. It therefore contains at least the last minute, and everything since the last read.
+ * Values are counted in buckets whose bounds grow by a quarter of a power of two, so a quantile is at most 12 % off. Observing a value takes two additions. The time window
+ * moves only when the quantiles are read, at most once a minute. The window therefore contains at least the last minute, and everything since the last read.
  */
 const BUCKETS_PER_OCTAVE = 4;
 /** The buckets cover values up to 2³² thousandths of the unit, which for milliseconds is more than an hour. */

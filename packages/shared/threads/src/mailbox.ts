@@ -2,7 +2,7 @@
  * One end of the exchange between two threads: messages in both directions, each with optional bytes, in order.
  *
  * Waking a thread costs as much as handling a small request. So the messages of one turn of the event loop travel together, and their bytes are copied
- * through shared memory. Nothing waits for that memory: if it is full, the bytes travel with their message. Callers must limit what they have in flight.
+ * through shared memory. A sender never waits for room in the shared memory: if it is full, the bytes travel with their message. Callers must therefore limit the bytes that they have in flight.
  */
 import { Buffer } from 'node:buffer';
 import type { MessagePort, Transferable, Worker } from 'node:worker_threads';

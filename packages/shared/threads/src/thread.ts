@@ -26,7 +26,7 @@ interface ThreadOptions<Received> {
   readonly onMessage: Receiver<Received>;
   /** Called once if the thread cannot start, or ends before `stop`. Its sockets are closed then. */
   readonly onEnded: () => void;
-  /** Follows `onEnded`, unless the process only lacked the descriptors to start the thread. Clients can cause that, and a later thread may succeed. */
+  /** Called after `onEnded`, unless the thread could not start because the process had no file descriptors left. That case is no failure, because clients can cause it, and a later thread may start. */
   readonly onFailed: (error: StateError) => void;
 }
 
@@ -78,9 +78,9 @@ export class Thread<Sent, Received> implements ThreadLoad {
 }
 
 /**
- * For the entry point of a `Thread`: returns the mailbox to the main thread, whose messages go to `onMessage`.
+ * For the entry point of a `Thread`: returns the mailbox to the main thread. The main thread's messages go to `onMessage`.
  *
- * An error in `onMessage` or a broken invariant ends the thread. Any other uncaught error is thrown in the main thread, which survives it as it does its own.
+ * An error in `onMessage` or a broken invariant ends the thread. Any other uncaught error is rethrown in the main thread, which handles it like its own uncaught errors and keeps running.
  */
 export function mailboxOfThread<Sent, Received>(onMessage: Receiver<Received>): Mailbox<Sent> {
   const { parentPort, workerData } = process.getBuiltinModule('node:worker_threads');

@@ -121,7 +121,7 @@ export class SaslAuthenticator {
     if (this.#session !== undefined) return this.#admitAuthenticated(this.#session, apiKey, nowMs);
     if (apiKey === ApiKey.SASL_HANDSHAKE) return 'authenticate';
     if (apiKey !== ApiKey.API_VERSIONS || this.#knowsVersions) return 'unauthenticated';
-    // A client repeats the request if the server does not support its version.
+    // A client repeats ApiVersions if the server does not support the version of its first request, so the repetition must be allowed.
     this.#knowsVersions = isKnownVersion(apiKey, frame.readInt16BE(2));
     return 'serve';
   }

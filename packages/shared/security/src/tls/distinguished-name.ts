@@ -6,7 +6,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { DerTag, type DerValue, readDer, readElements, readObjectId } from '../core/der/reader.ts';
 
-/** Java writes all other attributes by their numbers, and their values in hexadecimal. */
+/** The attributes that Java writes with a keyword, such as `CN`. It writes all other attributes by their object identifiers, with their values in hexadecimal. */
 const keywords: Readonly<Record<string, string>> = {
   '2.5.4.3': 'CN',
   '2.5.4.6': 'C',

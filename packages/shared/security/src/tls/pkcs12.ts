@@ -100,7 +100,7 @@ function decryptKey(value: DerValue, password: string | undefined): Buffer {
   return decryptWithPassword(algorithm, readOctets(encrypted), password);
 }
 
-/** Returns the certificate, its issuer, the issuer of that, and so on, as far as the store has them. */
+/** Returns the certificate followed by its chain of issuers, as far as the store has their certificates. */
 function chainOf(own: X509Certificate, known: readonly X509Certificate[]): X509Certificate[] {
   const chain = [own];
   for (;;) {

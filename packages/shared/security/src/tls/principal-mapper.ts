@@ -63,7 +63,7 @@ function newRule(source: string, given: string, letterCase: string): PrincipalMa
   };
 }
 
-/** Kafka leaves references to missing groups as they are, where Java would fail. */
+/** Escapes the references to groups that the pattern lacks. JVM Kafka leaves such references in the result as they are, although Java's regex replacement would reject them. */
 function withLiteralReferences(replacement: string, groupCount: number): string {
   return replacement.replace(/\\.|\$(\d)/gs, (found, digit?: string) =>
     Number(digit) > groupCount ? `\\${found}` : found,

@@ -37,7 +37,7 @@ export function serverTlsOptions(configs: SslConfigs, clientAuth: ClientAuth, re
     throw new ConfigError('ssl.keystore.location', null, '', text);
   }
   const isRequested = clientAuth !== 'none';
-  // Without the empty list, Node would load all of the platform's CAs.
+  // If no client certificates are requested, pass an empty list of CAs. Without a list, Node would load all of the platform's CAs.
   const trusted = isRequested ? loadTrustStore(configs, readFile) : [];
   const options = contextOptions(configs, keyStore.keys, trusted);
   const standard = firstOfEachType(keyStore.keys);
@@ -88,7 +88,7 @@ function contextOptions(
     }),
     ...(trusted !== undefined && { ca: trusted.map(String) }),
     allowPartialTrustChain: true,
-    // A second handshake could bring another certificate, which nothing would verify.
+    // Forbid renegotiation, because a second handshake could bring another certificate, which would not be verified.
     secureOptions: crypto().constants.SSL_OP_NO_RENEGOTIATION,
   };
 }
@@ -122,7 +122,7 @@ function hostsOf({ cert = [] }: SecureContextOptions): (host: string) => boolean
   return (host) => certificates.some((certificate) => certificate.checkHost(host) !== undefined);
 }
 
-/** A store can have an RSA and an EC key; the client's cipher suites determine which one is used. */
+/** Returns the first key of each key type. A store can have an RSA key and an EC key, and the client's cipher suites determine which key is used. */
 function firstOfEachType(keys: readonly KeyEntry[]): KeyEntry[] {
   const complete = keys.filter(({ chain }) => chain.length > 0);
   return [...Map.groupBy(complete, ({ chain }) => chain[0]!.publicKey.asymmetricKeyType).values()].flatMap((same) =>

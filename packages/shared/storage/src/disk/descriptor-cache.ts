@@ -1,7 +1,7 @@
 /**
- * Limits the number of open descriptors: ten thousand partitions have thirty thousand files.
+ * Limits the number of open file descriptors, because ten thousand partitions have thirty thousand files.
  *
- * Closes the least recently used descriptors first and skips retained ones, so files that are being sent can exceed the limit.
+ * It closes the least recently used descriptors first. It never closes a retained descriptor, so files that are being sent can exceed the limit.
  */
 import { isWithin } from '../paths.ts';
 
@@ -95,7 +95,7 @@ export class DescriptorCache {
   }
 
   #evict(newest: DescriptorOwner): void {
-    // Closes several at once, because iteration gets slow after many deletions from the front of the set.
+    // Close several descriptors at once, because iterating over a Set gets slow after many deletions from its front.
     const wanted = this.#maxOpen - Math.floor(this.#maxOpen / 16);
     for (const owner of this.#owners) {
       if (owner === newest || owner.isRetained) continue;

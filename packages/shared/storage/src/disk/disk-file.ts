@@ -199,7 +199,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
     onDisk('close', this.#path, () => closeSync(fd));
   }
 
-  /** Closing the last descriptor of a deleted file frees its disk space, which takes time. Errors do not matter: the data was synced before. */
+  /** Closes the descriptor in the thread pool, because closing the last descriptor of a deleted file frees its disk space, which takes time. Errors are ignored, because the data was synced before. */
   #closeInBackground(): void {
     this.#isClosing = false;
     if (this.#fd < 0) return;
@@ -218,7 +218,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
     return this.#fd;
   }
 
-  /** A writer creates the file. A reader also accepts a read-only file, such as a metadata snapshot of JVM Kafka. */
+  /** Opens the descriptor. For writing, this creates the file if it is missing. For reading, it also accepts a read-only file, such as a metadata snapshot of JVM Kafka. */
   #open(isWriting: boolean): number {
     this.#writeOpenError = undefined;
     try {
@@ -247,7 +247,7 @@ function writeAll(fd: number, bytes: Uint8Array, position: number): void {
   }
 }
 
-/** Writes all chunks; after a short write, the rest one by one. */
+/** Writes all chunks with one gathered write. If that write is short, it writes the remaining chunks one by one. */
 function writeGathered(fd: number, chunks: readonly Uint8Array[], position: number): number {
   const total = sizeOf(chunks);
   let done = writevSync(fd, chunks, position);
@@ -258,7 +258,7 @@ function writeGathered(fd: number, chunks: readonly Uint8Array[], position: numb
   return total;
 }
 
-/** Writes all chunks in the thread pool; after a short write, the rest. */
+/** Writes all chunks in the thread pool. After a short write, it continues with the remaining bytes. */
 async function writeGatheredAsync(fd: number, chunks: readonly Uint8Array[], position: number): Promise<number> {
   const total = sizeOf(chunks);
   let left = chunks;

@@ -132,7 +132,7 @@ export class DiskStorage implements Storage {
     await this.syncDirectory(parentOf(path));
   }
 
-  /** A busy disk may take tens of milliseconds to free the space of the replaced file. That happens in the thread pool, when its last descriptor is closed. */
+  /** Renames a file over another one. A busy disk may take tens of milliseconds to free the space of the replaced file. So the replaced file is kept open during the rename, and its space is freed when that descriptor is closed in the thread pool. */
   #renameOver(from: string, to: string): void {
     let replaced = -1;
     try {

@@ -17,6 +17,6 @@ export function protectDirectory(directory: string): void {
   try {
     chmodSync(directory, 0o700);
   } catch {
-    // The directory belongs to another user, or its file system has no permissions. Both are the operator's choice.
+    // Ignore the error. The directory belongs to another user, or its file system has no permissions, and either is the operator's choice.
   }
 }

@@ -4,21 +4,21 @@
  * - Linux throttles writers once too much of the page cache is dirty, for up to 200 ms at a time.
  * - On ext4, an append waits while the kernel allocates blocks for the earlier appends to that file, for 10 to 70 ms.
  *
- * Both hit the files that grow fast, which are written in large pieces.
+ * Both kinds of stall affect the files that grow fast, and those files are written in large pieces.
  *
- * A write also takes long if its thread is preempted, which is common on a busy host. That does not count as a stall.
+ * A write also takes long if its thread is preempted, which is common on a busy host. Time spent waiting for a CPU does not count as a stall.
  */
 
-/** A synchronous write that takes this long counts as a stall. Without one, writing a megabyte takes less than 1 ms. */
+/** A synchronous write that takes this long counts as a stall. Without a stall, writing a megabyte takes less than 1 ms. */
 const STALL_MS = 10;
-/** The same threshold for an asynchronous write, whose time includes waiting for the thread pool. */
+/** An asynchronous write that takes this long counts as a stall. The threshold is higher than for a synchronous write, because the time includes waiting for the thread pool. */
 const ASYNC_STALL_MS = 25;
-/** A stall is remembered for this many times its duration, during which large writes go to the thread pool. The next stall may block the event loop again, but stalls then take less than 1% of its time. Remembering longer would be wasteful, because background writes take at least a quarter more CPU time. */
+/** A stall is remembered for this many times its duration. While it is remembered, large writes go to the thread pool. The next stall may block the event loop again, but stalls then take less than 1% of the event loop's time. Remembering longer would be wasteful, because background writes take at least a quarter more CPU time. */
 const MEMORY_FACTOR = 300;
 const MAX_MEMORY_MS = 30_000;
 /** The size from which a write counts as large. It is half of a producer's default `batch.size`, so that a full batch is large. */
 const LARGE_WRITE_BYTES = 8 * 1024;
-/** The CPU wait time is read at most once in this interval, so a stall may appear shorter by as much. */
+/** The CPU wait time is read at most once in this interval. As a result, a stall may appear shorter than it was by up to this interval. */
 const READING_INTERVAL_MS = 2;
 
 export class WriteStalls {

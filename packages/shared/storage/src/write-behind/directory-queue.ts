@@ -1,8 +1,8 @@
 /**
  * The queue of one directory's changes. It hands them to the directory's writer in lists, one list at a time.
  *
- * A list ends after a rename, so that a reader has to try at most two paths for a file. After a failure, nothing more is applied and every
- * call throws that error.
+ * A list ends after a rename, so that a reader has to try at most two paths for a file. After a change has failed, no further change is applied, and every
+ * call throws the error of the failed change.
  */
 import { type Clock, ConcurrencyLimit, StorageError } from '@skarab/base';
 import type { WriteBacklog } from '../ports.ts';
@@ -77,7 +77,7 @@ export class DirectoryQueue {
     return this.#pending.lookUp(path, this.#startedNumber);
   }
 
-  /** Calls `action` when the disk has all changes up to now and no later one. There must be a pending change. */
+  /** Calls `action` at the moment when the disk has all changes queued so far, and none of the changes queued later. At least one change must be pending. */
   atThisPoint(action: () => void): void {
     this.#queued.at(-1)!.actions.push(action);
   }

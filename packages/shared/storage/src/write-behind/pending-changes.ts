@@ -2,8 +2,8 @@
  * The changes of a directory that are not applied yet, and what they mean for a path.
  *
  * `lookUp` follows a path back through the changes, from the newest to the oldest. It ends at the change that has created or removed the path, or
- * else at the path that the file still has on the disk. Changes are kept by the entry of the directory that they affect, such as one partition, so
- * that a lookup does not pass those of the others.
+ * else at the path that the file still has on the disk. Changes are grouped by the directory entry that they affect, such as one partition's directory, so
+ * that a lookup does not have to scan the changes of other entries.
  */
 import { getOrInsert } from '@skarab/base';
 import { baseName, isWithin, parentOf } from '../paths.ts';
@@ -49,7 +49,7 @@ export class PendingChanges {
     }
   }
 
-  /** `startedNumber` is the last change that the writer may have applied already. At most one rename may be among those. */
+  /** Returns what the path `wanted` will be once all pending changes are applied. `startedNumber` is the number of the last change that the writer may have applied already. At most one of the pending changes up to that number may be a rename. */
   lookUp(wanted: string, startedNumber: number): LookUp {
     const patches: Numbered<Patch>[] = [];
     const changedNames = new Set(wanted === this.#root ? this.#byEntry.keys() : []);

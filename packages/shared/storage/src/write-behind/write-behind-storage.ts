@@ -5,8 +5,8 @@
  *  write, rename, delete … ─► queue of the directory ─► its writer, a thread ─► disk
  *  read, list, status …    ◄─ the disk, with the pending changes on top
  * ```
- * Callers see their changes at once, as with any storage. The disk gets them in the same order, so a crash leaves a state that the callers have
- * been through. Before a caller promises that something is written, it must wait for `whenWritten`.
+ * Callers see their changes at once, as with any storage. The disk gets the changes in the same order, so a crash leaves the disk in a state that the callers
+ * saw at some earlier time. Before a caller promises that something is written, it must wait for `whenWritten`.
  */
 import { assert, type Clock } from '@skarab/base';
 import { isWithin, parentOf } from '../paths.ts';

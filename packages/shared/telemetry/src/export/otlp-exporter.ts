@@ -2,8 +2,8 @@
  * Sends encoded metrics or spans to an OpenTelemetry collector by OTLP over HTTP.
  *
  * One request is in flight at a time and carries all messages that have arrived in the meantime. If the collector is unreachable or overloaded, the
- * request is repeated, and the oldest waiting messages are dropped once they exceed `MAX_QUEUED_BYTES`. If it rejects several messages, they are sent
- * one by one, so that a client's malformed metrics don't affect the others.
+ * request is repeated, and the oldest waiting messages are dropped once they exceed `MAX_QUEUED_BYTES`. If the collector rejects a request with several messages, they are sent again
+ * one by one, so that one client's malformed metrics don't affect the metrics of other clients.
  */
 import { unescape as decodePercents } from 'node:querystring';
 import { backoffMs, type Clock, type Logger, sleep } from '@skarab/base';
@@ -98,7 +98,7 @@ export class OtlpExporter {
 
   /** Repeats a request until the collector has accepted or rejected it, or the exporter stops. */
   async #deliver(batch: readonly Uint8Array[]): Promise<Outcome> {
-    // In Protobuf, concatenated messages form one message with the resources of all.
+    // In Protobuf, concatenated messages form one message that contains the resources of all of them.
     const body = Buffer.concat(batch);
     for (let failures = 0; ; failures++) {
       const outcome = await this.#post(body);

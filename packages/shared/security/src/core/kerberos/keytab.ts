@@ -30,7 +30,7 @@ export function parseKeytab(bytes: Uint8Array): KeytabEntry[] {
   return entries;
 }
 
-/** Returns the strongest of the newest keys of a principal. Errors: StateError if there is none. */
+/** Returns a principal's key with the highest key version. If several keys have that version, it returns the strongest. Errors: StateError if the principal has no key. */
 export function newestKey(entries: readonly KeytabEntry[], principal: string): KerberosKey {
   const own = entries.filter((entry) => entry.principal === principal);
   const newest = Math.max(...own.map(({ version }) => version));

@@ -50,7 +50,7 @@ function parseRule(defaultRealm: string, text: string): Rule {
   };
 }
 
-/** Applies one rule. Returns undefined if it does not match, and null if matching is too costly, in which case no later rule may apply. */
+/** Applies one rule. Returns undefined if the rule does not match. Returns null if matching is too costly, and no later rule may apply then. */
 function applied(rule: Rule, realm: string, components: readonly string[]): string | undefined | null {
   try {
     return rule(realm, ...components);

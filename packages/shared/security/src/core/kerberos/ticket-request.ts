@@ -112,7 +112,7 @@ export function readTicketResponse(bytes: Uint8Array, { credential, nonce }: Tic
       : [Application.AS_RESPONSE, KeyUsage.AS_RESPONSE];
   const response = readFields(bytes, application);
   const plain = decrypt(key, usage, readEncrypted(requiredField(response, 6)).bytes);
-  // MIT Kerberos may tag the encrypted part of an AS-REP as that of a TGS-REP, so accept either tag.
+  // MIT Kerberos may give the encrypted part of an AS-REP the tag that belongs to a TGS-REP, so accept either tag.
   const [outer] = readUntrustedDer(plain);
   const part = readFields(outer!.content);
   if (readInteger(requiredField(part, 2)) !== nonce)

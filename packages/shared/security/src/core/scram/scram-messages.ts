@@ -11,7 +11,7 @@ interface ClientFirst {
   readonly user: string;
   readonly nonce: string;
   readonly extensions: ReadonlyMap<string, string>;
-  /** The message without its GS2 header, as the signatures contain it. */
+  /** The message without its GS2 header. The SCRAM signatures cover this form. */
   readonly bare: string;
 }
 

@@ -41,7 +41,7 @@ interface Challenge {
   readonly user: string;
   readonly isToken: boolean;
   readonly nonce: string;
-  /** The first two messages, as the signatures contain them. */
+  /** The client's first message and the server's first message, in the form in which the SCRAM signatures cover them. */
   readonly messages: string;
 }
 

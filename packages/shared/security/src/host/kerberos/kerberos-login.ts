@@ -23,7 +23,7 @@ export interface KerberosLoginOptions {
 }
 
 const CONFOUNDER_BYTES = 16;
-/** The process has one replay cache, because a request that was recorded on one listener is valid on all listeners with the same principal. */
+/** All listeners of the process share one replay cache, because an AP-REQ that an attacker has recorded on one listener is valid on all listeners with the same principal. */
 const replays = new RequestReplays();
 
 export class KerberosLogin {
@@ -73,7 +73,7 @@ export class KerberosLogin {
       });
   }
 
-  /** Returns the SASL client for connections to nodes. `serviceName` is `sasl.kerberos.service.name`. Errors: `ConfigError` if that is missing. */
+  /** Returns the SASL client for connections to nodes. `serviceName` is `sasl.kerberos.service.name`. Errors: `ConfigError` if no service name is configured. */
   client(serviceName: string | null): SaslClient {
     const [client = '', realm = ''] = this.#principal.split('@');
     return gssapiClient({

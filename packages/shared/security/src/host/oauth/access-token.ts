@@ -1,7 +1,7 @@
 /**
- * Caches the OAuth access token with which a node authenticates, and refreshes it before it expires.
+ * Caches the OAuth access token with which a node authenticates, and refreshes it before it expires. JVM Kafka refreshes the token in a background thread, whereas this class refreshes it during the next authentication.
  *
- * Source: org.apache.kafka.common.security.oauthbearer.internals.expiring.ExpiringCredentialRefreshingLogin. Kafka refreshes the token in a background thread; here, the next authentication does it.
+ * Source: org.apache.kafka.common.security.oauthbearer.internals.expiring.ExpiringCredentialRefreshingLogin.
  */
 import { Buffer } from 'node:buffer';
 import type { Clock, Logger, Random } from '@skarab/base';
@@ -72,7 +72,7 @@ export class AccessToken {
     const wantedMs = lifetimeMs * (refresh.windowFactor + refresh.windowJitter * random.next());
     const latestMs = lifetimeMs - refresh.bufferSeconds * 1000;
     const earliestMs = refresh.minPeriodSeconds * 1000;
-    // If the token's lifetime is too short for both the minimum period and the buffer, neither applies.
+    // Refreshing waits for a minimum period, and keeps a buffer before the expiry (`sasl.login.refresh.*`). If the token's lifetime is too short for both limits, neither applies.
     const isLimited = earliestMs <= latestMs;
     const refreshMs = isLimited ? Math.max(earliestMs, Math.min(wantedMs, latestMs)) : wantedMs;
     return { text, expiresAtMs, refreshAtMs: nowMs + refreshMs };

@@ -1,7 +1,7 @@
 /**
  * The public keys of an identity provider (JWKS), from a URL or a file.
  *
- * The keys are loaded at the first authentication, and again when they are older than the refresh interval or a token names an unknown key. Authentications wait for that. The last known keys remain in use while the provider is unreachable. Source: org.apache.kafka.common.security.oauthbearer.internals.secured.RefreshingHttpsJwks.
+ * The keys are loaded at the first authentication, and again when they are older than the refresh interval or a token names an unknown key. Authentications wait until the keys are loaded. The last known keys remain in use while the provider is unreachable. Source: org.apache.kafka.common.security.oauthbearer.internals.secured.RefreshingHttpsJwks.
  */
 
 import { Buffer } from 'node:buffer';
@@ -57,7 +57,7 @@ export class KeySet {
     }
   };
 
-  /** Whether a key that `find` has returned is among the last known ones. Loads them again in the background if they are stale. */
+  /** Whether a key that `find` has returned is still among the provider's last known keys. If those keys are stale, this reloads them in the background. */
   isPublished(key: object): boolean {
     if (this.#isStale) void this.#refresh();
     const exported = () =>

@@ -14,7 +14,7 @@ export type ProviderFetch = (
   request: { method?: 'POST'; headers?: Record<string, string>; body?: string; signal: AbortSignal },
 ) => Promise<{ readonly ok: boolean; readonly status: number; json(): unknown }>;
 
-/** Each request also has a signal with the configured timeout, which is usually much shorter. */
+/** The timeout here is only a fallback. Each request also has an abort signal with the configured timeout, which is usually much shorter. */
 const LIMITS = { timeoutMs: 3_600_000, maxResponseBytes: 16 << 20 };
 
 /** `options` are those of the login module. Errors: `ConfigError` if its stores cannot be used. */

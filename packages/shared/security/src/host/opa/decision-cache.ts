@@ -1,4 +1,4 @@
-/** A bounded cache of decisions that expire. The least recently used one makes room for a new one. */
+/** A bounded cache of authorization decisions that expire. When it is full, the least recently used decision is dropped. */
 
 interface CachedDecision {
   readonly isAllowed: boolean;

@@ -15,7 +15,7 @@ interface PolicyEndpointOptions {
   readonly trustStore: { readonly bytes: Buffer; readonly password: string } | null;
 }
 
-/** A response with a decision is much smaller than the limit. */
+/** The limits of a query. A response with a decision is much smaller than `maxResponseBytes`. */
 const LIMITS = { timeoutMs: 5000, maxResponseBytes: 64 << 10, maxConnections: 32 };
 
 /** Returns a function that resolves with the decision about an input document. A response without a result is a denial. */

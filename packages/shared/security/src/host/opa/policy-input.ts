@@ -7,7 +7,7 @@ import { requestHeaderVersion } from '@skarab/protocol';
 import type { Action } from '../../authorizer.ts';
 import { clientHostOf } from '../../client-host.ts';
 
-/** `resourceName` is undefined if the operation on any resource of the type is meant. */
+/** A query to the policy. `resourceName` is undefined if the query is whether the operation is allowed on any resource of the type. */
 export type PolicyQuery = Omit<Action, 'resourceName'> & { readonly resourceName: string | undefined };
 
 export function policyInput({ principal, host, operation, resourceType, resourceName, request, audit }: PolicyQuery) {
