@@ -14,7 +14,7 @@ export interface ClientErrorOptions {
  * Match on `code`. It is the name of a Kafka error, such as TOPIC_AUTHORIZATION_FAILED, or of a connection failure, such as REFUSED.
  */
 export class ClientError extends KafkaError {
-  /** The same for all subclasses. Use `code` to distinguish failures. */
+  /** The name is `ClientError` for all subclasses too. Use `code` to distinguish failures. */
   override readonly name = 'ClientError';
   /** Whether the transaction must be aborted. The producer can then begin another one. */
   readonly abortable: boolean;
@@ -49,7 +49,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   INVALID_PRODUCER_EPOCH: 'the transaction may have taken longer than transactionTimeoutMs',
 };
 
-/** Recognizes errors of other published packages, too, which have their own copy of the class. */
+/** Returns whether an error is a `KafkaError`. It also recognizes errors from other published Skarab packages, which bundle their own copy of the class. */
 function isKafkaError(error: unknown): error is KafkaError {
   if (error instanceof KafkaError) return true;
   const { code, retriable } = (error ?? {}) as Partial<KafkaError>;

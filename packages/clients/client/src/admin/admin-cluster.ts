@@ -159,7 +159,7 @@ export class AdminCluster {
       this.requestTimeoutMs,
     );
     checkResponse(response.errorCode, response.errorMessage);
-    // Skip fenced brokers: one may be down without refusing connections, and a request to it would hang.
+    // Skip fenced brokers. A fenced broker may be down without refusing connections, and a request to it would hang.
     const brokers = response.brokers
       .filter(({ isFenced }) => !isFenced)
       .map(({ brokerId, host, port, rack }) => ({ nodeId: brokerId, host, port, rack }));

@@ -102,7 +102,7 @@ export class Admin implements AsyncDisposable {
     const { cluster, settings } = context;
     this.#context = context;
     this.#lifecycle = new ClientLifecycle('admin client', context.clock);
-    // Otherwise, metadata requests would include every topic that was ever named.
+    // Forget topics that are not used. Otherwise, metadata requests would include every topic that was ever named.
     cluster.topicMaxIdleMs = settings.metadataMaxAgeMs;
     this.#cluster = new AdminCluster({ cluster, ...config });
     this.#timeoutMs = config.timeoutMs;

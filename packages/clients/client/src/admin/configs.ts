@@ -212,7 +212,7 @@ export async function requestFromOwners<Resource extends ConfigResource, Result>
   const ownerOf = ({ type, name }: ConfigResource): number =>
     type === 'BROKER_LOGGER' || (type === 'BROKER' && name !== '') ? Number(name) : ANY_NODE;
   const hasOwners = resources.some((resource) => ownerOf(resource) !== ANY_NODE);
-  // Describing the cluster loads the addresses of the controllers.
+  // Describe the cluster first, because that loads the controllers' addresses, which the requests to individual nodes need.
   if (access.usesControllers && hasOwners) await access.describeCluster();
   return requestFromNodes(access, resources, resourceName, ownerOf, async (nodeId, those) => {
     const send: AdminCluster['send'] = (api, message) =>

@@ -119,7 +119,7 @@ export async function describeConsumerGroups(
   if (others.length === 0) return outcomes;
   for (const [groupId, outcome] of await describeClassicGroups(access, others, options)) {
     const notFound = outcomes.get(groupId);
-    // If both APIs report the same error, keep the error of ConsumerGroupDescribe, whose message is more detailed.
+    // If DescribeGroups and ConsumerGroupDescribe report the same error, keep the error of ConsumerGroupDescribe, whose message is more detailed.
     const isUnknown = outcome instanceof KafkaError && notFound instanceof ApiError && outcome.code === notFound.code;
     outcomes.set(groupId, isUnknown ? notFound : outcome instanceof KafkaError ? outcome : ofConsumers(outcome));
   }

@@ -19,8 +19,8 @@ export async function ensureTopic(access: AdminCluster, topic: NewTopic): Promis
   const { brokers } = await access.describeCluster();
   const replicationFactor = Math.min(MAX_REPLICAS, brokers.length);
   const [outcome] = (await createTopics(access, [{ replicationFactor, ...topic }])).values();
-  // Another node of the service may have created it first.
+  // Ignore TOPIC_ALREADY_EXISTS, because another node of the service may have created the topic first.
   if (outcome instanceof KafkaError && outcome.code !== 'TOPIC_ALREADY_EXISTS') throw outcome;
-  // Some brokers learn about the topic a moment later.
+  // Retry the description, because some brokers learn about a new topic only a moment after its creation.
   return access.repeat(describe);
 }

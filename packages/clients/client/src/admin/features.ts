@@ -46,7 +46,7 @@ export async function describeFeatures(
   { nodeId }: { readonly nodeId?: number | undefined } = {},
 ): Promise<FeatureSet> {
   const request = { clientSoftwareName: 'skarab', clientSoftwareVersion: '1' };
-  // Describing the cluster loads the addresses of the controllers.
+  // Describe the cluster first, because that loads the controllers' addresses, which a request to a particular node needs.
   if (nodeId !== undefined) await access.describeCluster();
   const response = await (nodeId === undefined
     ? access.send(apiVersionsApi, request)
@@ -77,7 +77,7 @@ export async function updateFeatures(
       feature,
       maxVersionLevel,
       upgradeType: UPGRADE_TYPES[type],
-      // Brokers since Kafka 3.3 have `upgradeType` instead.
+      // Brokers since Kafka 3.3 ignore `allowDowngrade` and read `upgradeType` instead.
       allowDowngrade: false,
     })),
   };

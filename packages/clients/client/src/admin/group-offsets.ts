@@ -47,7 +47,7 @@ export interface ListedGroupOffsets {
   readonly offsets: readonly CommittedOffset[];
 }
 
-/** Later versions have topic IDs instead of names. */
+/** The versions of OffsetCommit that identify topics by name. Later versions have topic IDs instead. */
 const commitByName = withVersions(offsetCommitApi, { max: 9 });
 const fetchByName = withVersions(offsetFetchApi, { min: 8, max: 9 });
 

@@ -40,7 +40,7 @@ export interface QuorumReplica {
 export interface QuorumDescription {
   /** The node ID of the active controller. */
   readonly leaderId: number;
-  /** The number of the election that the leader has won. It grows with each election. */
+  /** The epoch in which the leader was elected. It grows with each election. */
   readonly leaderEpoch: number;
   /** The offset after the last record that a majority of the voters has stored. */
   readonly highWatermark: number;

@@ -40,9 +40,9 @@ export interface QuotaChange {
 export interface QuotaFilter {
   /** The names that an entity must have. */
   readonly entity?: QuotaEntity | undefined;
-  /** The parts that an entity must have, with any name. */
+  /** The fields (`user`, `clientId` or `ip`) that an entity must have, whatever their values. */
   readonly anyOf?: readonly (keyof QuotaEntity)[] | undefined;
-  /** Whether to exclude entities that have parts which the filter does not mention. Default: false. */
+  /** Whether to exclude entities that have fields (`user`, `clientId` or `ip`) which the filter does not mention. Default: false. */
   readonly isStrict?: boolean | undefined;
 }
 

@@ -99,7 +99,7 @@ export function sendToGroup<Request, Response extends PossibleFailure>(
   });
 }
 
-/** Calls `send` for each broker. After a retriable error, it lists the brokers again, because that one may have left the cluster. */
+/** Calls `send` for each broker. After a retriable error, it lists the brokers again, because the broker that failed may have left the cluster. */
 export function requestFromAllBrokers<Result>(
   access: AdminCluster,
   send: (nodeId: number) => Promise<Result>,
@@ -127,7 +127,7 @@ export async function requestFromController<Item, Result>(
   return outcomesOf(access, items, {
     nameOf,
     send: (_, those) => send(those),
-    // `AdminCluster.send` finds the controller.
+    // All items get the same placeholder node ID, because `AdminCluster.send` finds the controller itself.
     locate: (those) => Promise.resolve(those.map(() => 0)),
     isTemporary: ({ code }) => retryOnQuotaViolation && code === THROTTLED,
   });

@@ -120,7 +120,7 @@ export function listShareGroupOffsets(
     return new Map(
       groups.map((group) => {
         const offsets = group.topics.flatMap(({ topicName: topic, partitions }) =>
-          // Kafka's client leaves out partitions with errors, too.
+          // Leave out partitions with errors, as the Java admin client does.
           partitions
             .filter((partition) => errorIn(partition) === undefined)
             .map((fields) => shareOffset(topic, fields)),

@@ -83,7 +83,7 @@ export interface StreamsGroupMember extends DescribedMember {
   readonly rackId: string | null;
   /** The epoch of the assignment that the member has reached. */
   readonly epoch: number;
-  /** The epoch of the topology that the member runs. It is below that of the group if the member is stale. */
+  /** The epoch of the topology that the member runs. It is below the group's topology epoch if the member runs an outdated topology. */
   readonly topologyEpoch: number;
   /** The ID of the application instance. Members of the same instance share their state stores. */
   readonly processId: string;

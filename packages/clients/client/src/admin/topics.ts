@@ -240,7 +240,7 @@ async function describeByName(
   const described = new Map<string, DescribeTopicPartitionsResponseTopic>();
   let remaining = [...new Set(names)].sort();
   let cursor: DescribeTopicPartitionsResponseCursor | null = null;
-  // A request without topics would return all of them.
+  // Stop when no topic remains, because a request without topics would return all topics of the cluster.
   while (remaining.length > 0) {
     const request = newDescribeTopicPartitionsRequest({ topics: remaining.map((name) => ({ name })), cursor });
     const response = await access.send(describeTopicPartitionsApi, request);

@@ -14,7 +14,7 @@ export interface FetchedBatches extends TopicPartition {
   readonly kind: 'batches';
   /** The zero ID if the broker is too old to report one. */
   readonly topicId: Uuid;
-  /** The position before these batches. The first batch may have earlier records, which the caller must skip. */
+  /** The position before these batches. The first batch may begin with records below this offset, which the caller must skip. */
   readonly offset: number;
   /** The position after these batches, and after the markers and aborted batches that follow them. */
   readonly nextOffset: number;
@@ -27,7 +27,7 @@ export interface FetchedBatches extends TopicPartition {
   readonly batches: Iterable<RecordBatch>;
 }
 
-/** The position is no longer in the log. The partition is not fetched until the caller seeks. */
+/** Reports that the reader's position is no longer in the partition's log. The partition is not fetched until the caller seeks. */
 export interface Discontinuity extends TopicPartition {
   /** `truncated` means that the log has lost the records from `truncatedTo` on, in an unclean election. */
   readonly kind: 'outOfRange' | 'recreated' | 'truncated';

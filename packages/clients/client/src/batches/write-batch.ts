@@ -7,7 +7,7 @@ import type { Producer } from '../producer/producer.ts';
 import type { RecordDelivery } from '../producer/record-entry.ts';
 
 /**
- * Receives the outcome of a batch, once. `onWritten` gets the offset of the first record. The others follow without holes, unless the batch had to be split
+ * Receives the outcome of a batch, once. `onWritten` gets the offset of the first record. The other records have consecutive offsets, unless the batch had to be split
  * and another producer has written between its parts.
  */
 export type BatchDelivery = RecordDelivery;
@@ -77,7 +77,7 @@ class CopiedBatch extends ProducerBatch {
     this.deliveries.push(delivery);
   }
 
-  /** Each record gets a delivery of its own first, so that the caller is notified only when all parts have been written. */
+  /** Splits the batch. Each record first gets a delivery of its own, so that the caller is notified only when all parts have been written. */
   override split(): BatchHalves | undefined {
     const whole = this.deliveries.pop()!;
     let missing = this.recordCount;
@@ -96,6 +96,6 @@ class CopiedBatch extends ProducerBatch {
     return super.split();
   }
 
-  /** The batch has one outcome, so it fails as a whole if the broker refuses one of its records. */
+  /** Never removes single records. The caller gets one outcome for the whole batch, so the batch fails as a whole if the broker refuses one of its records. */
   override without(): undefined {}
 }

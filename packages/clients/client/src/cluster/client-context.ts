@@ -29,7 +29,7 @@ export interface Endpoint {
   readonly bootstrap: Bootstrap;
   readonly seen: SeenBrokers;
   readonly dialer: Dialer;
-  /** Undefined without authentication. */
+  /** The SASL client, or undefined if connections do not authenticate with SASL. */
   readonly sasl: SaslClient | undefined;
 }
 
@@ -124,7 +124,7 @@ export function parseBootstrapServers(
   if (servers == null) throw new ConfigError('bootstrapServers', null, '', 'bootstrapServers is missing');
   const list = typeof servers === 'string' ? servers.split(',') : servers;
   return list.map((server) => {
-    // A JavaScript caller may pass undefined, for example from an environment variable that is not set.
+    // Convert the server to a string first. A JavaScript caller may pass undefined, for example from an environment variable that is not set.
     const text = String(server);
     const [, host, port] = /^(?:\w+:\/\/)?\[?([^\]]+?)\]?:(\d+)$/.exec(text.trim()) ?? [];
     if (host !== undefined && Number(port) <= MAX_PORT) return { host, port: Number(port) };

@@ -1,10 +1,10 @@
 /**
- * Identifies callers from the stack trace. The iterator protocol does not reveal the caller, but two mistakes can only be detected by knowing it: a stream that
- * reads ahead, and a loop that waits for its own end.
+ * Identifies the callers of a function from the stack trace, because the iterator protocol does not reveal them. The consumer needs them to detect two mistakes: a Node.js stream that
+ * reads records ahead of their processing, and a loop that awaits `close`, which in turn waits for that loop.
  */
 import { StateError } from '@skarab/base';
 
-/** How many calls and awaits may lie between a loop and its call of `close`, or between a stream and the loop that feeds it. */
+/** How many stack frames (calls and awaits) may lie between a loop and its call of `close`, or between a stream and the loop that feeds it. */
 const MAX_DEPTH = 16;
 
 /** The stack depth that is enough to find a loop that reads through two generators. */
@@ -13,7 +13,7 @@ const GENERATOR_DEPTH = 5;
 /** Matches the modules of Node.js that convert an iterable into a stream. */
 const STREAMS = /^node:internal\/(?:streams\/(?:from|pipeline|readable)|webstreams\/)/;
 
-/** Matches the functions in those modules that fill a stream's buffer. The other functions there only pass items or a whole source to the application, and do not read ahead. */
+/** Matches the functions in Node's stream modules that fill a stream's buffer. The other functions in those modules only pass items or a whole source to the application, and do not read ahead. */
 const FILLERS = /^(?:next|pumpTo|read$|pullAlgorithm)|CallPullIfNeeded$/;
 
 /** Matches the Node.js internals that only forward a call. Event loop frames may lie between a function and the functions that await it. */
@@ -22,7 +22,7 @@ const PASSAGES = /^node:internal\/(?:process\/|timers|webstreams\/util)/;
 type AnyFunction = (...args: never[]) => unknown;
 
 interface Caller {
-  /** Empty for the built-in functions of JavaScript. */
+  /** The source file of the function. It is empty for the built-in functions of JavaScript. */
   readonly file: string;
   readonly name: string;
   /** The file, line and column where the function begins. */
@@ -38,8 +38,8 @@ export function callersOf(callee: AnyFunction): string[] {
 }
 
 /**
- * Returns the function that has called `callee`, in the format of `callersOf`. If that function is a generator, the result also has the functions that read from it.
- * Errors: StateError with `streamAdvice`, if that is set and the reader is a stream or `Array.fromAsync`, directly or through generators.
+ * Returns the function that has called `callee`, in the format of `callersOf`. If that function is a generator, the result also has the functions that read from the generator.
+ * Errors: StateError with the message `streamAdvice`, if `streamAdvice` is set and the reader is a stream or `Array.fromAsync`, directly or through generators.
  */
 export function readerOf(callee: AnyFunction, streamAdvice?: string): string[] {
   // Capture only a short trace if possible: the kafkajs adapter begins a loop for each batch, and long traces would slow it down.
@@ -80,7 +80,7 @@ function stackOf(callee: AnyFunction, depth: number): Caller[] {
   } catch {
     return [];
   } finally {
-    // Unlike an assignment, this does not throw if `Error` is frozen.
+    // Use `Reflect.set`, because unlike an assignment, it does not throw if `Error` is frozen.
     Reflect.set(Error, 'prepareStackTrace', prepareStackTrace);
     Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
   }

@@ -14,7 +14,7 @@ export interface CommitDependencies {
   readonly context: ClientContext;
   readonly assignment: Assignment;
   readonly telemetry: ConsumerTelemetry;
-  /** Undefined without a `groupId`. */
+  /** The group's committed offsets, or undefined if the consumer has no `groupId`. */
   readonly offsets: GroupOffsets | undefined;
 }
 
@@ -32,7 +32,7 @@ export class Commits {
     return this.#settings.autoCommit && this.#deps.offsets !== undefined;
   }
 
-  /** Errors: StateError without a `groupId`. */
+  /** The group's committed offsets. Errors: StateError if the consumer has no `groupId`. */
   get groupOffsets(): GroupOffsets {
     if (this.#deps.offsets === undefined) throw new StateError('committed offsets require a groupId');
     return this.#deps.offsets;
@@ -81,7 +81,7 @@ export class Commits {
     await this.commit(commits, limits, isAutomatic);
   }
 
-  /** Commits the offsets. `reader` is the partition ownership under which their record or batch was read. Errors: ClientError. */
+  /** Commits the offsets. If they come from a record or a batch, `reader` identifies the ownership of the partition under which that record or batch was read. Errors: ClientError. */
   async commit(
     offsets: readonly OffsetToCommit[],
     limits: CallTime,

@@ -16,7 +16,7 @@ export class ConsumeLoop {
   readonly #contactTimeoutMs: number;
   /** Runs one step. Returns the time for the next one, or Infinity if only an event can cause more work. */
   readonly #step: (nowMs: number) => number;
-  /** Whether a coordinator or a leader has ever responded. If so, later failures are outages and not wrong settings. */
+  /** Whether a coordinator or a leader has ever responded. After a response, failures count as outages, and no longer as a sign of wrong settings. */
   hasContact = false;
   /** When the wait for the first response began. `#failure` is the latest error. */
   #startedMs: number | undefined;
@@ -107,7 +107,7 @@ export class ConsumeLoop {
     this.#arm(this.#step(nowMs), nowMs);
   }
 
-  /** The timer is only replaced by an earlier one; if it fires too early, the step finds nothing to do. */
+  /** Sets the timer for the next step. A running timer is replaced only by an earlier deadline. A timer that fires too early is harmless, because the step then finds nothing to do. */
   #arm(atMs: number, nowMs: number): void {
     if (atMs >= this.#timerAtMs || this.#isClosed) return;
     this.#timer?.cancel();

@@ -28,8 +28,8 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   }
 
   /**
-   * Marks the records up to and including this offset as done, before the whole batch is. They can then be committed. If the loop ends with `break` or an
-   * error, only the other records are returned again. Errors: StateError if the loop has already left the batch and given these records back.
+   * Marks the records up to and including this offset as done, before the whole batch is done. They can then be committed. If the loop ends with `break` or an
+   * error, only the remaining records are returned again. Errors: StateError if the loop has already left the batch and given these records back.
    * ConfigError unless `offset` is an integer.
    */
   markDone(offset: number): void {
@@ -86,7 +86,7 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   }
 
   /**
-   * Ends when the consumer that read this batch loses the partition.
+   * The consumer's ownership of the partition. It ends when the consumer that read this batch loses the partition.
    * @internal
    */
   get lifetime(): Lifetime {

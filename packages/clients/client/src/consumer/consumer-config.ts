@@ -74,7 +74,7 @@ export interface ConsumerConfig {
   readonly fetcher: FetcherSettings;
   readonly events: ConsumerEvents;
   readonly topics: Topics;
-  /** The first protocol to try; `classic` follows if the group cannot use `consumer`. */
+  /** The first group protocol to try. If it is `consumer` and the group cannot use that protocol, the consumer falls back to `classic`. */
   readonly firstProtocol: 'consumer' | 'classic';
   readonly key: Deserializer<unknown>;
   readonly value: Deserializer<unknown>;
@@ -108,7 +108,7 @@ export function consumerConfig(
   };
 }
 
-/** With `auto`, a consumer that sets `partitionAssignmentStrategy` starts with the classic protocol, because only that protocol uses it. */
+/** Returns the group protocol to try first. If the protocol is `auto`, a consumer that sets `partitionAssignmentStrategy` starts with the classic protocol, because only the classic protocol uses that setting. */
 function firstProtocolOf(
   { groupProtocol }: ConsumerSettings,
   options: Readonly<Record<string, unknown>>,
@@ -119,7 +119,7 @@ function firstProtocolOf(
 
 /** Errors: `ConfigError`. */
 export function topicsOf(topics: string | Topics): Topics {
-  // With the flags g and y, a regular expression continues where its last match has ended, and misses topics.
+  // With the flag g or y, a regular expression continues where its last match has ended, so it would miss topics.
   if (topics instanceof RegExp && (topics.global || topics.sticky))
     return new RegExp(topics.source, topics.flags.replace(/[gy]/g, ''));
   return topics instanceof RegExp || typeof topics === 'function' ? topics : topicNames(topics);

@@ -130,7 +130,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
     if (typeof place === 'number') checkInteger('offset', place);
     else timestampOf(place);
     const chosen = this.#chosen(partitions);
-    // A rebalance may leave a member without partitions.
+    // Seeking in all partitions is no error if a group member has none, because a rebalance may leave a member without partitions.
     if (partitions === undefined && chosen.length === 0 && !this.#supply.listeners.isCaller)
       throw new StateError('the consumer has no partitions to seek in: call seek() in onAssigned, or after assign()');
     if (typeof place === 'number') {
@@ -233,7 +233,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
 
   /**
    * Ends the loops and waits for the records that they are working on. Then commits the done records (with `autoCommit`), leaves the group and closes the
-   * connections. It does not wait for a loop or handler that calls it, whose record is therefore delivered again. Further calls wait for the first call.
+   * connections. If a loop or handler calls `close`, its current record is not waited for, and is therefore delivered again. Further calls wait for the first call.
    * `timeoutMs` defaults to 30 seconds.
    */
   close({ timeoutMs = CLOSE_TIMEOUT_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
@@ -274,7 +274,7 @@ function checkOffsets(offsets: readonly OffsetToCommit[]): void {
   if (!Array.isArray(offsets))
     throw new ConfigError('offsets', null, '', 'commit() takes a record, a batch, or an array of offsets');
   for (const one of offsets) {
-    // Reject records, because a record's `offset` is one less than the offset to commit.
+    // Reject a record in the list of offsets. A record also has a field `offset`, but its value is one less than the offset to commit.
     if (one instanceof ConsumerRecord)
       throw new ConfigError('offsets', null, '', 'commit() takes no array of records: pass the `next` of each');
     const { topic, partition, offset } = one;

@@ -27,7 +27,7 @@ import type { Lifetime } from '../core/consumer/lifetime.ts';
 import type { OffsetToCommit } from '../producer/transaction.ts';
 
 export interface OwnedOffset extends OffsetToCommit {
-  /** Ends when this consumer loses the partition, and stays ended if the partition comes back. Undefined if the consumer did not have the partition. */
+  /** This consumer's ownership of the partition. It ends when the consumer loses the partition, and stays ended if the partition is assigned again. Undefined if the consumer did not have the partition. */
   readonly lifetime: Lifetime | undefined;
   /** The ID of the topic that was read, so that the offset is not committed to a recreated topic of the same name. `ZERO_UUID` matches any topic. */
   readonly topicId: Uuid;
@@ -46,7 +46,7 @@ interface PendingCommit {
   readonly reject: (error: ClientError) => void;
 }
 
-/** Later versions have topic IDs instead of names. */
+/** The versions of OffsetCommit that identify topics by name. Later versions have topic IDs instead. */
 const commitByName = withVersions(offsetCommitApi, { max: 9 });
 const fetchByName = withVersions(offsetFetchApi, { min: 8, max: 9 });
 
@@ -200,7 +200,7 @@ export class GroupOffsets {
     );
   }
 
-  /** Throws the most serious error, if any. `epoch` is the request's member epoch. Errors in `stale` become retriable, because a new epoch resolves them. */
+  /** Throws the most serious error among `codes`, if there is one. `epoch` is the member epoch that the request had. The errors in `stale` become retriable, because a retry with a newer member epoch resolves them. */
   #throwFirst(codes: readonly ErrorCode[], epoch: number, stale: ReadonlySet<ErrorCode>): void {
     const code = codes.find((one) => one !== ErrorCode.NONE && !isRetriable(one)) ?? codes.find((one) => one !== 0);
     if (code === undefined) return;

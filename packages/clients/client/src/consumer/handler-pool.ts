@@ -1,7 +1,7 @@
 /**
  * Calls a handler for several records at a time, and keeps the order of each partition or key.
  *
- * The offset of a partition moves up to its first unfinished record.
+ * The offset that can be committed for a partition advances only up to the partition's first unfinished record.
  */
 import { ConfigError } from '@skarab/base';
 import type { Delivery } from '../core/consumer/assigned-partition.ts';
@@ -35,7 +35,7 @@ export class HandlerPool {
   #error: { readonly cause: unknown } | undefined;
   /** The worker that takes deliveries from the consumer. It stops once a call of the handler has failed. */
   readonly #taker: Worker = { isOver: false };
-  /** Called when a lane has ended. */
+  /** Called when a lane (a sequence of records that are handled in order) has ended. */
   #onFree: () => void = () => {};
 
   constructor(supply: RecordSupply, handler: AnyHandler, { concurrency = 16, order = 'partition' }: HandlerOptions) {
@@ -106,7 +106,7 @@ export class HandlerPool {
         await this.#handler(delivery.records[index]!);
         finished[index] = true;
         while (finished[delivery.done] === true) delivery.done++;
-        // This counts as progress even if an earlier record is still waiting for its lane to start.
+        // Tell the stall detection that the handler has made progress, even if an earlier record is still waiting for its lane to start.
         delivery.checkedDone = -1;
       } catch (cause) {
         // A handler that was aborted by `record.signal` has not failed: another member gets the record.
@@ -123,7 +123,7 @@ export class HandlerPool {
     this.#onFree();
   }
 
-  /** Resolves when a lane has ended. Only `run` waits for this. */
+  /** Resolves when a lane (a sequence of records that are handled in order) has ended. Only `run` waits for this. */
   #freed(): Promise<void> {
     return new Promise((resolve) => {
       this.#onFree = resolve;

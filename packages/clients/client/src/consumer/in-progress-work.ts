@@ -1,6 +1,4 @@
-/**
- * The loops and handlers that are working on a record. A closing consumer waits for them, except for the one that has called `close`.
- */
+/** Tracks the loops and handlers that are working on a record. A closing consumer waits for them, except for a loop or handler that has itself called `close`. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Clock } from '@skarab/base';
 
@@ -17,7 +15,7 @@ const LEAVE_MS = 5000;
 
 const handlers = new AsyncLocalStorage<Worker>();
 
-/** Runs `work` as this worker, so that a call of `close` inside it knows which worker is calling. */
+/** Runs `work` in the context of `worker`, so that a call of `close` inside `work` can tell which worker is calling. */
 export function runAs<Result>(worker: Worker, work: () => Result): Result {
   return handlers.run(worker, work);
 }

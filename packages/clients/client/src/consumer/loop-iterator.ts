@@ -23,7 +23,7 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
   /** Errors: StateError if the iterator has ended, and for code that reads ahead. */
   [Symbol.asyncIterator](): this {
     if (this.#state === 'ended') throw new StateError('this iterator has ended: get a new one for each loop');
-    // The loop may run in another function than the one that has created the iterator.
+    // Record the callers again, because the loop may run in a different function than the one that created the iterator.
     this.worker.callers = readerOf(this[Symbol.asyncIterator], this.#streamAdvice);
     return this;
   }

@@ -37,7 +37,7 @@ export class Membership {
   /** Set as soon as the consumer starts to leave. It then takes no new partitions, but still sends the requests that the group is waiting for. */
   #isLeaving = false;
   #hasLeft = false;
-  /** Resolves after the response to the last request to join. */
+  /** Resolves once the last request to join the group has its response. */
   #joined: Promise<void> = Promise.resolve();
   /** Stops waiting for the application to finish its current records. */
   #release: (() => void) | undefined;
@@ -82,7 +82,7 @@ export class Membership {
     if (call !== undefined) await this.#send({ ...call, timeoutMs: LEAVE_TIMEOUT_MS });
   }
 
-  /** Waits for the ID that the coordinator gives a new member. Leaving needs this ID, or the coordinator would keep the group waiting for the member. */
+  /** Waits for the member ID that the coordinator gives a new member. The request to leave needs this ID. Without that request, the coordinator would keep the group waiting for this member. */
   async #identified(): Promise<void> {
     const timeout = Promise.withResolvers<void>();
     const timer = this.#deps.context.clock.after(LEAVE_TIMEOUT_MS, timeout.resolve);
@@ -111,7 +111,7 @@ export class Membership {
     const wanted = new Set(rebalance.partitions.map(nameOf));
     const leaving = [...assignment].filter((partition) => !wanted.has(nameOf(partition)));
     if (!rebalance.isLost) await this.#finishRecords(leaving, rebalance);
-    // The group may have removed this member while it waited.
+    // Check that the rebalance is still current, because the group may have removed this member while the member waited for the application.
     const isCurrent = this.member.rebalance === rebalance && this.#accepts(rebalance);
     if (isCurrent) {
       await this.#revoke(leaving, rebalance.isLost);

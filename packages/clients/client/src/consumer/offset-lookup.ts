@@ -69,7 +69,7 @@ export class OffsetLookup {
     const targets = await Promise.allSettled(
       partitions.map(async (partition) => ({
         partition,
-        // Don't wait for a leader: the next attempt looks again, and a timeout can then report why this attempt failed.
+        // Don't wait for a leader here. The next attempt looks for it again, and a timeout can then report why this attempt failed.
         leader: await cluster.leaderOf(partition.topic, partition.partition, 0),
       })),
     );
@@ -89,7 +89,7 @@ export class OffsetLookup {
     timestamp: number,
     onFound: (partition: Partition, position: Position) => void,
   ): Promise<void> {
-    // Look up the end offsets first. Read afterwards, they would skip records that were written between the two requests.
+    // Look up the end offsets before the timestamps. An end offset is the result if no record is recent enough, and if it were read afterwards, it would skip records that were written between the two requests.
     const ends = await this.#list(nodeId, targets, timestamp < 0 ? timestamp : LATEST);
     const asked = [...ends.positions.keys()];
     const found = timestamp < 0 || asked.length === 0 ? ends : await this.#list(nodeId, asked, timestamp);

@@ -17,7 +17,7 @@ export function prepare(
       if (forValue !== undefined) promises.push(forValue);
     }
   } catch (error) {
-    // Return the error as a rejection, because the promises collected so far may reject too and need a handler.
+    // Return the error as a rejected promise instead of throwing it, because the promises collected so far may reject too and need a handler.
     promises.push(Promise.reject(error));
   }
   return promises.length === 0 ? undefined : Promise.all(promises);

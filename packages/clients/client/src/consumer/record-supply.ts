@@ -102,13 +102,13 @@ export class RecordSupply {
     });
   }
 
-  /** What to do instead of reading with a stream; undefined if the consumer commits nothing on its own. */
+  /** The advice for an application that reads this consumer with a stream, which would commit records before they are processed. Undefined if the consumer commits nothing on its own. */
   get streamAdvice(): string | undefined {
     if (!this.commits.isAutomatic) return undefined;
     return 'use forEach(), or a loop that awaits each write to the stream';
   }
 
-  /** Call this when a loop begins. Errors: StateError once `close` has been called, unless the signal has aborted: loops are then just empty. */
+  /** Call this when a loop begins. Errors: StateError once `close` has been called. After the consumer's signal has aborted, it does not throw, and loops simply end without records. */
   checkReadable(): void {
     if (this.#config.signal?.aborted !== true) this.lifecycle.checkOpen();
   }
@@ -187,7 +187,7 @@ export class RecordSupply {
   /** Ends a delivery. Its records that are not done are handed out again. */
   finish(delivery: Delivery): void {
     this.assignment.finish(delivery);
-    // The consumer may have left its group because of this delivery, while another loop already waited for records.
+    // The consumer may have left its group because this delivery took too long. If another loop is already waiting for records, join the group again.
     if (this.#waiting.length > 0 && !this.#isStopped) this.subscription.join();
     // A revocation, a fetch or another loop may be waiting for this delivery to end.
     this.#loop.schedule();

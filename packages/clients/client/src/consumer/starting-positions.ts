@@ -12,10 +12,10 @@ import type { GroupOffsets } from './group-offsets.ts';
 import type { OffsetLookup } from './offset-lookup.ts';
 
 export interface PositionSources {
-  /** Undefined without a group. */
+  /** The group's committed offsets, or undefined if the consumer has no group. */
   readonly offsets: GroupOffsets | undefined;
   readonly lookup: OffsetLookup;
-  /** Returns where to start without a committed offset; undefined if that is an error. */
+  /** Returns the ListOffsets timestamp at which a partition without a committed offset starts. Returns undefined if a missing offset is an error. */
   readonly resetTimestamp: () => number | undefined;
   readonly timeoutMs: number;
   /** Called when a lookup fails. Unless the callback marks the partition as failed, its position is looked up again. */

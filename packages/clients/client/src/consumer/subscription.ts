@@ -15,7 +15,7 @@ import type { ConsumerConfig, Topics } from './consumer-config.ts';
 import { Membership, type MembershipDependencies } from './membership.ts';
 
 export interface SubscriptionDependencies extends Omit<MembershipDependencies, 'coordinator'> {
-  /** Undefined without a `groupId`. */
+  /** The channel to the group coordinator, or undefined if the consumer has no `groupId`. */
   readonly coordinator: CoordinatorChannel | undefined;
   /** Called with an error that the application must see. */
   readonly onError: (error: ClientError) => void;
@@ -48,7 +48,7 @@ export class Subscription {
     return !areNames(this.#topics) || this.#topics.length > 0;
   }
 
-  /** True from `join` until the consumer leaves, also while the group has not responded. */
+  /** True from `join` until the consumer leaves, even while the coordinator has not responded yet. */
   get isMember(): boolean {
     return this.#membership !== undefined;
   }

@@ -25,7 +25,7 @@ export interface Delivery {
   done: number;
   /** Which records are finished, by index. Used only if the application works on several records at a time. */
   readonly finished: boolean[];
-  /** The value of `done` when `ConsumerWatch` last checked it, or -1 after other progress. `sinceMs` is when the watch last saw progress. */
+  /** The value of `done` when `ConsumerWatch` last checked this delivery, or -1 if the application has made progress that `done` does not show. `sinceMs` is when `ConsumerWatch` last saw progress. */
   checkedDone: number;
   sinceMs: number;
 }
@@ -40,7 +40,7 @@ export interface SkippedOffsets {
 
 export class AssignedPartition {
   readonly source: RecordSource;
-  /** Ends when this consumer loses the partition. */
+  /** This consumer's ownership of the partition. It ends when the consumer loses the partition. */
   readonly lifetime: Lifetime = new Lifetime();
   /** How to find the position. Undefined once the position is known. */
   start: Start | undefined = { from: 'committed' };
@@ -71,11 +71,11 @@ export class AssignedPartition {
   readonly #onSkipped: ((skipped: SkippedOffsets) => void) | undefined;
   #seeks = 0;
   #position: Position = { offset: -1, epoch: -1 };
-  /** The leader epoch of the last record that is done, unless `delivery` has a later one. */
+  /** The leader epoch of the last record that is done. Done records in the current `delivery` may have a later epoch. */
   #doneEpoch = -1;
   /** The response that contains the records of `delivery`. */
   #delivered: FetchedRecords | undefined;
-  /** Offsets after the position that are already finished. They arise when the application works on several records at a time. */
+  /** The offsets of finished records that lie after the first unfinished record. They occur when the application works on several records at a time. */
   readonly #finishedAhead = new Set<number>();
   readonly #fetched: FetchedRecords[] = [];
 
@@ -145,8 +145,8 @@ export class AssignedPartition {
   }
 
   /**
-   * Call this before committing a position, and call the returned function with whether the commit succeeded. That function does not update `committedOffset`
-   * after a seek, because the offsets that follow may be smaller.
+   * Call this before committing a position, and then call the returned function with whether the commit succeeded. If a seek has happened in between, the returned function does not update `committedOffset`,
+   * because the offsets after a seek may be smaller than the committed offset.
    */
   committing(position: Position): (isStored: boolean) => void {
     const seeks = this.#seeks;
@@ -178,7 +178,7 @@ export class AssignedPartition {
       let records: AnyRecord[] = [];
       fetched.take(max, records);
       this.#position = fetched.next;
-      // If the application has modified the bytes, drop all responses, so that the records from the position on are fetched again.
+      // If the application has modified the fetched bytes, they cannot be decoded again. Drop all responses, so that the records from the position on are fetched again.
       if (fetched.isChanged) this.#fetched.length = 0;
       else if (fetched.isDone) this.#fetched.shift();
       const { topic, partition } = this;
@@ -224,7 +224,7 @@ export class AssignedPartition {
       if (finished[index] === true) this.#finishedAhead.add(records[index]!.offset);
     fetched.rewind(position);
     this.#position = position;
-    // If the bytes were modified, drop the later responses too: they may have been requested from the old position.
+    // If the application has modified the fetched bytes, they must be fetched again. Drop the later responses too, because they may have been requested from the old position.
     if (fetched.isChanged) this.#fetched.length = 0;
     else if (this.#fetched[0] !== fetched) this.#fetched.unshift(fetched);
   }

@@ -1,7 +1,7 @@
 /**
  * A consumer in a group with the protocol `classic`: the members exchange subscriptions, and their leader assigns the partitions.
  *
- * Eager members give all partitions back before they join. Cooperative ones keep reading, give up only what moves, and then join once more.
+ * With an eager assignor, members give all partitions back before they join. With a cooperative assignor, they keep reading, give up only the partitions that move, and then join once more.
  * Source: org.apache.kafka.clients.consumer.internals.ConsumerCoordinator; KIP-429.
  */
 

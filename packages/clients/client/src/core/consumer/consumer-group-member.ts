@@ -1,7 +1,7 @@
 /**
- * A member of a group with the protocol `consumer`: the coordinator assigns the partitions, heartbeats do everything else.
+ * A member of a group with the protocol `consumer`. The coordinator assigns the partitions, and the member joins, receives assignments and leaves through heartbeats.
  *
- * Rebalances are carried out one at a time; meanwhile, a newer assignment waits. Each one is acknowledged with a heartbeat immediately. After joining
+ * Rebalances are carried out one at a time, and a newer assignment waits until the current rebalance is complete. Each completed rebalance is acknowledged with an immediate heartbeat. After joining
  * and after errors, a heartbeat contains all fields, so that the coordinator repeats the assignment.
  * Source: KIP-848, org.apache.kafka.clients.consumer.internals.ConsumerMembershipManager.
  */
@@ -58,7 +58,7 @@ export class ConsumerGroupMember implements GroupMember {
   readonly #ports: MemberPorts;
   readonly #memberId: string;
   #topics: readonly string[] | RegExp | FilteredTopics = [];
-  /** The pattern to send when there is none. Only '' clears an earlier pattern, but brokers that don't support patterns accept only null. */
+  /** What heartbeats send as the topic pattern when the subscription has none. Only '' clears an earlier pattern, but brokers that don't support patterns accept only null. */
   #noPattern: '' | null = null;
   /** The member epoch, which is 0 while the member is joining. */
   #epoch = 0;
@@ -214,7 +214,7 @@ export class ConsumerGroupMember implements GroupMember {
       this.error = clientError(`cannot join the group ${this.#settings.groupId}`, error, { fatal: true });
   }
 
-  /** Retries UNRELEASED_INSTANCE_ID for one session timeout, because a crashed process holds its instance ID that long. Java's consumers give up at once. */
+  /** Handles UNRELEASED_INSTANCE_ID by retrying for one session timeout, because a crashed process holds its instance ID that long. Java's consumers give up at once. */
   #onOccupied(errorMessage: string | null, nowMs: number): void {
     this.#occupiedSinceMs ??= nowMs;
     const mayEnd = nowMs - this.#occupiedSinceMs < this.#settings.sessionTimeoutMs + SESSION_MARGIN_MS;

@@ -15,7 +15,7 @@ export interface RecordSource {
   readonly valueContext: SerdeContext;
   /** The timestamp type of the records. Default: CreateTime. */
   readonly timestampType?: TimestampType;
-  /** Ends when the consumer loses the partition. By default, it never ends. */
+  /** The consumer's ownership of the partition. It ends when the consumer loses the partition. By default, it never ends. */
   readonly lifetime?: Lifetime;
 }
 
@@ -91,7 +91,7 @@ export class ConsumerRecord<Key = Buffer, Value = Buffer> {
   }
 
   /**
-   * Ends when the consumer that read the record loses the partition.
+   * The consumer's ownership of the partition. It ends when the consumer that read the record loses the partition.
    * @internal
    */
   get lifetime(): Lifetime {

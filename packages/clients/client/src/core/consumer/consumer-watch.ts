@@ -36,7 +36,7 @@ export class ConsumerWatch {
     return this.stalls.report(nowMs);
   }
 
-  /** Returns the oldest time of last progress among the deliveries, or undefined if the application has no delivery. */
+  /** Returns when the longest-stalled delivery last made progress, or undefined if the application has no delivery. */
   #workingSince(nowMs: number): number | undefined {
     let since: number | undefined;
     for (const { delivery } of this.#assignment) {

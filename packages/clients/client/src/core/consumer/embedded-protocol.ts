@@ -43,7 +43,7 @@ export function encodeSubscription(
 export function decodeSubscription(bytes: Uint8Array): Pick<MemberSubscription, 'topics' | 'owned' | 'generation'> {
   const reader = readerOf(bytes);
   const version = Math.min(reader.int16(), VERSION);
-  // Some clients announce version 1 but leave out the partitions that it adds.
+  // Some clients announce version 1 of the subscription, but leave out the owned partitions that version 1 adds.
   const endsEarly = version === 1 && isVersion0(bytes);
   const { topics, ownedPartitions, generationId } = decodeConsumerProtocolSubscription(reader, endsEarly ? 0 : version);
   return { topics, owned: ownedPartitions.flatMap(partitionsOf), generation: generationId };

@@ -50,12 +50,12 @@ export class FetchedRecords {
   /** How many of the transactions in `#aborted` begin at or before the current batch. */
   #abortedCount = 0;
   #checkpoint: Checkpoint = { at: 0, abortedCount: 0, abortedProducers: [] };
-  /** The end of the batches whose bytes the application may have seen. */
+  /** The byte position up to which the application may have seen the batches. */
   #seenAt = 0;
   /** Whether the application has modified bytes that would have to be decoded again. No further records can be taken then. */
   isChanged = false;
   #next: Position;
-  /** The end of the batches that have been opened. */
+  /** The byte position after the batches that have been opened. */
   #at = 0;
   #endAt = 0;
   #batch: RecordBatch | undefined;
@@ -79,8 +79,8 @@ export class FetchedRecords {
   }
 
   /**
-   * Replaces the small, unread responses at the start of a partition's queue with one. A consumer at the end of a log gets few records in each response,
-   * so an application that has a fixed cost for each batch would otherwise fall further and further behind.
+   * Merges the small, unread responses at the start of a partition's queue into one response. A consumer at the end of a log gets few records in each response.
+   * Without merging, an application that has a fixed cost for each batch would fall further and further behind.
    */
   static joinFirst(queue: FetchedRecords[]): void {
     const other = queue.findIndex((one) => one.sizeInBytes >= JOINED_BELOW_BYTES || one.#at > 0 || one.#seenAt > 0);

@@ -1,14 +1,14 @@
 /**
  * Fetches records ahead of the application, with one request at a time per broker.
  *
- * A partition whose unread records take half of `maxPartitionFetchBytes` is full. While the application is reading it, requests to its broker wait, so
- * that the next one can include it. If it stays full, the other partitions of the broker are fetched without it.
+ * A partition counts as full when its unread records take half of `maxPartitionFetchBytes`. While the application is reading a full partition, the next request to its broker waits, so
+ * that the request can include that partition. If the partition stays full, the broker's other partitions are fetched without it.
  *
- * Each request contains the leader epoch of the last record, so that the broker notices if the log was truncated since. Java's consumers ask for that
- * with OffsetForLeaderEpoch before they fetch from a new leader.
+ * Each request contains the leader epoch of the last record, so that the broker notices if the log has been truncated since that record. Java's consumers check for truncation
+ * with OffsetForLeaderEpoch instead, before they fetch from a new leader.
  *
- * A position that is no longer in the log only changes once the application has processed the records before it. Otherwise they would be skipped. The
- * same holds if the topic was created again: its offsets start from the beginning, so Java's consumers skip as many records as they had read before.
+ * If a position is no longer in the log, it is reset only after the application has processed the records fetched before it. Otherwise those records would be skipped. The
+ * position is reset in the same way if the topic was created again. The new topic's offsets start from 0, so Java's consumers, which keep their position, skip as many records as they had read before.
  * Shape: pure state, with the time as an argument. Source: org.apache.kafka.clients.consumer.internals.AbstractFetch, KIP-227, KIP-320, KIP-392.
  */
 import { ExponentialBackoff, type KafkaError, type Random, type Uuid, ZERO_UUID } from '@skarab/base';
@@ -87,7 +87,7 @@ interface Broker {
 
 /** The versions of Fetch that identify topics by name instead of by ID. */
 const withNames = withVersions(fetchApi, { max: 12 });
-/** How long requests wait for a full partition. */
+/** How long a fetch request is delayed for a full partition (one with too many unread records), so that the request can include that partition. */
 const FULL_WAIT_MS = 50;
 
 export class Fetcher {
@@ -122,7 +122,7 @@ export class Fetcher {
     let buffered = 0;
     let isWaiting = false;
     for (const partition of this.#assignment) {
-      // Paused partitions keep their records, and must not keep the others from being fetched.
+      // Skip paused partitions. They keep their unread records, and must not delay the fetches of the other partitions.
       if (!isFetched(partition)) continue;
       const { bufferedBytes } = partition;
       buffered += bufferedBytes;
@@ -309,7 +309,7 @@ export class Fetcher {
         return;
       }
       const to = { offset: Math.min(Number(divergingEpoch.endOffset), position.offset), epoch: divergingEpoch.epoch };
-      // An epoch from an offset lookup or a commit can be newer than all records. If the offset stays the same, nothing was lost.
+      // The position's epoch may come from an offset lookup or a commit, and can then be newer than the epochs of all records. If the truncation offset equals the position, no record was lost.
       if (to.offset === position.offset) partition.seek(to);
       else this.#events.onTruncated(partition, to);
       return;

@@ -45,8 +45,8 @@ export interface GroupMember {
   onRebalanced(rebalance: Rebalance, hasRevoked: boolean): void;
   subscribe(topics: Topics): void;
   /**
-   * Returns the call that ends the membership, or undefined if none is needed. `hasCoordinator` says whether a pending join may have reached the coordinator,
-   * which would then keep partitions for a member that is gone.
+   * Returns the call that ends the membership, or undefined if none is needed. `hasCoordinator` says whether a pending join may have reached the coordinator.
+   * In that case the member must leave explicitly, or the coordinator would keep partitions for a member that is gone.
    */
   leave(hasCoordinator: boolean): MemberCall | undefined;
 }

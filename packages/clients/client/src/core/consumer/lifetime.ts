@@ -1,5 +1,5 @@
 /**
- * The time during which this client may work on records. It ends when their partition, or the record itself, goes to another consumer.
+ * The period during which this client may work on certain records. It ends when the partition of those records, or a single record itself, goes to another consumer.
  *
  * The `AbortSignal` is created when it is first used, because most handlers need none.
  */

@@ -30,9 +30,9 @@ export function selectTopics(names: Iterable<string>, selection: RegExp | TopicF
   }
 }
 
-/** Periodically lists all topics and applies the filter function to them, because brokers cannot evaluate it. */
+/** Periodically lists all topics and applies the subscription's filter function to them, because brokers cannot evaluate a JavaScript function. */
 export class FilteredTopics {
-  /** Undefined until the first response. */
+  /** The names of the topics that pass the filter. Undefined until the first metadata response. */
   names: readonly string[] | undefined;
   readonly #filter: TopicFilter;
   readonly #intervalMs: number;

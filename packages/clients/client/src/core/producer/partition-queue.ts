@@ -2,12 +2,12 @@
  * The batches of one partition that have no outcome yet, in order, and the sequence numbers by which the broker recognizes them.
  *
  * Rules that keep every record exactly once and in order:
- * 1. A batch gets its numbers when it is first sent, and keeps them when it is repeated.
- * 2. Only the oldest batch without an outcome is repeated. New batches wait until it has been sent again.
- * 3. A broker that refuses the oldest batch as out of order lacks an earlier one, which was given up. Once no request is in flight, all batches are
- *    numbered again under the next epoch, so that the earlier one is refused if it still arrives.
- * 4. Until a topic has acknowledged a batch of this producer ID, and again after a pause, only one batch is in flight. Brokers accept any first
- *    sequence number of a producer that they don't know or have forgotten, so they could write a later batch after refusing the first one.
+ * 1. A batch gets its sequence numbers when it is first sent, and keeps them when it is retried.
+ * 2. Only the oldest batch without an outcome is retried. New batches wait until it has been sent again.
+ * 3. If a broker refuses the oldest batch as out of order, it lacks an earlier batch that the producer has given up. Once no request is in flight, all batches are
+ *    numbered again under the next epoch, so that the abandoned batch is refused if it still arrives.
+ * 4. Until a topic has acknowledged a batch of this producer ID, and again after the producer was idle, only one batch is in flight. Brokers accept any first
+ *    sequence number of a producer that they don't know or have forgotten, so they could write a later batch after refusing the first batch.
  *
  * Source: org.apache.kafka.clients.producer.internals.TransactionManager, TxnPartitionMap. In contrast to Java's producer, each partition has its own
  * epoch, because brokers compare epochs by partition.
@@ -89,7 +89,7 @@ export class PartitionQueue {
     return this.#unsent[0];
   }
 
-  /** Returns whether the batch from `next` must wait, because a batch is in flight and the broker may not know this producer (rule 4). */
+  /** Returns whether the batch from `next` must wait, because a batch is in flight and the broker may not know this producer (rule 4 at the top of this file). */
   awaitsFirst(topicId: Uuid, nowMs: number): boolean {
     const { producerId } = this.#identity;
     const isRecent = nowMs - this.#acknowledgedAtMs < MAX_IDLE_MS;
@@ -121,14 +121,14 @@ export class PartitionQueue {
     batch.isInFlight = true;
   }
 
-  /** Requests new sequence numbers for all batches. They are assigned once no batch is in flight (rule 3). */
+  /** Requests new sequence numbers for all batches. They are assigned once no batch is in flight (rule 3 at the top of this file). */
   restart(): void {
     this.#mustRestart = true;
     // The broker may have forgotten the producer.
     this.#knownTopicId = undefined;
   }
 
-  /** Returns whether the partition needs another producer ID, because the epoch of this one cannot be raised any more. */
+  /** Returns whether the partition needs a new producer ID, because the epoch of the current producer ID cannot be raised any more. */
   exhausts(identity: ProducerIdentity | undefined): boolean {
     return this.#mustRestart && this.#epoch === MAX_PRODUCER_EPOCH && identity === this.#identity;
   }

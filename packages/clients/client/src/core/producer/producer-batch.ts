@@ -60,7 +60,7 @@ export class ProducerBatch {
   isInFlight = false;
   /** False if the batch's record was rejected before its serializers had finished. The record's key and value are then null. */
   isSerialized = true;
-  /** Whether the callers have been notified. The response to a request still in flight then only shows which sequence numbers the broker has. */
+  /** Whether the callers have been notified of the outcome. If a request with this batch is still in flight then, its response only tells the producer which sequence numbers the broker has. */
   isSettled = false;
   retryAtMs = 0;
   /** Why the last attempt has failed. */
@@ -139,8 +139,8 @@ export class ProducerBatch {
   }
 
   /**
-   * Divides a batch that is too large for the broker into two halves, which still need sequence numbers. Returns undefined if it has a single record, or
-   * if all are tied.
+   * Divides a batch that is too large for the broker into two halves, which still need sequence numbers. Returns undefined if the batch has a single record, or
+   * if all its records must stay together (`Delivery.isTied`).
    */
   split(): BatchHalves | undefined {
     const middle = this.#recordCount / 2;
@@ -161,7 +161,7 @@ export class ProducerBatch {
     return isKept.includes(true) && isKept.includes(false) ? this.#divide((index) => isKept[index]!) : undefined;
   }
 
-  /** Returns, for each record, the index of the first record in its tied group. An untied record has its own index. */
+  /** Returns, for each record, the index of the first record of its group of records that must stay together (`Delivery.isTied`). A record outside such a group has its own index. */
   #firstOfTied(): number[] {
     const firsts = Array.from({ length: this.#recordCount }, (_, index) => index);
     for (const { index, isTied } of this.deliveries)

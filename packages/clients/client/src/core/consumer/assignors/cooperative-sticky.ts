@@ -1,6 +1,6 @@
 /**
- * Moves as few partitions as a balanced assignment allows, and each in two steps: its owner first gives it up, and the next rebalance gives it to the
- * new owner. All other partitions are read without a pause.
+ * The cooperative sticky assignor. It moves as few partitions as a balanced assignment allows. Each partition moves in two steps: its owner first gives it up, and the next rebalance gives it to the
+ * new owner. Partitions that do not move are read without a pause.
  *
  * Source: org.apache.kafka.clients.consumer.CooperativeStickyAssignor, KIP-429.
  */
@@ -47,7 +47,7 @@ export const assignCooperatively: PartitionAssignor = (counts, members) => {
   return assignment;
 };
 
-/** Returns the current owner of each partition. The claim from the latest generation wins. If two claims tie, the partition has no owner. */
+/** Returns the current owner of each partition. If several members report that they own a partition, the member with the latest generation wins. If two of them have that generation, the partition has no owner. */
 function ownersOf(members: readonly MemberSubscription[], counts: PartitionCounts): Map<string, string> {
   const claims = new Map<string, { readonly generation: number; readonly memberId: string | undefined }>();
   for (const { memberId, generation, topics, owned } of members) {
