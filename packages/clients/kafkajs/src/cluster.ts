@@ -40,7 +40,7 @@ interface KnownTopic {
 const METADATA_MAX_AGE_MS = 300_000;
 
 export class Cluster implements AssignerCluster {
-  /** Tracing libraries read this field. */
+  /** A stand-in for the broker pool of kafkajs. It exists because tracing libraries read this field. */
   readonly brokerPool: {
     metadata: { clusterId: string | null } | undefined;
     readonly versions: Readonly<Record<number, { readonly minVersion: number; readonly maxVersion: number }>>;
@@ -103,7 +103,7 @@ export class Cluster implements AssignerCluster {
     }
   }
 
-  /** Fails the pending calls of `connect`. Call this as soon as the application calls `disconnect`, so that the later call wins. */
+  /** Fails the pending calls of `connect`. Call this as soon as the application calls `disconnect`, so that `disconnect` takes precedence over an earlier `connect`. */
   cancelConnects(): void {
     this.#cancellations++;
   }

@@ -95,7 +95,7 @@ function checkedBrokers(brokers: string[]): string[] {
   return brokers;
 }
 
-/** Applications leave the fields of other mechanisms in the object, so its `mechanism` decides. */
+/** Converts the option `sasl`. Only its field `mechanism` decides which mechanism is used, because applications leave the fields of other mechanisms in the object. */
 function saslOptions(sasl: SASLOptions | Mechanism, logger: Logger): SaslOptions {
   const given = sasl as Partial<Mechanism & AwsCredentials & Record<'username' | 'password', string>> & {
     oauthBearerProvider?: () => Promise<OauthbearerProviderResponse>;

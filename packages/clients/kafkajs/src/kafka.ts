@@ -24,7 +24,7 @@ import { createProducer, type Producer, type ProducerConfig } from './producer/p
  */
 export class Client {
   /**
-   * The published package loads these functions from files of their own, where tracing libraries wrap them.
+   * The functions that create producers and consumers. The published package loads them from separate files, so that tracing libraries can wrap them there.
    * @internal
    */
   static readonly factories = { createProducer, createConsumer };

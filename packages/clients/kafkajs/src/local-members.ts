@@ -19,8 +19,8 @@ export class LocalMembers {
   }
 
   /**
-   * Returns the membership with which the coordinator can reject offsets of a former member. With several local members, it returns only the group's ID,
-   * because it is unknown which member has read the input of the transaction.
+   * Returns the group membership to send with a transaction's offsets, so that the coordinator can reject the offsets of a former member. If several local consumers are in the group, it returns only the group's ID,
+   * because it is unknown which of them has read the input of the transaction.
    */
   membershipOf(groupId: string): GroupMetadata {
     const members = this.#of(groupId);

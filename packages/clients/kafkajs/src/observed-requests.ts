@@ -1,7 +1,7 @@
 /**
  * The requests of one connection, and the events that describe them to the application.
  *
- * A broker processes one request of a connection at a time. REQUEST_QUEUE_SIZE counts the requests behind that one.
+ * A broker processes one request of a connection at a time. The event REQUEST_QUEUE_SIZE counts the requests that wait behind the request being processed.
  */
 import type { Address } from '@skarab/connections';
 import { ApiKey, apiInfo } from '@skarab/protocol';
@@ -42,7 +42,7 @@ export class ObservedRequests {
     this.#inFlight.delete(correlationId);
     const duration = Date.now() - request.sentAt;
     this.#observe('REQUEST', { ...this.#described(request), duration, size });
-    // The number of batches is 0 in kafkajs too.
+    // Report 0 as the number of batches, as kafkajs does.
     if (request.apiKey === ApiKey.FETCH) this.#observe('FETCH', { numberOfBatches: 0, duration, nodeId: this.#nodeId });
     if (this.#inFlight.size > 0) this.#reportQueue();
   }

@@ -74,7 +74,7 @@ class ProvidedExchange implements SaslClientExchange {
   readonly #logger: Logger;
   /** The next message of the provider. */
   #next = Promise.withResolvers<Buffer>();
-  /** The response to its last message. */
+  /** The broker's response to the provider's last message. */
   #response: PromiseWithResolvers<Buffer> | undefined;
   /** Settles when the provider's `authenticate` does, which may be before the broker has responded. Undefined before the provider starts. */
   #ended: Promise<undefined> | undefined;

@@ -66,7 +66,7 @@ export function translatedError(error: unknown): Error {
       return new KafkaJSRequestTimeoutError(message);
     case 'AUTHENTICATION':
       return new KafkaJSSASLAuthenticationError(message);
-    // The consumer goes on with its other partitions.
+    // PARTITION_LOST does not stop the consumer, which goes on with its other partitions.
     case 'PARTITION_LOST':
       return new KafkaJSError(message);
     case 'UNSUPPORTED_VERSION':

@@ -45,7 +45,7 @@ export async function jsonValidator(schema: JsonSchema): Promise<Validator> {
   let validate: ValidateFunction;
   try {
     const plain = plainJsonSchema(schema);
-    // Looking only at own properties is slower, so it is done only where it matters.
+    // Ajv's option `ownProperties` makes validation slower, so it is set only if the schema names a property that all objects inherit.
     const ajv = new Ajv2020({ ...OPTIONS, ownProperties: INHERITED.test(JSON.stringify(plain)) });
     for (const definition of KEYWORDS)
       ajv.removeKeyword(definition.keyword).addKeyword({ ...definition, errors: false });

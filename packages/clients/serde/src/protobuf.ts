@@ -78,7 +78,7 @@ function indexesOf(message: DescMessage): number[] {
 }
 
 /**
- * Refuses to read a record as `wanted` if the writer's schema has that message too and the writer chose another. Otherwise, a different name is accepted,
+ * Refuses to read a record as the message `wanted` if the writer's schema also has that message, but the record was written as a different one. If the writer's schema has no message of that name, the record is accepted,
  * because the message may have been renamed.
  * Errors: TypeError.
  */

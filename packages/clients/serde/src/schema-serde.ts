@@ -47,7 +47,7 @@ interface TopicWriter<In> {
   readonly untilMs: number;
 }
 
-/** The readers of one topic, keyed by `keyOf`. Each topic has its own, because an ID may mean another schema in the context of another topic's subject. */
+/** The readers of one topic, keyed by `keyOf`. Each topic has its own readers, because the subjects of two topics may be in different registry contexts, where the same ID means different schemas. */
 interface TopicReaders<Out> {
   readonly readers: LoadingCache<number | string, PayloadReader<Out>>;
   /** The error of each schema that cannot be used. */
@@ -92,7 +92,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
       return write(writer, value, context);
     const pinned = this.#pinned.get(nameOf(context));
     if (pinned !== undefined) {
-      // If the registry fails, the last schema stays in use, and the lookup is repeated after the same time.
+      // If the registry fails, the last schema stays in use, and the lookup is repeated after another `latestTtlMs`.
       writers.set(topic, { ...pinned, untilMs: performance.now() + this.#options.registry.latestTtlMs });
       this.#pin(context).catch(() => undefined);
       return write(pinned, value, context);
@@ -219,9 +219,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     }
   }
 
-  /**
-   * Returns the subject with which to look up an ID. If the strategy needs a name that is unknown, returns only the context that it gives for an empty name.
-   */
+  /** Returns the subject with which to look up a schema ID. If the subject name strategy needs a schema name that is not known yet, this returns only the registry context of the subject that the strategy gives for an empty name. */
   async #likelySubject(context: SerdeContext): Promise<string | undefined> {
     if (this.#options.subject === undefined || this.#options.subject === 'topic')
       return this.#subjectOf(context, undefined);
@@ -248,7 +246,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
 
   /**
    * Loads the reader for a schema. A failure that concerns only this schema is left for `deserialize` to report, so that the consumer can skip the record.
-   * Other failures, such as a missing permission, reject: they make all records unreadable, and an application that skips such records would lose them.
+   * Other failures, such as a missing permission, reject the promise. They make all records unreadable, so an application that skips unreadable records would lose all of them.
    */
   async #openReader(context: SerdeContext, tag: SchemaTag): Promise<void> {
     const { registry } = this.#options;
@@ -280,7 +278,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
 
 const nameOf = ({ topic, isKey }: SerdeContext): string => `${topic}/${isKey}`;
 
-/** Returns the cache key of a tag. For the first message, it is just the schema's ID or GUID, because building a string for each record is slow. */
+/** Returns the cache key of a schema tag. Unless the tag names a Protobuf message other than the first, the key is just the schema's ID or GUID, because building a string for each record is slow. */
 function keyOf({ schema, indexes }: SchemaTag): number | string {
   const isFirst = indexes.length === 0 || (indexes.length === 1 && indexes[0] === 0);
   return isFirst ? schema : `${schema}/${indexes.join('.')}`;

@@ -130,7 +130,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
     if (typeof place === 'number') checkInteger('offset', place);
     else timestampOf(place);
     const chosen = this.#chosen(partitions);
-    // Seeking in all partitions is no error if a group member has none, because a rebalance may leave a member without partitions.
+    // Having no partitions is an error, except inside a rebalance listener, because a rebalance may leave a member without partitions.
     if (partitions === undefined && chosen.length === 0 && !this.#supply.listeners.isCaller)
       throw new StateError('the consumer has no partitions to seek in: call seek() in onAssigned, or after assign()');
     if (typeof place === 'number') {

@@ -32,7 +32,7 @@ export class CoordinatorRequests {
   readonly #cluster: ClusterClient;
   readonly #coordinator: CoordinatorChannel;
   readonly #timeoutMs: number;
-  /** Whether a request of this epoch got no response, and so may still reach the coordinator. */
+  /** Whether a request of the current producer epoch got no response, and so may still reach the coordinator later. */
   hasUnanswered = false;
 
   constructor(cluster: ClusterClient, transactionalId: string, timeoutMs: number) {

@@ -23,7 +23,7 @@ export interface ProduceLoopEvents {
   needsIdentity(): void;
   /** Called after a metadata request. `error` is undefined if it succeeded. */
   onMetadata(error: KafkaError | undefined): void;
-  /** Called after the batches of a response were settled. Records that callers write next join the step that follows. */
+  /** Called after the batches of a response were settled. Records that callers write in reaction are included in the next step. */
   onResponded(): void;
   onStepped(): void;
 }
@@ -132,7 +132,7 @@ export class ProduceLoop {
     const earlier = this.#leaving.get(nodeId);
     const compression = compressBatches(batches, this.#context.clock);
     if (earlier === undefined && compression === undefined) return undefined;
-    // If the compression has failed, building the request throws its error.
+    // Ignore a failure of the compression here, because building the request throws that error again.
     const leaving = Promise.allSettled([earlier, compression]).then(() => {
       if (this.#leaving.get(nodeId) === leaving) this.#leaving.delete(nodeId);
     });
@@ -150,7 +150,7 @@ export class ProduceLoop {
     }
   }
 
-  /** The timer is only replaced by an earlier one; if it fires too early, the step finds nothing to do. */
+  /** Sets the timer for the next step. A running timer is replaced only by an earlier deadline. A timer that fires too early is harmless, because the step then finds nothing to do. */
   #arm(atMs: number, nowMs: number): void {
     if (atMs >= this.#timerAtMs) return;
     this.#timer?.cancel();

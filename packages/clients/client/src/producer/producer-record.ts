@@ -96,7 +96,7 @@ export function headersOf(headers: RecordHeaders | undefined): HeaderList {
 
 const FIELDS = ['topic', 'key', 'value', 'headers', 'partition', 'timestamp'];
 
-/** Checks what types cannot check in plain JavaScript. A record without a value would otherwise delete its key. Errors: ClientError INVALID_RECORD. */
+/** Checks the fields of a record, because callers in plain JavaScript have no type checks. Without this check, a record without a value would become a tombstone and delete its key. Errors: ClientError INVALID_RECORD. */
 export function checkRecord(record: AnyRecord): void {
   if (typeof record !== 'object' || record === null || Array.isArray(record))
     throw invalid('pass one object with a topic and a value');
@@ -120,7 +120,7 @@ function isField(name: string): boolean {
   );
 }
 
-/** Rejects iterables such as `Map`, which have no properties and would silently be written as no headers. */
+/** Returns whether a value is a valid form of headers. It rejects iterables such as `Map`, which have no properties and would silently be written as no headers. */
 function areHeaders(headers: unknown): boolean {
   if (Array.isArray(headers)) return headers.every((pair) => Array.isArray(pair));
   return typeof headers === 'object' && !(Symbol.iterator in headers!);

@@ -139,7 +139,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
 
   /**
    * Writes one record without a promise. Returns false if the caller should await `drained()` before it writes more.
-   * Errors: ClientError if the record is invalid, or if `bufferMemory` is full because the result was ignored.
+   * Errors: ClientError if the record is invalid, or if `bufferMemory` is full because the caller kept writing after `write` returned false.
    */
   write(record: ProducerRecord<Key, Value>): boolean;
   /** Writes one record with the serializers of a topic from `Kafka.topic`, without a promise. Result and errors are the same as with a topic name. */

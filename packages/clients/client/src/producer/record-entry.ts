@@ -61,19 +61,19 @@ export function withHeadersOf(field: SerializedField, headers: HeaderList): Head
   return addsHeaders(field) ? [...headers, ...field.headers] : headers;
 }
 
-/** Returns NaN if a field has the wrong type. */
+/** Returns the estimated size of a record in bytes, or NaN if a field has the wrong type. */
 export function sizeOf(key: Serialized, value: Serialized, headers: HeaderList): number {
   return RECORD_OVERHEAD + sizeOfHeaders(headers) + lengthOf(key) + lengthOf(value);
 }
 
-/** Returns NaN if a name or a value has the wrong type. */
+/** Returns the estimated size of the headers in bytes, or NaN if a name or a value has the wrong type. */
 export function sizeOfHeaders(headers: HeaderList): number {
   let size = 0;
   for (const { key, value } of headers) size += (typeof key === 'string' ? key.length : Number.NaN) + lengthOf(value);
   return size;
 }
 
-/** Returns NaN if the field has the wrong type. */
+/** Returns the length of a key or value, or NaN if it has the wrong type. */
 function lengthOf(field: Serialized): number {
   if (field === null) return 0;
   return typeof field === 'string' || field instanceof Uint8Array ? field.length : Number.NaN;

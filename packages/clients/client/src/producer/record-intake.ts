@@ -1,8 +1,8 @@
 /**
- * Takes records from the application: serializes them, selects their partition and appends them to its open batch.
+ * Takes records from the application: serializes them, selects their partition and appends them to that partition's open batch.
  *
  * Records wait in line if the partitions of their topic are unknown, if a serializer returns a promise, or if the memory is full. Later records of the
- * topic then wait behind them, so that their order is kept. Only a record for a partition that the topic does not have lets others pass.
+ * topic then wait behind them, so that their order is kept. The only exception is a record for a partition that the topic does not have: later records may pass it.
  */
 import { type KafkaError, type Random, StateError, TransportError } from '@skarab/base';
 import type { ClusterClient } from '@skarab/connections';
@@ -54,7 +54,7 @@ export interface Turn {
 }
 
 interface WaitingRecord {
-  /** Its key and value are null until the serializers have finished. */
+  /** The waiting record. Its key and value are null until the serializers have finished. */
   entry: Entry;
   isSerialized: boolean;
   /** Why the record was rejected, or will be once it reaches the front of the line. */
@@ -182,7 +182,7 @@ export class RecordIntake {
     try {
       valueField = record.value == null ? null : serializers.value.serialize(record.value, topic.valueContext);
     } catch (error) {
-      // The caller receives the value's error. A rejection of the key must not become an unhandled rejection.
+      // The value's serializer has failed, and the caller receives that error. If the key's serializer rejects too, that must not become an unhandled rejection.
       if (keyField instanceof Promise) keyField.catch(() => {});
       throw error;
     }
@@ -229,7 +229,7 @@ export class RecordIntake {
         if (next.error === undefined) this.#append(topic, next.entry, nowMs);
         else this.#reject(queues, next, next.error, nowMs);
       }
-      // Remove them all at once, because each `shift` would move every other element of a long array.
+      // Remove the handled records all at once, because each `shift` would move all remaining elements of a long array.
       if (taken > passed.length) topic.waiting = passed.concat(waiting.slice(taken));
       const [first] = topic.waiting;
       if (first === undefined) this.#waiting.delete(topic);
@@ -241,7 +241,7 @@ export class RecordIntake {
   /** Call this when the callers of a batch have been notified. */
   release(batch: ProducerBatch, isWritten: boolean): void {
     this.bufferedBytes -= batch.countedBytes;
-    // After a retry, the socket of an earlier attempt may still hold the buffer.
+    // Reuse the batch's buffer only if the first attempt succeeded. After a retry, the socket of an earlier attempt may still hold the buffer.
     if (isWritten && batch.attempts === 1) this.#memory.release(batch.memory);
   }
 
@@ -262,7 +262,7 @@ export class RecordIntake {
     this.waitingBytes = 0;
   }
 
-  /** A tied record is always admitted: if it waited for memory, the batch with the record before it could be sent without it. */
+  /** Returns whether `bufferMemory` has room for a record. A record that is tied to the previous record is always admitted. If it waited for memory, the batch with the previous record could be sent without it. */
   #hasMemoryFor({ delivery }: Entry): boolean {
     return this.bufferedBytes < this.#settings.bufferMemory || delivery?.isTied === true;
   }

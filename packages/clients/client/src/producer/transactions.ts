@@ -64,7 +64,7 @@ export class Transactions {
 
   async begin(): Promise<void> {
     const { phase } = this.#state;
-    // The outcome of the last commit or abort is unknown, so finish that first.
+    // If the outcome of the last commit or abort is unknown, finish that commit or abort first.
     if (phase === 'committing' || phase === 'aborting') await this.#finish(phase === 'committing');
     this.#state.check('none');
     await this.#initialize();
@@ -141,7 +141,7 @@ export class Transactions {
     }
   }
 
-  /** Adds the partitions that records wait for; only with transactions of version 1. */
+  /** Adds the partitions that records are waiting for to the transaction. Only transactions of version 1 need this. */
   onStepped(): void {
     if (!this.#isAdding) void this.#addPartitions();
   }
@@ -214,7 +214,7 @@ export class Transactions {
       const identity = this.#sender.identity!;
       const next = isStarted ? await this.#requests.end(identity, isCommit, usesV2) : undefined;
       const isUpgrade = this.#selectVersion();
-      // Raise the epoch also after a request without a response. Otherwise, offsets that arrive late would count for the next transaction.
+      // Also raise the epoch if a request of this transaction got no response. Otherwise, offsets in that request could reach the coordinator late and count for the next transaction.
       const mustRaise = next === undefined && (needsNewEpoch || isUpgrade || this.#requests.hasUnanswered);
       this.#sender.identity = mustRaise ? await this.#raiseEpoch(identity) : (next ?? identity);
       this.#state.onEnded();
@@ -223,7 +223,7 @@ export class Transactions {
       const error = clientError(`cannot ${isCommit ? 'commit' : 'abort'} the transaction`, withFencing(cause));
       const fault = faultOf(cause);
       const isUnknown = fault === 'retry' || fault === 'find';
-      // If authentication has failed, only the successor of this producer can learn whether the transaction was committed.
+      // If authentication has failed, this producer cannot ask whether the transaction was committed. Only its successor can learn that, so the error is fatal.
       const isFatal = fault === 'fatal' || (isUnknown && isCommit && !error.retriable);
       if (isUnknown && !isFatal) throw error;
       throw this.#state.fail(error, isFatal);
@@ -258,7 +258,7 @@ function isFatalCode({ errorCode }: ApiError): boolean {
   return transactionFault(errorCode) === 'fatal' && errorCode !== ErrorCode.INVALID_TXN_STATE;
 }
 
-/** Coordinators of old versions return INVALID_PRODUCER_EPOCH for fenced producers. */
+/** Translates INVALID_PRODUCER_EPOCH into a fencing error, because coordinators of old Kafka versions return that code for fenced producers. */
 function withFencing(error: unknown): unknown {
   const isFenced = error instanceof ApiError && error.errorCode === ErrorCode.INVALID_PRODUCER_EPOCH;
   return isFenced ? new ApiError(ErrorCode.PRODUCER_FENCED) : error;

@@ -28,8 +28,8 @@ export class FailedWrites {
   }
 
   /**
-   * Decodes the records. Those of `send` are not included, because their promises have been rejected; nor are records whose serializer has failed or has
-   * not finished in time.
+   * Decodes the failed records of `write`. Records of `send` are left out, because their promises have been rejected. Records whose serializer failed or did
+   * not finish in time are left out too.
    */
   records(): DecodedRecord[] {
     const { batch } = this.#settled;

@@ -13,8 +13,8 @@ export const producerSettings = {
   /** Whether brokers detect retried batches, so that no record is written twice and the order is kept. Requires `acks: 'all'`. */
   idempotence: flag('enable.idempotence', true),
   /**
-   * A batch of this size does not wait for more records. By default, a batch of an idempotent producer takes records up to 256 KiB until it can be sent.
-   * If you set this, it is the largest size, and only a larger record gets a batch of its own.
+   * A batch of this size does not wait for more records. By default, a batch of an idempotent producer keeps taking records, up to 256 KiB, until it can be sent.
+   * If you set this option, it is also the maximum batch size, and a record that is larger gets a batch of its own.
    */
   batchSize: integer('batch.size', 16_384),
   /**
@@ -34,7 +34,7 @@ export const producerSettings = {
   bufferMemory: integer('buffer.memory', 33_554_432, 0, Number.MAX_SAFE_INTEGER),
   /** How long `send` waits for memory, and records wait for the metadata of their topic. */
   maxBlockMs: integer('max.block.ms', 60_000),
-  /** How long the producer keeps requesting a topic's metadata after its last record for the topic. After that, it can no longer cause a deleted topic to be auto-created again. */
+  /** How long the producer keeps requesting a topic's metadata after its last record for the topic. After this time, the producer's metadata requests can no longer cause a deleted topic to be auto-created again. */
   metadataMaxIdleMs: integer('metadata.max.idle.ms', 300_000, 5000),
   /** How long a record may take from `send` to the response, including all retries. */
   deliveryTimeoutMs: integer('delivery.timeout.ms', 120_000),
@@ -46,7 +46,7 @@ export const producerSettings = {
   maxInFlightRequests: integer('max.in.flight.requests.per.connection', 5, 1),
   /** Whether records without a key go more often to the partitions of brokers that respond faster. */
   adaptivePartitioning: flag('partitioner.adaptive.partitioning.enable', true),
-  /** Whether records with a key are distributed like those without. */
+  /** Whether the partitioner ignores keys, so that records with a key are distributed like records without a key. */
   ignoreKeys: flag('partitioner.ignore.keys', false),
   /** Makes the producer transactional. A second producer with the same ID fences the first. */
   transactionalId: text('transactional.id', undefined),

@@ -1,6 +1,4 @@
-/**
- * The settings of share consumers: those of consumers that make sense without positions.
- */
+/** The settings of share consumers. They are the consumer settings that do not concern positions in partitions. */
 
 import type { OptionsOf, SettingsOf } from '@skarab/config/settings';
 import { consumerSettings } from './consumer-settings.ts';

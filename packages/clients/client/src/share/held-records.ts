@@ -27,7 +27,7 @@ interface Held {
   lockedAtMs: number;
 }
 
-/** The acknowledgement types that the application chooses. The client itself sends the others, GAP and RENEW. */
+/** The acknowledgement types that the application chooses. The other two types, GAP and RENEW, are sent by the client itself. */
 const OUTCOMES: ReadonlySet<AcknowledgeType> = new Set([
   AcknowledgeType.ACCEPT,
   AcknowledgeType.RELEASE,

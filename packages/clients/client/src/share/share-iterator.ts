@@ -24,7 +24,7 @@ export class ShareIterator<Key, Value> extends LoopIterator<ShareRecord<Key, Val
   handleAll(handler: (record: ShareRecord<Key, Value>) => unknown): Promise<void> {
     return runAs(this.worker, async () => {
       for await (const record of this) {
-        // All handlers run in this function, which therefore does not identify the caller of `close`.
+        // Clear the callers. All handlers run inside this one function, so the stack trace cannot tell which handler has called `close`.
         this.worker.callers = [];
         await handler(record);
       }

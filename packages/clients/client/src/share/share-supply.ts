@@ -89,7 +89,7 @@ export class ShareSupply {
     this.stalls = new ShareStalls(context, config);
   }
 
-  /** Call this when a loop starts. Between `endLoop` and the next one, no further records are acquired: other members get them. */
+  /** Call this when a loop starts. Between `endLoop` and the next `beginLoop`, this consumer acquires no records, so other members get them. */
   beginLoop(): void {
     this.#checkReadable();
     this.#readers++;
@@ -284,7 +284,7 @@ export class ShareSupply {
         ? { maxRecords: maxPollRecords, maxWaitMs: fetchMaxWaitMs, isStrict: false }
         : undefined;
     const maxRecords = Math.min(this.#demand - this.#unread.length, maxPollRecords);
-    // Fetch from one broker at a time, because two would together return more records than are needed.
+    // Fetch from one broker at a time, because two brokers together would return more records than are needed.
     if (maxRecords <= 0 || this.#isFetching) return undefined;
     return { maxRecords, maxWaitMs: Math.ceil(fetchMaxWaitMs / Math.max(brokers, 1)), isStrict: true };
   }
@@ -338,7 +338,7 @@ export class ShareSupply {
       },
       onReset: () => {
         const lost = this.#held.lose(session);
-        // Unlike loops, callers of `acquire` need not finish a lost record.
+        // A loop always finishes its current record, but callers of `acquire` need not finish a record that was lost.
         if (this.#readers === 0) for (const record of lost) this.stalls.onFinished(record);
         this.#unread = this.#unread.filter((record) => this.#held.has(record));
       },

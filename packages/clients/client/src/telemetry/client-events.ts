@@ -36,7 +36,7 @@ export interface ClientEvents {
       readonly recordCount: number;
       readonly sizeInBytes: number;
       readonly attempts: number;
-      /** Undefined if the batch was written. */
+      /** Why the batch has failed, or undefined if it was written. */
       readonly error: Error | undefined;
     };
   /** The application has received records of one partition. */
@@ -46,7 +46,7 @@ export interface ClientEvents {
   readonly 'skarab:consumer:commit': ConsumerEvent & {
     readonly offsets: readonly (TopicPartition & { readonly offset: number })[];
     readonly latencyMs: number;
-    /** Undefined if the offsets were committed. */
+    /** Why the commit has failed, or undefined if the offsets were committed. */
     readonly error: Error | undefined;
   };
   /** Partitions were assigned, revoked or lost; see `onAssigned`, `onRevoked` and `onLost`. */

@@ -40,7 +40,7 @@ export class MetricsReporter {
     this.#options = options;
     this.#lastMs = options.clock.nowMs();
     this.#session = new MetricsSession(options.random, (subscription) => this.#encode(subscription));
-    // Only `instanceId` reports this error.
+    // Prevent an unhandled rejection. Only `instanceId` reports this error to the application.
     this.#identified.promise.catch(() => {});
   }
 
@@ -60,7 +60,7 @@ export class MetricsReporter {
         const error = await cluster.refreshMetadata();
         if (error !== undefined) throw error;
       }, limits.timeoutMs);
-      // Closing the client does not end an attempt to connect.
+      // Also wait for `identified`, which rejects when the client is closed, because closing the client does not end an attempt to connect.
       await Promise.race([connected, identified]);
       return identified;
     });

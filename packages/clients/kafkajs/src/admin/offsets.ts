@@ -37,7 +37,7 @@ export interface PartitionRange extends PartitionOffset {
 /** Source: org.apache.kafka.common.requests.ListOffsetsRequest. */
 const LATEST = -1;
 const EARLIEST = -2;
-/** Earlier versions have one group for each request. */
+/** The versions of OffsetFetch that identify topics by name and allow several groups in a request. Earlier versions have one group for each request. */
 const fetchByName = withVersions(offsetFetchApi, { max: 7 });
 
 function required(value: unknown, name: string): void {
@@ -77,7 +77,7 @@ export async function fetchTopicOffsetsByTimestamp(
   const timestampMs = Number(timestamp ?? LATEST);
   ensure(Number.isInteger(timestampMs), `Invalid timestamp ${timestamp}`);
   return access.repeat('UNKNOWN_TOPIC_OR_PARTITION', async () => {
-    // Look up the end first. Read afterwards, it would skip messages that were written between the two lookups.
+    // Look up the end offsets first. They are the result if no message is recent enough, and if they were read afterwards, they would skip messages that were written between the two lookups.
     const high = await lookUp(access, topic, LATEST);
     const found = await lookUp(access, topic, timestampMs);
     return [...found].map(([partition, offset]) => ({
@@ -104,7 +104,7 @@ export async function fetchOffsets(access: AdminAccess, options: FetchOffsetsOpt
     topics.map(async (name) => ({ name, partitionIndexes: await partitionIds(access, name) })),
   );
   const request = newOffsetFetchRequest({ groupId, topics: wanted.length === 0 ? null : wanted });
-  // `listGroupOffsets` of the client leaves out the offsets -1 and -2.
+  // Send OffsetFetch directly, because the client's `listGroupOffsets` leaves out the offsets -1 and -2.
   const response = await sendToGroup(await access.open(), groupId, fetchByName, request);
   throwFirst(response.topics.flatMap(({ partitions }) => partitions));
   const offsets = response.topics.map(({ name: topic, partitions }) => ({

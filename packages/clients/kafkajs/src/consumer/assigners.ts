@@ -89,7 +89,7 @@ export function createCustomAssignor(
     members: readonly EncodedSubscription[],
     topics: readonly string[],
   ): Promise<EncodedAssignment[]> => {
-    // Assigners read the partitions from the metadata.
+    // Load the topics' metadata first, because assigners read the partitions from the cached metadata.
     await cluster.metadata(topics);
     const assignments = await assigner.assign({
       members: members.map(({ memberId, subscription }) => ({ memberId, memberMetadata: Buffer.from(subscription) })),

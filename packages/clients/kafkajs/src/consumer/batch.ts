@@ -93,7 +93,7 @@ function messageOf(record: ConsumerRecord): KafkaMessage & { magicByte: 2; isCon
     const bytes = value as Buffer;
     const before = Object.hasOwn(headers, key) ? headers[key] : undefined;
     const all = before === undefined ? bytes : [before, bytes].flat();
-    // An assignment to `__proto__` would replace the prototype.
+    // Skip a header named `__proto__`, because assigning it would replace the prototype of `headers`.
     if (key !== '__proto__') headers[key] = all;
     else Object.defineProperty(headers, key, { value: all, enumerable: true, writable: true, configurable: true });
   }

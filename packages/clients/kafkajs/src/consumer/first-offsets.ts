@@ -1,7 +1,7 @@
 /**
  * Decides where a consumer starts in partitions without a committed offset.
  *
- * Until it has committed an offset, kafkajs looks up the end offset again after each restart, and so skips the messages in between. This consumer commits the first end offset that it finds. It also remembers that offset, because the commit may fail or be disabled.
+ * Until it has committed an offset, kafkajs looks up the end offset again after each restart, and so skips the messages that arrived in between. This consumer instead commits the first end offset that it finds. It also remembers that offset, because the commit may fail or be disabled.
  */
 import type { Consumer, OffsetToCommit, TopicPartition } from '@skarab/client';
 import type { Subscriptions } from './subscriptions.ts';

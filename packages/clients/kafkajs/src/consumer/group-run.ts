@@ -38,10 +38,10 @@ export interface GroupRunDependencies {
 
 export const HEARTBEAT_INTERVAL_MS = 3000;
 export const SESSION_TIMEOUT_MS = 30_000;
-/** A handler that takes longer for one message loses its partition. */
+/** If a handler takes longer than this for one message, the consumer loses its partitions. */
 const MAX_POLL_INTERVAL_MS = 300_000;
 const MAX_FETCH_BYTES = 10_485_760;
-/** The default for `maxWaitTimeInMs`. Newly assigned, resumed or moved partitions wait for the fetch in flight, so the 5 s of kafkajs would stall them. */
+/** The default for `maxWaitTimeInMs`. Partitions that are newly assigned, resumed or moved by a seek wait for the fetch in flight, so the default of kafkajs, 5 s, would stall them. */
 const MAX_FETCH_WAIT_MS = 500;
 const MAX_INT = 0x7fffffff;
 
@@ -146,7 +146,7 @@ export class GroupRun implements LocalMember {
     if (this.#deps.config.autoCommit !== false) await this.commits.commit();
   }
 
-  /** Returns a function that ends this pause, and no later one. */
+  /** Pauses a partition, and returns a function that resumes it. That function has no effect on a later pause of the same partition. */
   #pause({ topic, partition }: TopicPartition): () => void {
     const selection = [{ topic, partitions: [partition] }];
     this.setPaused(selection, true);
@@ -273,7 +273,7 @@ export class GroupRun implements LocalMember {
     const payload = {
       groupId,
       memberId,
-      // The protocol `consumer` has no leader.
+      // Groups with the protocol `consumer` have no leader, so these fields are omitted for them.
       ...(generation !== undefined && { leaderId: generation.leaderId, isLeader: generation.leaderId === memberId }),
       memberAssignment: Object.fromEntries(wanted.map(({ topic, partitions: those }) => [topic, those])),
       groupProtocol: generation?.assignor ?? 'consumer',
@@ -283,7 +283,7 @@ export class GroupRun implements LocalMember {
     logger.info('Consumer has joined the group', payload);
   }
 
-  /** A leader with other subscriptions may assign topics that this member does not read. They stay paused. */
+  /** Handles assigned topics that this member has not subscribed to, which happens if the group's leader has other subscriptions. Their partitions stay paused. */
   #onUnwanted(assigned: readonly TopicPartitions[]): void {
     const { subscriptions, logger, emit } = this.#deps;
     const { groupId, memberId, generationId } = this.membership!;

@@ -50,7 +50,7 @@ export class RunSupervisor {
     if (!isCaller) await started;
   }
 
-  /** Resolves when the run has ended. A handler cannot wait for that: its call resolves at once, and the run ends after the handler. */
+  /** Stops the run, and resolves when it has ended. If a handler calls this, the call resolves at once, because the run ends only after that handler has returned. */
   async stop(): Promise<void> {
     const isCaller = this.#run?.isCaller === true;
     this.#order = undefined;
@@ -119,7 +119,7 @@ export class RunSupervisor {
       logger.error(`Restarting the consumer in ${retryTime}ms`, { retryCount, retryTime, groupId });
       this.#restart = cluster.clock.after(retryTime, () => void this.#start(order));
     } else if (this.#order === order) {
-      // Clear the order before emitting the event, because its listeners may call `run`.
+      // Clear `#order` before emitting the event, because the event's listeners may call `run` again.
       this.#order = undefined;
       logger.error('The consumer has stopped: listen to consumer.events.CRASH to run it again', { groupId });
     }

@@ -47,7 +47,7 @@ interface BatchState {
   call?: HandlerCall | undefined;
 }
 
-/** Identifies one call of a handler. Timers that the handler sets keep this in their async context even after it has returned. */
+/** Identifies one call of a handler. Timers that the handler sets keep this object in their async context even after the handler has returned. */
 type HandlerCall = object;
 
 const handled = new AsyncLocalStorage<HandlerCall>();
@@ -93,7 +93,7 @@ export class Runner {
     const { commits, onBatch } = this.#deps;
     const payload = progressOf(new FetchedBatch(range, [], this.#endOf(range)));
     commits.onResolved(range, 0);
-    // Emit the events in a microtask, because the client is in the middle of a step, and a listener might call it.
+    // Emit the events in a microtask, because the underlying client is in the middle of a step, and a listener might call back into that client.
     queueMicrotask(() => {
       onBatch('START_BATCH_PROCESS', payload);
       onBatch('END_BATCH_PROCESS', { ...payload, duration: 0 });
@@ -127,7 +127,7 @@ export class Runner {
           this.#hasCrashed = true;
         }
       } finally {
-        // Messages that are not done are returned again.
+        // End the iterator. Messages that are not done are delivered again.
         await batches.return();
       }
     }

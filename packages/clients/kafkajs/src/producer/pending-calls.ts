@@ -1,4 +1,4 @@
-/** Tracks calls that the application may not have awaited. While such a call looks up its topic's partitions, the underlying client does not know of it yet. */
+/** Tracks producer calls that the application may not have awaited. The underlying client cannot track them, because it does not know of a call while that call is still looking up its topic's partitions. */
 export class PendingCalls {
   readonly #calls = new Set<Promise<unknown>>();
 

@@ -73,7 +73,7 @@ export class MessageWriter {
 
   /** Writes the messages, and returns one result per partition. Errors: the first failure, once all messages have their outcome. */
   async write(target: Target, { topicMessages: given = [], acks, timeout }: ProducerBatch): Promise<RecordMetadata[]> {
-    // The application may reuse its arrays and messages as soon as `send` has returned.
+    // Copy the messages, because the application may reuse its arrays and messages as soon as `send` has returned.
     const topicMessages = given.map(({ topic, messages }) => ({ topic, messages: messages.map(copyOf) }));
     const cluster = this.#cluster;
     const partitions = await Promise.all(topicMessages.map(({ topic }) => cluster.partitionsOf(topic)));

@@ -1,4 +1,4 @@
-/** The checks of JSON Schema that compare values. Ajv's own checks divide in binary, and call `valueOf` on objects, where that name may be a data property. */
+/** The JSON Schema checks that compare values. They replace Ajv's own checks, which divide in binary floating point, and which call `valueOf` on objects although `valueOf` may be a property of the data. */
 
 /** Compares the decimal digits that JSON has, so 19.99 is a multiple of 0.01. */
 export function isMultiple(value: number, factor: number): boolean {

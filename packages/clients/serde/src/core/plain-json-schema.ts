@@ -1,8 +1,8 @@
 /**
- * Rewrites a JSON Schema of any draft as one document of 2020-12 that has only the keywords that decide on validity.
+ * Rewrites a JSON Schema of any draft as one document of draft 2020-12 that has only the keywords that decide on validity.
  *
- * The validator thus never sees IDs, references to other documents, or words that it would take for its own extensions, such as `$async` and `nullable`.
- * References are resolved by the same code as in the registry.
+ * The validator thus never sees IDs, references to other documents, or keywords that it would mistake for its own extensions, such as `$async` and `nullable`.
+ * References are resolved by the same code as in the schema registry.
  */
 import {
   isJsonArray,

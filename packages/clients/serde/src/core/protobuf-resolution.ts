@@ -7,7 +7,7 @@ import type { DescField, DescMessage, Message } from '@bufbuild/protobuf';
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** Returns whether a field that both messages have, or one of a message within them, has another type, label or oneof. */
+/** Returns whether a field that both messages have differs in its type, label or oneof. The fields of nested messages are compared too. */
 export function hasChangedFields(written: DescMessage, own: DescMessage, seen = new Set<string>()): boolean {
   const key = `${written.typeName} ${own.typeName}`;
   if (seen.has(key)) return false;

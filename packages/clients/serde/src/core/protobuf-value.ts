@@ -1,6 +1,6 @@
 /**
- * Finds what @bufbuild/protobuf would drop or change without an error when it writes an object as a message: unknown fields, Dates, Maps, and values of
- * another type, such as the string 'false', which it writes as true.
+ * Finds the parts of an object that @bufbuild/protobuf would silently drop or change when it writes the object as a message: unknown fields, Dates, Maps, and values of
+ * the wrong type. For example, it writes the string 'false' in a boolean field as true.
  */
 
 import type { DescField, DescMessage, DescOneof } from '@bufbuild/protobuf';

@@ -51,7 +51,7 @@ export class RegistryError extends KafkaError {
     this.errorCode = errorCode;
   }
 
-  /** Whether the error concerns only this schema. It does not if the registry is unreachable or denies access, or if some other server has responded. */
+  /** Whether the error concerns only the requested schema. This is false if the registry is unreachable or denies access, or if the response came from a server that is not a registry. */
   get isAboutSchema(): boolean {
     return !this.retriable && this.errorCode !== undefined && this.code !== 'UNAUTHORIZED' && this.code !== 'FORBIDDEN';
   }

@@ -1,7 +1,7 @@
 /**
- * Decides which batches are sent when, to which broker, and what follows from the responses.
+ * Decides which batches are sent when and to which broker, and what each response means for its batches.
  *
- * The host calls `step` after every change, sends the requests that it returns, and calls it again at `wakeAtMs`. Batches with an outcome are in
+ * The host calls `step` after every change, sends the requests that `step` returns, and calls `step` again at `wakeAtMs`. Batches with an outcome are in
  * `settled`. Shape: pure state, with the time as an argument.
  * Source: org.apache.kafka.clients.producer.internals.Sender, RecordAccumulator.
  */
@@ -49,7 +49,7 @@ export interface ProduceCall {
 
 /** A batch with its outcome. */
 export interface SettledBatch extends PartitionBatch {
-  /** Undefined if the records have been written. */
+  /** Why the batch has failed, or undefined if its records have been written. */
   readonly error: ClientError | undefined;
   /** The error messages of single records, by their index in the batch. */
   readonly recordErrors: ReadonlyMap<number, string>;
@@ -88,14 +88,14 @@ const NO_ERRORS: ReadonlyMap<number, string> = new Map();
 export class Sender {
   /** The producer ID and epoch. Undefined while an idempotent producer has no ID. */
   identity: ProducerIdentity | undefined;
-  /** Why the last request for an ID has failed. */
+  /** Why the last request for a producer ID has failed. */
   identityError: KafkaError | undefined;
   /** While true, incomplete batches are sent immediately. */
   isFlushing = false;
-  /** Transactions of version 1 cannot use the newest versions of Produce. */
+  /** Whether the producer uses transactions of version 2 (KIP-890). Transactions of version 1 cannot use the newest versions of Produce. */
   usesTransactionV2 = true;
   gate: WriteGate = () => true;
-  /** Batches with an outcome, which the host removes. */
+  /** The batches that have an outcome. The host notifies their callers and removes them from this list. */
   readonly settled: SettledBatch[] = [];
   readonly #settings: SenderSettings;
   readonly #metadata: ClusterMetadata;
@@ -223,7 +223,7 @@ export class Sender {
     if (queue.awaitsFirst(leader.topicId, nowMs)) return;
     const broker = this.#brokerOf(leader.nodeId);
     if (broker.requestsInFlight >= this.#settings.maxInFlightRequests) return;
-    // A new leader is tried immediately.
+    // Skip the retry backoff if the partition has a new leader.
     const earliestMs = Math.max(broker.throttledUntilMs, batch.leader === leader ? batch.retryAtMs : 0);
     const dueAtMs = Math.max(earliestMs, this.#dueAtMs(queue, batch, broker));
     if (dueAtMs > nowMs) this.#wakeAt(dueAtMs);
@@ -271,7 +271,7 @@ export class Sender {
     return { nodeId: broker.nodeId, batches, build };
   }
 
-  /** Moves the partitions of a full request behind the others, so that no partition starves. */
+  /** Moves the partitions of a full request behind the other partitions, so that no partition starves. */
   #onRequestFull(batches: readonly SentBatch[]): void {
     this.#hasMore = true;
     for (const { queue } of batches) {
@@ -316,7 +316,7 @@ export class Sender {
     }
   }
 
-  /** Fails a rejected batch. If the broker names the bad records, the other records are sent again, because they belong to other callers. */
+  /** Fails a rejected batch. If the broker names the invalid records, only those fail, and the remaining records are sent again, because they belong to other callers. */
   #onRefused(sent: SentBatch, error: KafkaError, recordErrors: PartitionProduceResponse['recordErrors']): void {
     const { queue, batch } = sent;
     // Don't divide a retried batch, whose earlier attempt may have been written, or a batch of a transaction, which fails as a whole.

@@ -1,8 +1,8 @@
 /**
  * The partitions of one topic, and the selection of a partition for each record.
  *
- * Records with a key go to the partition of its hash, as with Java's producer. The others stay in one partition until a batch is full, and then go to
- * another one, which is more likely to be one with few waiting batches.
+ * A record with a key goes to the partition that the key's hash selects, as with Java's producer. Records without a key all go to one partition until a batch is full, and then switch to
+ * another partition. Partitions with few waiting batches are more likely to be chosen.
  * Source: org.apache.kafka.clients.producer.internals.BuiltInPartitioner; KIP-480, KIP-794.
  */
 import { Buffer } from 'node:buffer';
@@ -22,7 +22,7 @@ const scratch = Buffer.allocUnsafeSlow(3 * 256);
 export class TopicQueues {
   readonly name: string;
   partitions: readonly PartitionQueue[] = [];
-  /** Every queue that the topic has had. If it is recreated with fewer partitions and grows again, their sequence numbers must continue. */
+  /** The queue of every partition that the topic has ever had. If the topic is recreated with fewer partitions and then grows again, the sequence numbers of those partitions must continue. */
   readonly #all: PartitionQueue[] = [];
   readonly #settings: PartitionerSettings;
   readonly #random: Random;
@@ -36,7 +36,7 @@ export class TopicQueues {
     this.#random = random;
   }
 
-  /** Sets how many partitions the topic has according to the metadata. 0 changes nothing, because the topic may be unknown for a while. */
+  /** Sets how many partitions the topic has according to the metadata. A count of 0 is ignored, because the topic may be missing from the metadata for a while. */
   resize(count: number): void {
     if (count === 0 || count === this.partitions.length) return;
     while (this.#all.length < count) this.#all.push(new PartitionQueue(this.name, this.#all.length));

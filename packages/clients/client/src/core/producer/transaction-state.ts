@@ -25,7 +25,7 @@ const FATAL: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT,
 ]);
 
-/** Classifies an error from a coordinator. INVALID_PRODUCER_EPOCH is fatal there, although it is not in a Produce response. */
+/** Classifies an error from the transaction coordinator. INVALID_PRODUCER_EPOCH is fatal when it comes from the coordinator, although it is not fatal in a Produce response. */
 export function transactionFault(errorCode: ErrorCode): TransactionFault {
   if (errorCode === ErrorCode.NOT_COORDINATOR || errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE) return 'find';
   if (isRetriable(errorCode)) return 'retry';
@@ -39,10 +39,10 @@ export class TransactionState {
   usesV2 = false;
   /** Whether the transaction exists at the coordinator, and so must be ended there. */
   #isStarted = false;
-  /** Set after an abortable error, which may have left batches in transit that only a higher epoch keeps out of the log. */
+  /** Set after an abortable error. Such an error may leave batches on their way to a broker, and only a higher producer epoch keeps them out of the log. */
   #needsNewEpoch = false;
   readonly #added = new Set<string>();
-  /** Partitions to be added, by topic. */
+  /** The partitions that still have to be added to the transaction, by topic. */
   #missing = new Map<string, Set<number>>();
 
   get phase(): TransactionPhase {
@@ -71,7 +71,7 @@ export class TransactionState {
     throw new StateError(phase === 'none' ? 'the last transaction has not ended' : 'no transaction is open');
   }
 
-  /** Returns whether records may be sent to a partition now. If not, the host has to add the partition. */
+  /** Returns whether records may be sent to a partition now. If not, the host has to add the partition to the transaction first. */
   admits(topic: string, partition: number): boolean {
     if (this.usesV2) {
       this.#isStarted = true;
@@ -120,7 +120,7 @@ export class TransactionState {
   /** Begins a commit or an abort. Errors: those of `check`. */
   beginEnd(isCommit: boolean): void {
     const next = isCommit ? 'committing' : 'aborting';
-    // Ending may be repeated after a timeout, because its outcome is unknown then.
+    // A commit or an abort may be repeated after a timeout, because the outcome of the first attempt is unknown.
     if (this.#phase !== next && (isCommit || this.#phase !== 'failed')) this.check('open');
     this.#phase = next;
     if (!isCommit) this.#missing.clear();

@@ -1,6 +1,4 @@
-/**
- * Decodes the records that a ShareFetch response has acquired for this member. Responses may contain more records than that.
- */
+/** Decodes the records that a ShareFetch response has acquired for this member. The response's batches may also contain records that were not acquired. */
 import { CorruptDataError } from '@skarab/base';
 import type { ShareFetchResponsePartitionData } from '@skarab/protocol';
 import { iterateBatches, RecordReader } from '@skarab/records';

@@ -1,6 +1,6 @@
 /**
- * The membership of a share consumer. The coordinator assigns partitions, which several members may read at the same time, so that nothing has to be
- * given up or confirmed.
+ * The membership of a share consumer. The coordinator assigns partitions, and several members may read the same partition at the same time. So a member never has to
+ * revoke a partition or acknowledge an assignment.
  *
  * Source: KIP-932, org.apache.kafka.clients.consumer.internals.ShareMembershipManager.
  */

@@ -1,9 +1,7 @@
 /**
- * A share session with one broker: requests that acquire records and acknowledge others.
+ * A share session with one broker. Its requests acquire new records and acknowledge records that were acquired earlier.
  *
- * Only one request is in flight at a time. After an error or a missing response a new session replaces this one, and the broker releases the records that it
- * had
- * acquired. Shape: pure state, with the time as an argument.
+ * Only one request is in flight at a time. After an error or a missing response, a new session replaces this one, and the broker releases the records that the old session had acquired. Shape: pure state, with the time as an argument.
  * Source: KIP-932, org.apache.kafka.clients.consumer.internals.ShareSessionHandler, ShareConsumeRequestManager.
  */
 import { type ExponentialBackoff, getOrInsert, type KafkaError, type Uuid } from '@skarab/base';
@@ -43,7 +41,7 @@ export interface ShareFetchSettings {
 export interface AcquireLimit {
   readonly maxRecords: number;
   readonly maxWaitMs: number;
-  /** Whether `maxRecords` is exact. Otherwise, the broker may return whole batches. Brokers before Kafka 4.2 always do that. */
+  /** Whether the broker must not exceed `maxRecords`. Otherwise, it may exceed the limit to return whole batches. Brokers before Kafka 4.2 always return whole batches. */
   readonly isStrict: boolean;
 }
 
@@ -59,7 +57,7 @@ export interface ShareSessionEvents {
   onRefused(error: KafkaError): void;
   /** Called when the session is lost. The records that it had acquired may now go to other members. */
   onReset(): void;
-  /** The broker has responded to acknowledgements for a partition. After an error they had no effect: the records will be delivered again. */
+  /** Called when the broker has responded to the acknowledgements for a partition. If the response has an error, the acknowledgements had no effect, and the records will be delivered again. */
   onAcknowledged(partition: TopicPartition, types: ReadonlyMap<number, AcknowledgeType>, errorCode: ErrorCode): void;
 }
 
@@ -127,8 +125,8 @@ export class ShareSession {
   }
 
   /**
-   * Acquires records of these partitions, and sends what was acknowledged. Acknowledgements for other partitions, which were reassigned, are sent first
-   * and without a fetch.
+   * Returns a call that acquires records of these partitions, and sends the pending acknowledgements. If there are acknowledgements for partitions that are no longer assigned, those are sent first,
+   * in a request without a fetch.
    */
   fetch(partitions: readonly SharedPartition[], limit: AcquireLimit): BrokerCall {
     const { groupId, memberId, fetchMinBytes: minBytes, fetchMaxBytes: maxBytes } = this.#settings;

@@ -57,7 +57,7 @@ export class MetricsSession {
   nextMs = 0;
   readonly #random: Random;
   readonly #encode: MetricsEncoder;
-  /** The ID that the brokers have given this client, or `ZERO_UUID` until they have. Once given, it never changes. */
+  /** The client instance ID that the brokers have assigned, or `ZERO_UUID` until they have assigned one. Once assigned, it never changes. */
   instanceId: Uuid = ZERO_UUID;
   #subscription: GetTelemetrySubscriptionsResponse | undefined;
 
@@ -73,7 +73,7 @@ export class MetricsSession {
     return this.#subscription === undefined ? this.#subscribe() : this.#push(this.#subscription, false);
   }
 
-  /** Returns the last push; undefined if the brokers want none. */
+  /** Returns the final push of metrics before the client closes, or undefined if the brokers want no metrics. */
   end(): Call | undefined {
     const subscription = this.#subscription;
     this.nextMs = Number.POSITIVE_INFINITY;

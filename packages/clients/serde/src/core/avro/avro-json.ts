@@ -1,13 +1,13 @@
 /**
- * Converts between the two encodings of Avro: JSON and binary. Logical types have the form of their Avro type.
+ * Converts between the two encodings of Avro: JSON and binary. Logical types have the form of their underlying Avro type.
  *
  * | Avro | JSON |
  * | --- | --- |
  * | union | null, or an object with the name of the branch: `{ "string": "tea" }` |
  * | bytes, fixed | a string with one character from U+0000 to U+00FF per byte |
  *
- * The readable form differs from that: a decimal is a string such as "12.50". To write it, a field with a default may be missing, a union's value needs no
- * name if its branch is clear, and a field that the schema lacks is an error.
+ * The optional readable form differs from this standard encoding: a decimal is a string such as "12.50". In readable input, a field with a default may be missing, a union's value needs no
+ * branch name if its branch is clear, and a field that the schema lacks is an error.
  *
  * Source: "JSON Encoding" in the Avro specification; org.apache.avro.io.JsonEncoder for numbers that JSON lacks.
  */
@@ -38,7 +38,7 @@ export function avroFromJson(type: AvroType, value: unknown, prefix: Uint8Array,
   return output.finish();
 }
 
-/** Decodes a binary value to JSON. The readable form rejects trailing bytes, because its callers only guess that this is Avro. Errors: CorruptDataError. */
+/** Decodes a binary value to JSON. The readable form rejects trailing bytes, because its callers only guess that the bytes are Avro. Errors: CorruptDataError. */
 export function avroToJson(type: AvroType, bytes: Uint8Array, at: number, isReadable = false): unknown {
   const input = new AvroInput();
   input.start(bytes, at);
@@ -174,7 +174,7 @@ function writeBranch(writing: Writing, union: AvroUnion, value: unknown, path: s
   write(writing, branch, named < 0 || value === null ? value : (value as Fields)[name!], path);
 }
 
-/** Returns the branch for a value that names none: the only branch besides null, or the first that holds the value exactly. Returns -1 if that is unclear. */
+/** Chooses the union branch for a value that does not name its branch: the only branch besides null, or the first branch that holds the value exactly. Returns -1 if the choice is unclear. */
 function plainBranchOf(union: AvroUnion, value: unknown): number {
   const others = union.branches.filter(({ type }) => type !== 'null');
   if (others.length === 1) return union.branches.indexOf(others[0]!);

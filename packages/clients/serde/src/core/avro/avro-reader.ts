@@ -143,7 +143,7 @@ class ReaderCompiler {
   }
 }
 
-/** Returns the reader's field for each field of the writer. Aliases count only if the writer has no field with the name itself. */
+/** Returns the reader's field for each field of the writer. The aliases of a reader's field count only if the writer has no field with that field's own name. */
 function targetsOf(writer: AvroRecord, reader: AvroRecord): Map<AvroField, AvroField> {
   const sources = new Map(writer.fields.map((field) => [field.name, field]));
   const targets = new Map<AvroField, AvroField>();
@@ -170,7 +170,7 @@ function isSameType(writer: AvroType, reader: AvroType): boolean {
   return !isNamed(writer) || !isNamed(reader) || [reader.fullName, ...reader.aliases].includes(writer.fullName);
 }
 
-/** Whether the reader's type can read the writer's. Named types must have the same name apart from the namespace, as in the registry's check. */
+/** Whether the reader's type can read the writer's type. Named types must have the same name apart from the namespace, as in the schema registry's compatibility check. */
 function isMatch(writer: AvroType, reader: AvroType): boolean {
   if (!isReadable(writer, reader)) return false;
   const shortName = (type: AvroType): string | undefined => avroTypeName(type).split('.').at(-1);

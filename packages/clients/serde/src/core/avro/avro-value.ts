@@ -7,7 +7,7 @@
  * | long | number, or bigint beyond 2^53 |
  * | bytes, fixed | Buffer; any Uint8Array can be written |
  * | record, map | object |
- * | union | the value of its branch; if several branches are records or maps, theirs are wrapped: `{ 'com.acme.Card': { … } }`. A writer may name any branch in this way |
+ * | union | the value of its branch; if several branches are records or maps, the values of those branches are wrapped: `{ 'com.acme.Card': { … } }`. A writer may name any branch in this way |
  */
 import { Buffer } from 'node:buffer';
 import { type AvroSchema, type AvroType, type AvroUnion, avroTypeName } from '@skarab/schemas';
@@ -77,7 +77,7 @@ export function namedBranchOf(union: AvroUnion, value: unknown): number {
   return union.branches.findIndex((branch) => avroTypeName(branch) === name);
 }
 
-/** Finds the branch for a value that names none: the first that preserves the value, or else the first that loses the least. Returns -1 if none accepts it. */
+/** Chooses the union branch for a value that does not name its branch: the first branch that preserves the value, or else the first that loses the least precision. Returns -1 if no branch accepts the value. */
 export function branchOf(union: AvroUnion, value: unknown, logicalTypes: LogicalTypes): number {
   const wrapped = isWrapped(union);
   let best = -1;
@@ -90,7 +90,7 @@ export function branchOf(union: AvroUnion, value: unknown, logicalTypes: Logical
   return best;
 }
 
-/** Returns whether a value that the type accepts is read as it was written. */
+/** Returns whether a value that the type accepts would be read back unchanged. */
 function isKeptBy(type: AvroType, value: unknown, logicalTypes: LogicalTypes): boolean {
   const logical = logicalTypeOf(type, logicalTypes);
   if (logical === undefined) return type.type !== 'float' || Object.is(Math.fround(value as number), value);

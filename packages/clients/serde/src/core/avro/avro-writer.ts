@@ -20,7 +20,7 @@ import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';
 
 type Write = (output: AvroOutput, value: unknown) => void;
 
-/** Thrown without details: `mismatch` finds them when they are needed. */
+/** Thrown for a value that does not fit its type. It has no details, because `mismatch` finds them later if they are needed. */
 class InvalidValue extends Error {}
 
 /** Writes `prefix` and the value. Errors: TypeError that names the part of the value that does not fit the schema. */

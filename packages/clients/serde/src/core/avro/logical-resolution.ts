@@ -1,6 +1,4 @@
-/**
- * Resolves logical types. Avro resolves only the raw values, which would change 12.50 into 0.1250, or milliseconds into microseconds.
- */
+/** Converts values between the logical types of a writer and a reader. Avro's own resolution looks only at the raw values, so it would read 12.50 as 0.1250 if the scale differs, or milliseconds as microseconds. */
 import { type AvroType, logicalNameOf, SchemaError, standardLogicalNameOf } from '@skarab/schemas';
 import { isInt, isLong } from './avro-value.ts';
 import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';

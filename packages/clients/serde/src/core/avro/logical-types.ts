@@ -26,7 +26,7 @@ export interface LogicalType<T = unknown> {
 const DAY_MS = 86_400_000;
 
 const UUID = /^[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}$/i;
-/** Converting a longer decimal to digits would block the event loop. */
+/** The size limit of a decimal, in bytes. Converting a longer decimal to digits would block the event loop. */
 const MAX_DECIMAL_SIZE = 16_384;
 
 const date: LogicalType = {
@@ -111,7 +111,7 @@ export const DEFAULT_LOGICAL_TYPES: LogicalTypes = {
   'local-timestamp-millis': timestamp,
 };
 
-/** Returns undefined if values of the type are those of its Avro type. */
+/** Returns the conversion for a type's logical type, or undefined if the type's values need no conversion. */
 export function logicalTypeOf(type: AvroType, known: LogicalTypes): LogicalType | undefined {
   const name = logicalNameOf(type);
   const logical = name !== undefined && Object.hasOwn(known, name) ? known[name] : undefined;
