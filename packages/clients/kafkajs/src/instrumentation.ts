@@ -10,7 +10,7 @@ import type { NetworkObserver } from './observed-requests.ts';
 /** The function that `on` returns. Calling it removes the listener. */
 export type RemoveInstrumentationEventListener<_EventName = unknown> = () => void;
 
-/** -KEEP */
+/** A listener for instrumentation events. The type of the payload depends on the event, as in kafkajs. */
 // biome-ignore lint/suspicious/noExplicitAny: applications declare the payload that they expect
 export type InstrumentationListener = (event: InstrumentationEvent<any>) => void;
 

@@ -37,7 +37,7 @@ export interface PartitionRange extends PartitionOffset {
 /** Source: org.apache.kafka.common.requests.ListOffsetsRequest. */
 const LATEST = -1;
 const EARLIEST = -2;
-/** The versions of OffsetFetch that identify topics by name and allow several groups in a request. Earlier versions have one group for each request. */
+/** The versions of OffsetFetch that have one group in each request. Later versions have a list of groups. */
 const fetchByName = withVersions(offsetFetchApi, { max: 7 });
 
 function required(value: unknown, name: string): void {
