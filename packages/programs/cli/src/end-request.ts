@@ -16,8 +16,8 @@ class WatchedPromise<Value> extends Promise<Value> {
 }
 
 /**
- * Resolves with the first SIGINT or SIGTERM. A second one exits at once. So does the first, unless the program waits for this promise or `isService` is set.
- * The default action of the signals would not do, because the first process of a container has none.
+ * Resolves with the first SIGINT or SIGTERM. A second signal exits the process at once. The first signal also exits at once, unless the program waits for this promise or `isService` is set.
+ * The process exits explicitly instead of relying on the default action of the signals, because the first process (PID 1) of a container has no default action.
  */
 export function endRequest(isService: boolean): Promise<string> {
   const requested: WatchedPromise<string> = new WatchedPromise((resolve) => {

@@ -5,7 +5,7 @@ export async function* splitLines(pieces: AsyncIterable<string>): AsyncGenerator
   let rest = '';
   for await (const piece of pieces) {
     const text = rest + piece;
-    // The next piece may start with the \n of a \r\n.
+    // Hold back a trailing \r, because the next piece may start with the line feed that belongs to it.
     const end = text.endsWith('\r') ? text.length - 1 : text.length;
     const lines = text.slice(0, end).split(LINE_END);
     rest = lines.pop()! + text.slice(end);

@@ -2,8 +2,8 @@
 /**
  * Starts the published program with the Node flags of bin/skarab.
  *
- * The flags cannot be in the first line, because BusyBox's `env`, which Alpine Linux uses, does not pass arguments on. This file must use syntax that
- * old versions of Node can parse, so that they report the required version.
+ * The flags cannot be in the shebang line, because BusyBox's `env`, which Alpine Linux uses, does not pass arguments on. This file must use syntax that
+ * old versions of Node can parse, so that the program can tell their users which version it requires.
  */
 import { fileURLToPath } from 'node:url';
 

@@ -91,12 +91,12 @@ async function* readLines({ prompt, complete }: Dialog = { prompt: '', complete:
   }
 }
 
-// Keep the process alive, because timers such as those between connection attempts do not.
+// Keep the process alive with this timer. Other timers, such as those between connection attempts, do not keep it alive.
 setInterval(() => {}, 2 ** 31 - 1);
 const args = [...commandOfLink(process.argv0), ...process.argv.slice(2)];
 const [name, ...rest] = args;
 const isService = SERVICES.includes(name ?? '') || isConnectScript(name);
-// Without a listener, SIGHUP kills the process: when its terminal is closed, even with nohup, or when logs are rotated during the start.
+// Without a listener, SIGHUP kills the process. A service gets SIGHUP when its terminal is closed, even with nohup, or when logs are rotated while it starts.
 if (isService) process.on('SIGHUP', () => {});
 const endRequested = endRequest(isService || name === 'dev');
 const program = await chooseProgram(name);

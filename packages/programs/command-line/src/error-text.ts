@@ -1,6 +1,6 @@
 /**
- * Describes errors for people. An expected error needs only its message. A bug is also located by its stack, shortened to one line because the
- * stack of a bundled program contains nothing else of use.
+ * Describes errors for people. An expected error needs only its message. For a bug, the description also has the stack, shortened to one line, because only
+ * the function names and positions are of use in the stack of a bundled program.
  */
 import { AssertionError, KafkaError } from '@skarab/base';
 
@@ -25,7 +25,7 @@ export function errorPlace(error: unknown): string | undefined {
   return `in ${frames.map((frame) => frame.replace(/(?:file:\/\/)?\/[^()]*\//, '')).join(' < ')}`;
 }
 
-/** Returns the lines of a stack that are frames, or those that are not. */
+/** Returns the lines of a stack trace that are stack frames if `areFrames` is true, and otherwise the remaining lines. */
 function linesOf(stack: string, areFrames: boolean): string[] {
   return stack.split('\n').filter((line) => line.startsWith(FRAME) === areFrames);
 }

@@ -21,7 +21,7 @@ export interface ProgramContext {
 /** How a program asks for lines. */
 export interface Dialog {
   readonly prompt: string;
-  /** Returns the possible ends of a line, and the part of the line that they replace. */
+  /** Returns the possible completions of a line, and the part of the line that they replace. */
   readonly complete: (line: string) => [string[], string];
 }
 

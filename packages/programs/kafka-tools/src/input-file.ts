@@ -27,7 +27,7 @@ export function parseObject(text: string, message: string): Record<string, unkno
     const value: unknown = JSON.parse(text);
     if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
   } catch {
-    // Invalid JSON is reported below, like any other value that is not an object.
+    // Ignore the error. Invalid JSON is reported below, like any other value that is not an object.
   }
   throw new StateError(message);
 }

@@ -1,8 +1,8 @@
 /**
- * Kafka's command-line tools. Each one is both a command, `skarab topics`, and a script, `bin/kafka-topics.sh`.
+ * Kafka's command-line tools. Each tool is both a command, such as `skarab topics`, and a script, such as `bin/kafka-topics.sh`.
  *
- * Both take the same options and print the same results. They differ in help and failures: the script's are those of Kafka's script, and the command's
- * those of `skarab`.
+ * The command and the script take the same options and print the same results. They differ in their help texts and failure output: the script behaves like JVM Kafka's script, and the command
+ * like the other commands of `skarab`.
  */
 import {
   type Command,
@@ -25,7 +25,7 @@ import {
 } from './command-line.ts';
 import { parseToolArguments, type ToolArguments, type ToolOptions } from './tool-arguments.ts';
 
-/** The release whose tools these are. */
+/** The Kafka release whose tools these tools match. */
 export const KAFKA_VERSION = '4.3.1';
 
 export interface ConnectOptions {
@@ -70,7 +70,7 @@ export interface KafkaTool<Name extends string = string> {
   check?(args: ToolArguments<Name>, output: { readonly stdout: Output; readonly stderr: Output }): void;
   /** Resolves with the exit code, or with nothing for 0. */
   run(context: ToolContext<Name>): Promise<number> | Promise<void>;
-  /** Describes a failure of `run` as Kafka's script does, given its arguments; undefined to print the message and, after a `UsageError`, the options. */
+  /** Describes a failure of `run` as JVM Kafka's script does. `words` are the script's arguments. If this returns undefined, the error's message is printed, followed by the options after a `UsageError`. */
   failure?(error: unknown, words: readonly string[]): ToolFailure | undefined;
   /** Describes an invalid command line, if Kafka's script does not print the options. */
   usageFailure?(message: string): ToolFailure;
@@ -148,7 +148,7 @@ function parse(tool: KafkaTool, args: readonly string[]): ToolArguments {
   return line === undefined ? parseToolArguments(tool.options, args) : parseCommandLine(line, args);
 }
 
-/** Returns undefined for tools whose command line `parseToolArguments` reads. */
+/** Returns the command-line grammar of a tool, or undefined for a tool whose arguments `parseToolArguments` reads instead. */
 function commandLineOf({ name, intro, options, commands, words }: KafkaTool): CommandLine | undefined {
   if (commands === undefined && words === undefined) return undefined;
   return { script: `kafka-${name}`, intro, options, commands: commands ?? {}, ...(words && { words }) };

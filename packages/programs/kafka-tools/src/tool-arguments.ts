@@ -18,12 +18,12 @@ export interface ToolOption {
   /** If set, the value must be an integer of this many bits. */
   readonly bits?: 16 | 32 | 64;
   readonly help: string;
-  // The rest is only for tools with subcommands.
+  // The following fields are only for tools with subcommands.
   /** The letter of the short form. */
   readonly short?: string;
-  /** At most one option of a group may be present, and exactly one if they are required. */
+  /** The name of a group of mutually exclusive options. At most one option of a group may be present, and exactly one if the options are required. */
   readonly group?: string;
-  /** Each value counts, not only the last one. */
+  /** If the option is given several times, every value counts, not only the last one. */
   readonly isRepeatable?: true;
 }
 

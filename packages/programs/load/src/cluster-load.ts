@@ -48,7 +48,7 @@ export async function* loadCluster(options: ClusterLoadOptions): AsyncGenerator<
   const name = `skarab-load-${randomUuid(systemRandom.bytes).replaceAll('_', '-')}`;
   const client = await connectToAny(options);
   try {
-    // Fetched batches must have the size that was sent.
+    // Keep the producer's compression, because the fetched batches must have the size that was sent.
     const configs = { 'compression.type': 'producer', 'max.message.bytes': String(Math.max(size, 1 << 20)) };
     await createTopic(client, name, partitions, options.replicationFactor, configs);
     try {

@@ -113,7 +113,7 @@ function encodeFetch(target: RequestTarget, fetchOffset: bigint, maxBytes: numbe
 export interface ExpectedResponse {
   /** Positions of the error codes (int16), counted from after the length field. All codes must be 0. */
   readonly errorCodePositions: readonly number[];
-  /** A shorter response lacks the requested batch. */
+  /** The minimum size of a valid response. A shorter response lacks the requested batch. */
   readonly minBytes: number;
 }
 
@@ -151,7 +151,7 @@ function encodeResponse<M>(key: number, version: number, encode: EncodeBody<M>, 
   return Buffer.concat(encodeResponseFrame(0, key, version, encode, message) as Uint8Array[]);
 }
 
-/** Returns the position of the error code, counted from after the length field. The frames have codes 0 and 1, which differ in the low byte. */
+/** Returns the position of the error code, counted from after the length field. The frames `good` and `bad` have the error codes 0 and 1, so they differ in the code's low byte. */
 const errorPosition = (good: Buffer, bad: Buffer): number => firstDifference(good, bad) - 1 - LENGTH_BYTES;
 
 /** Returns the first position at which two frames of equal length differ. */

@@ -64,8 +64,8 @@ export async function resetBrokers(brokers: LocalBrokers, initial: InitialState)
 }
 
 /**
- * Waits a moment until the consumers of all groups have consumed everything and wait for new messages. Returns the IDs of the groups for which this
- * is true. Their consumers notice immediately that a topic has been emptied; the others could skip new messages.
+ * Waits a moment until the consumers of all groups have consumed everything and wait for new messages. Returns the IDs of the groups that have become idle.
+ * The consumers of an idle group notice immediately that a topic has been emptied. The consumers of other groups could skip new messages.
  */
 async function idleGroups(brokers: LocalBrokers): Promise<ReadonlySet<string>> {
   const deadlineMs = systemClock.monotonicMs() + MAX_IDLE_WAIT_MS;
@@ -87,7 +87,7 @@ async function idleGroups(brokers: LocalBrokers): Promise<ReadonlySet<string>> {
 async function deleteEverything({ image, servers }: LocalBrokers, initial: MetadataImage): Promise<void> {
   const current = image();
   const { localClient: client } = [...servers().values()][0]!;
-  // Brokers need the metadata of remote segments to delete those of tiered topics.
+  // Keep the remote log metadata topic too, because brokers need it to delete the remote segments of tiered topics.
   const kept = [OFFSETS_TOPIC, REMOTE_LOG_METADATA_TOPIC];
   const topics = [...current.topics.byId.values()].filter(({ name }) => !kept.includes(name));
   const emptied = topics.filter((topic) => canBeEmptied(topic, current, initial));
@@ -102,7 +102,7 @@ async function deleteEverything({ image, servers }: LocalBrokers, initial: Metad
   for (const server of servers().values()) server.emptyTopics(emptied);
 }
 
-/** Returns whether a topic can be emptied in place. Not if it has followers, which would not notice, or if share groups keep positions for it in memory. */
+/** Returns whether a topic can be emptied in place. It cannot if it has followers, which would not notice the change, or if share groups keep positions for it in memory. */
 function canBeEmptied({ id, name, partitions }: TopicImage, current: MetadataImage, initial: MetadataImage): boolean {
   return (
     initial.topics.byId.get(id)?.partitions.length === partitions.length &&

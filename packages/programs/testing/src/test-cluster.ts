@@ -55,7 +55,7 @@ export interface PartitionState {
 }
 
 const OPTIONS = ['brokers', 'topics', 'config', 'racks', 'topicsOnDemand', 'logger'];
-/** Transactions that have timed out are aborted soon. */
+/** Defaults for tests. A short cleanup interval aborts timed-out transactions soon. */
 const TEST_DEFAULTS = { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000' };
 
 /** Several real brokers inside the test process, which a test can kill, pause and disconnect. `startCluster()` returns it. */

@@ -6,7 +6,7 @@ import { bundler, clientBundleDirectory, clientLoader, clientSource } from '../s
 
 export const clientModule = join(clientBundleDirectory, 'index.cjs');
 
-/** The first line of the published bundle, by which the loader recognizes it. */
+/** The first line of the published bundle. The loader recognizes the bundle by this line. */
 const MARK = '"use strict";"skarab";\n';
 
 export async function bundleClient(): Promise<void> {

@@ -36,7 +36,7 @@ export function renderClients(
   return ['', ...renderGrid([['load', 'metric', ...clients], ...rows]), '', ...new Set(notes)];
 }
 
-/** Returns undefined if a run has failed. */
+/** Returns the median of one result over the runs of a client, or undefined if one of those runs has failed. */
 function medianOf(runs: readonly ClientRun[], name: string, client: ClientName, metric: string): number | undefined {
   const own = runs.filter((run) => run.case === name && run.client === client);
   if (own.some(({ error }) => error !== undefined)) return undefined;

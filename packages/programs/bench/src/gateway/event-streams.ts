@@ -49,7 +49,7 @@ export class EventStreams {
     this.#sockets.push(socket);
     socket.write(this.#request);
     socket.on('data', (chunk) => {
-      // The gateway writes each event in one piece.
+      // Counting chunks is enough to count events, because the gateway writes each event in one piece.
       if (chunk.includes('\ndata: ')) this.#events++;
       else if (chunk.includes('retry: ')) this.#opened++;
     });

@@ -6,6 +6,6 @@ import type { LoadTarget } from './gateway-loads.ts';
 export interface GatewayCase {
   readonly name: string;
   readonly about: string;
-  /** Returns the rows of a table. The first one is the header. `pid` is that of the gateway. */
+  /** Runs the case, and returns the rows of a table, the header first. `pid` is the process ID of the gateway. */
   run(target: LoadTarget, pid: number, runSize: RunSize, progress: Progress): Promise<string[][]>;
 }

@@ -42,7 +42,7 @@ export async function measureLoads(
   return [['load', 'clients', ...RESULT_NAMES], ...rows];
 }
 
-/** `pid` is that of the process whose cost is measured. */
+/** Measures one load. `pid` is the ID of the process whose cost is measured. */
 async function measure(
   load: GatewayLoad,
   count: number,
@@ -68,7 +68,7 @@ async function measure(
   }
 }
 
-/** Returns the duration of each write. */
+/** Lets all clients write for `seconds`, and returns the duration of each write. */
 async function writeFor(clients: readonly LoadClient[], seconds: number): Promise<Samples> {
   const samples = new Samples();
   const endMs = now() + seconds * 1000;

@@ -31,7 +31,7 @@ export class ServerProcess {
     this.#child = spawn(command.program, command.args, { stdio: ['ignore', output, output] });
     closeSync(output);
     this.pid = this.#child.pid ?? -1;
-    // Prepended because another exit listener removes the server's directory.
+    // Prepend this exit listener, so that the server is killed before another exit listener removes its directory.
     process.prependOnceListener('exit', this.#killWithParent);
     this.#ended = new Promise((resolve) => {
       const onEnd = (): void => {

@@ -22,7 +22,7 @@ export interface ProposalResults {
   readonly moves: number;
   readonly problemsBefore: number;
   readonly problemsAfter: number;
-  /** The copied bytes divided by a lower bound. */
+  /** The bytes that the proposal copies, divided by the fewest bytes that any proposal could copy. */
   readonly bytesRatio: number;
 }
 

@@ -3,7 +3,7 @@
  * measured rounds; every other round reverses their order.
  *
  * Each run uses a new topic and deletes it afterwards; scenarios that only read fill one topic and use it for all runs.
- * A failed run is part of the report. The system's server is then replaced, because its state is unknown, and skips the rest of the scenario.
+ * A failed run is part of the report. After a failure, the system's server is replaced, because its state is unknown, and that system skips the rest of the scenario.
  */
 import type { Measurement } from '../report/metrics.ts';
 import type { Run, WarmupState } from '../report/report.ts';
@@ -22,7 +22,7 @@ export interface LoadContext {
   readonly onWarm?: (system: SystemUnderTest, runs: number, hasSettled: boolean) => void;
 }
 
-/** The length of a new server's first runs. Longer ones would fill the disk. */
+/** The length of a new server's first warm-up runs. Longer runs would fill the disk. */
 const FIRST_WARMUP_SECONDS = 5;
 
 interface Step {
@@ -53,7 +53,7 @@ export async function runLoad(
     await settle(step.warmth === 'warm-up' ? 0 : runSize.pauseMs);
     return run.measurement;
   };
-  // The null broker only shows the upper limit of the clients.
+  // Leave out the null broker, which serves only to show the upper limit of the clients.
   for (const system of systems.filter(({ storesRecords }) => storesRecords)) {
     const isNew = !servers.isRunning(system, scenario.server);
     if (runSize.freshServers) await take(system, { warmth: 'cold', round: 1, seconds });

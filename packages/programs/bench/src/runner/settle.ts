@@ -1,6 +1,4 @@
-/**
- * Separates two runs, so that data of the last one is not written to the device during the next one.
- */
+/** Separates two runs, so that the data of one run is not written to the disk during the next run. */
 import { pause } from '@skarab/load';
 import { runCommand } from '../systems/program.ts';
 

@@ -23,7 +23,7 @@ const clientsOf = ({ nodes }: Server): Clients => new Map(nodes.map(({ id, clien
 const total = (values: readonly (number | undefined)[]): number =>
   values.reduce<number>((sum, value) => sum + (value ?? Number.NaN), 0);
 
-/** Small enough that creating the partitions triggers a metadata snapshot. */
+/** A snapshot threshold that is small enough for creating the partitions to trigger a metadata snapshot. */
 const PROPERTIES = { 'metadata.log.max.record.bytes.between.snapshots': '1000000' };
 
 /** Resolves when every partition has acknowledged a record, with the milliseconds since `start`. */

@@ -72,7 +72,7 @@ async function besideNeighbour(target: Target, load: Neighbour['load'], options:
   const marks = { onBegin: () => void setTimeout(resolve, LEAD_SECONDS * 1000), onEnd: () => {} };
   const duration = LEAD_SECONDS + seconds + TAIL_SECONDS;
   const neighbour = loads.raw.run(load, { ...common, seconds: duration }, TIMEOUT_MS, marks);
-  // A failure of the neighbour must not go unnoticed while the small client runs.
+  // Also wait for the noisy neighbour's load, so that its failure is noticed before the small client starts.
   await Promise.race([hasBegun, neighbour]);
   const small = {
     bootstrap: server.bootstrap,

@@ -29,7 +29,7 @@ export const THROUGHPUT_METRICS: readonly MetricName[] = [
   'rssPeakMiB',
 ];
 
-/** A producer sends its buffered records even after the time is up, so the buffer must be small if each record is a request. */
+/** The producer's buffer size without batching. A producer sends its buffered records even after the time is up, so the buffer must be small if each record is a request. */
 const SINGLE_BUFFER_BYTES = 1 << 20;
 
 const QUICK = new Set(['produce-100b', 'produce-1k', 'produce-1k-lz4', 'produce-100k']);
@@ -89,8 +89,8 @@ function nameOf({ size, codec, acks, clients, isBatched }: Variant): string {
 }
 
 /**
- * The full run has the variants that differ in at most one property from one batching producer with acks=all and no compression. Without
- * batching, it also has 4 clients but no records of 100 KiB. It has zstd only with records of 1 KiB.
+ * Returns which runs include a variant. The full run has the variants that differ in at most one property from the baseline: one batching producer with acks=all and no compression. Without
+ * batching, the full run also has a variant with 4 clients, but none with records of 100 KiB. It has zstd only with records of 1 KiB.
  */
 function setOf({ codec, acks, clients, isBatched, size }: Variant, name: string): LoadScenario['set'] {
   if (QUICK.has(name)) return 'quick';

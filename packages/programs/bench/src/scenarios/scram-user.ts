@@ -15,7 +15,7 @@ export const [USER, PASSWORD] = ['bench', 'secret'];
 /** The number of SCRAM-SHA-256 in the protocol. */
 const SCRAM_SHA_256_ID = 1;
 
-/** Creates its credential for SCRAM-SHA-256. */
+/** Creates the SCRAM-SHA-256 credential of the benchmark's user. */
 export async function createUser(client: ClientConnection): Promise<void> {
   const salt = randomBytes(16);
   const upsertion = newScramCredentialUpsertion({

@@ -23,7 +23,7 @@ function medianOfSorted(sorted: readonly number[]): number {
   return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
 }
 
-/** Divides our median by theirs. Returns undefined if either is missing or theirs is 0. */
+/** Divides Skarab's median by the other system's median. Returns undefined if either is missing, or if the other system's is 0. */
 export function ratioOf(ours: Summary | undefined, theirs: Summary | undefined): number | undefined {
   if (ours === undefined || theirs === undefined || theirs.median === 0) return undefined;
   return ours.median / theirs.median;

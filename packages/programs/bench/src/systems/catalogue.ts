@@ -51,7 +51,7 @@ const threadedSystem: SystemUnderTest = {
   }),
 };
 
-/** Kafka's defaults of 3 and 8 threads would leave a large machine idle. */
+/** Returns JVM Kafka's thread settings for all cores. Its defaults of 3 network threads and 8 I/O threads would leave a large machine idle. */
 function threadsForAllCores(): string[] {
   const cores = availableParallelism();
   const threads = [`num.network.threads=${Math.max(3, Math.ceil(cores / 2))}`, `num.io.threads=${Math.max(8, cores)}`];

@@ -12,7 +12,7 @@ import type { Command } from '../process/server-process.ts';
 import { runCommand } from './program.ts';
 import { javaSources, kafkaJvmScript } from './repository.ts';
 
-/** From kafka-run-class.sh. */
+/** The JVM flags that kafka-run-class.sh uses for a server. */
 const SERVER_FLAGS = [
   '-server',
   '-XX:+UseG1GC',
@@ -21,7 +21,7 @@ const SERVER_FLAGS = [
   '-XX:+ExplicitGCInvokesConcurrent',
   '-Djava.awt.headless=true',
 ];
-/** There may be a client for each core, with a buffer of 32 MiB. */
+/** The heap of the Java load driver. It may run one client for each core, and each client has a buffer of 32 MiB. */
 const DRIVER_HEAP = ['-Xms', '-Xmx'].map((flag) => `${flag}${Math.max(1024, 128 * availableParallelism())}m`);
 
 export class JvmInstallation {

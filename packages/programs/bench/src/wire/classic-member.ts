@@ -19,7 +19,7 @@ import {
 const SESSION_TIMEOUT_MS = 45_000;
 const REBALANCE_TIMEOUT_MS = 120_000;
 const PROTOCOL = 'range';
-/** As large as a subscription or assignment of one topic. */
+/** The bytes that stand for a subscription or an assignment. Their size is that of a real one with one topic. */
 const CONTENT = Buffer.alloc(40);
 
 export class ClassicMember {

@@ -93,7 +93,7 @@ export function containerCommand(
 
 /** Merges the properties of the file, the environment and `--set`, with later ones winning. The defaults apply only if neither file nor environment set anything. Errors: StateError. */
 function containerProperties(values: OptionValues<typeof options>, env: Environment): Map<string, string> {
-  // A file that the user has named must exist. With the defaults, this node would form a cluster of its own, and serve clients that are meant for another.
+  // Only the default configuration file may be missing. If a file that the user has named were ignored, this node would start with the defaults, form a cluster of its own, and serve clients that are meant for another cluster.
   const isOptional = values.config === options.config.default || values.prepare !== undefined;
   if (!isOptional && !existsSync(values.config))
     throw new StateError(`the configuration ${values.config} does not exist`);

@@ -132,7 +132,7 @@ export function devCommand(
   };
 }
 
-/** Separates the options from the command after `--`. Errors: UsageError if that is empty. */
+/** Separates the options from the command after `--`. Errors: UsageError if no command follows `--`. */
 function splitCommand(args: readonly string[]): { own: readonly string[]; command: readonly string[] | undefined } {
   const end = args.indexOf('--');
   if (end < 0) return { own: args, command: undefined };
@@ -165,7 +165,7 @@ function nodeValues(values: Values, temporary: string | undefined, hasCommand: b
     ...values,
     'log-dir': temporary ?? values['log-dir'] ?? './skarab-data',
     'listen-addr': values['listen-addr'] ?? (hasCommand ? '127.0.0.1:0' : undefined),
-    // Use any free port by default. No client needs this one, and a fixed port might be in use.
+    // Give the controller listener any free port by default. No client needs that port, and a fixed port might be in use.
     'controller-listener': values['controller-listener'] ?? '127.0.0.1:0',
     set,
   };

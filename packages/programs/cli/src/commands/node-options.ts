@@ -188,7 +188,7 @@ const isWildcard = (host: string): boolean => host === '' || host === '0.0.0.0' 
 
 const show = ({ host, port }: Address): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
-/** Errors: UsageError without the value, which may contain a password. */
+/** Parses the HTTP URL of an option. Errors: UsageError, whose message omits the URL because it may contain a password. */
 function parseHttpUrl(option: string, text: string): URL {
   const url = URL.parse(text);
   if (url === null || !/^https?:$/.test(url.protocol))

@@ -18,7 +18,7 @@ export function isFormatted(config: BrokerConfig): boolean {
   return existsSync(join(config.metadataLogDir, 'meta.properties'));
 }
 
-/** True if one of the node's directories has no `meta.properties`. One that cannot be read has failed, and does not count. */
+/** True if one of the node's directories has no `meta.properties`. A directory that cannot be read counts as failed, not as unformatted. */
 export function hasUnformattedDirectory({ metadataLogDir, logDirs }: BrokerConfig): boolean {
   return [metadataLogDir, ...logDirs].some((directory) => {
     try {
@@ -45,7 +45,7 @@ export function checkCluster(config: BrokerConfig, wanted: string | undefined): 
   );
 }
 
-/** Formats the directories of a node, which is its own quorum unless the configuration or `args` name another. */
+/** Formats the directories of a node. The node becomes the only voter of its quorum, unless the configuration or `args` name another quorum. */
 export async function formatAlone(
   config: BrokerConfig,
   clusterId: string | undefined,

@@ -24,7 +24,7 @@ const IMAGE_DEFAULTS: ReadonlyMap<string, string> = new Map([
   ['transaction.state.log.min.isr', '1'],
 ]);
 
-/** With a read-only root and no volume for the default directory, the records go to the image's volume. */
+/** Returns the default configuration. If the root file system is read-only and the default log directory is not a volume, the records go to the image's volume instead. */
 export function imageDefaults(): ReadonlyMap<string, string> {
   const isUsable = existsSync(LOG_DIRECTORY) || writeProblem(LOG_DIRECTORY) === undefined;
   return isUsable ? IMAGE_DEFAULTS : new Map([...IMAGE_DEFAULTS, ['log.dirs', IMAGE_VOLUME]]);

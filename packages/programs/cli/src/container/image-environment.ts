@@ -25,13 +25,13 @@ const NOT_CONFIGS: ReadonlySet<string> = new Set([
   'KAFKA_JMX_PORT',
 ]);
 
-/** Variables that name a file in the directory of secrets, and what they set. */
+/** The variables that name a file in the secrets directory, each with the configuration that is set to the file's path. */
 const SECRET_FILES = {
   KAFKA_SSL_KEYSTORE_FILENAME: 'KAFKA_SSL_KEYSTORE_LOCATION',
   KAFKA_SSL_TRUSTSTORE_FILENAME: 'KAFKA_SSL_TRUSTSTORE_LOCATION',
 } as const;
 
-/** Variables that name a file in the directory of secrets, and what its content sets. */
+/** The variables that name a file in the secrets directory, each with the configuration that is set to the file's content. */
 const SECRET_CONTENTS = {
   KAFKA_SSL_KEYSTORE_CREDENTIALS: 'KAFKA_SSL_KEYSTORE_PASSWORD',
   KAFKA_SSL_KEY_CREDENTIALS: 'KAFKA_SSL_KEY_PASSWORD',

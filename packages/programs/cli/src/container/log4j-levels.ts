@@ -6,7 +6,7 @@ import type { Environment } from '@skarab/command-line';
 /** Levels of Log4j that have another name here. */
 const SYNONYMS: Readonly<Record<string, LoggerLevel>> = { ALL: 'TRACE', OFF: 'FATAL' };
 
-/** Returns a warning for each level that is unknown. Log4j does not stop for one either. */
+/** Applies the log levels that the environment sets, and returns a warning for each unknown level. An unknown level is not an error, as in Log4j. */
 export function applyLog4jLevels(env: Environment, levels: LogLevels): string[] {
   const warnings: string[] = [];
   const apply = (variable: string, logger: string, text: string): void => {

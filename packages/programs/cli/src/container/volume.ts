@@ -23,7 +23,7 @@ export function writeProblem(directory: string): string | undefined {
   }
 }
 
-/** Checks only the metadata log directory, because a node runs on without one of the others. Errors: StateError. */
+/** Checks the container's volume. Only the metadata log directory is checked, because a node keeps running if one of its other log directories fails. Errors: StateError. */
 export function checkVolume(config: BrokerConfig, clusterId: string | undefined): void {
   const directory = config.metadataLogDir;
   const problem = writeProblem(directory);

@@ -32,7 +32,7 @@ export function runCommand({ command, env, endRequested, ...addresses }: ChildCo
     shell: process.platform === 'win32',
   });
   void endRequested.then((signal) => {
-    // Do not forward SIGINT on a terminal, which sends it to the command as well.
+    // Do not forward SIGINT on a terminal, because the terminal already sends it to the command as well.
     if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal as NodeJS.Signals);
   });
   const kill = (): void => void child.kill('SIGKILL');

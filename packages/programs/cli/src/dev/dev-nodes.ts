@@ -1,5 +1,5 @@
 /**
- * Registers the nodes that `skarab dev` runs on this machine, so that a conflicting second start can name the first.
+ * Registers the nodes that `skarab dev` runs on this machine, so that a second node with the same port or directory can name the first node in its error message.
  *
  * While its process runs, each node has a file in a private directory of its user.
  */

@@ -15,7 +15,7 @@ function open(path: string): { crc32c?: unknown } {
   return module.exports;
 }
 
-/** Returns the path of a file in memory, which needs no writable directory. All threads use one, so that the process maps the addon once. */
+/** Returns the path of an in-memory file with the addon, which needs no writable directory. All threads use the same file, so that the process maps the addon only once. */
 function memoryFile(): string | undefined {
   const shared = new Int32Array(getEnvironmentData('skarab:addon') as SharedArrayBuffer);
   if (Atomics.load(shared, 0) === 0) {

@@ -1,7 +1,7 @@
 /**
  * The first code of every thread in the single executable. It makes the embedded files loadable, and starts the thread's entry point.
  *
- * The files appear below the executable's own path, where no real file can be. Node's option `useVfs` does the same for the main thread only, and
+ * The embedded files appear below the executable's own path, where no real file can be. Node's option `useVfs` also makes them loadable, but only in the main thread, and it
  * intercepts every call of `node:fs`. A worker thread gets this file as a `data:` URL, with the name of its entry point as its last argument.
  */
 import { isBuiltin, type ResolveHookSync, registerHooks } from 'node:module';

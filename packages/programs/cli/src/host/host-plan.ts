@@ -118,7 +118,7 @@ function divideBudgets(properties: Properties, config: BrokerConfig, nodes: numb
     update(properties, name, (text) => divided(text, nodes));
 }
 
-/** Removes the listeners of the controller, and shifts the ports of the others. */
+/** Removes the controller listeners, and shifts the ports of the remaining listeners. */
 function moveListeners(properties: Properties, config: BrokerConfig, shifted: (port: number) => number): void {
   const controllerNames = config.listeners.controllerNames.map((name) => name.toUpperCase());
   for (const name of ['listeners', 'advertised.listeners', 'early.start.listeners'] as const) {

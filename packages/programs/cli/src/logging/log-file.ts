@@ -40,7 +40,7 @@ export class LogFile implements Output {
     }
   }
 
-  /** Opens the file again by its name, after another program such as logrotate has moved it. Without success, the old file remains in use. */
+  /** Opens the file again by its name, after another program such as logrotate has moved it. If opening fails, the old file remains in use. */
   reopen(): void {
     try {
       const fresh = openSync(this.#path, 'a');

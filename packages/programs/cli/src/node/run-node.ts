@@ -77,7 +77,7 @@ export async function runNode(options: RunNodeOptions): Promise<number> {
     // A failure also ends the wait for the shutdown: without its disk, a node could wait for its controller forever.
     await Promise.race([node.stop(), node.ended, failed]);
   } catch (error) {
-    // Acknowledged records survive, as after kill -9. A clean shutdown of a failed node would take long and might fail as well.
+    // Exit without a clean shutdown, which would take long on a failed node and might fail as well. Acknowledged records survive, as after kill -9.
     log.error({ error }, 'Exiting Kafka due to a fatal error.');
     return 1;
   }

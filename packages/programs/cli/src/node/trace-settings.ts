@@ -13,7 +13,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 const PREFIX = 'OTEL_EXPORTER_OTLP';
 const PROTOCOL = 'http/protobuf';
 
-/** `service` is the default of `service.name`. Returns undefined without an endpoint, and if traces are switched off. Settings that cannot be used are logged, and switch them off too. */
+/** Reads the trace settings. `service` is the default of `service.name`. Returns undefined if no endpoint is set, or if traces are switched off. Invalid settings are logged, and also switch traces off. */
 export function traceSettings(env: Environment, logger: Logger, service = 'kafka'): TraceSettings | undefined {
   const exporters = (env['OTEL_TRACES_EXPORTER'] || 'otlp').split(',').map((name) => name.trim());
   if (env['OTEL_SDK_DISABLED']?.toLowerCase() === 'true' || !exporters.includes('otlp')) return undefined;

@@ -17,7 +17,7 @@ export const inspectionOptions = {
   'command-config': { value: 'FILE', help: "Properties of Kafka's clients, such as security.protocol." },
 } as const;
 
-/** Returns the arguments with `--config` before a first one that is no option. */
+/** If the first argument is not an option, returns the arguments with `--config` inserted before it. */
 export function withConfigOption(args: readonly string[]): readonly string[] {
   return args[0]?.startsWith('-') === false ? ['--config', ...args] : args;
 }

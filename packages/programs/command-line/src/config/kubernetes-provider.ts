@@ -18,7 +18,7 @@ const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 /** Kubernetes limits secrets and config maps to 1 MiB. Base64 and annotations add to that. */
 const LIMITS = { timeoutMs: 10_000, maxResponseBytes: 8 << 20 };
 
-/** `separator` stands between the values of a pattern. Each resource is read once. Errors: `get` throws ConfigError. */
+/** Returns a provider for secrets or config maps. If a key pattern matches several values, they are joined with `separator`. Each resource is read once. Errors: `get` throws ConfigError. */
 export function kubernetesProvider(kind: Kind, env: Environment, separator = '\n'): ConfigProvider {
   const resources = new Map<string, ReadonlyMap<string, string>>();
   return {
@@ -58,7 +58,7 @@ function readResource(kind: Kind, path: string, env: Environment): ReadonlyMap<s
   return new Map(Object.entries(data).map(([key, value]) => [key, Buffer.from(value, encoding).toString()]));
 }
 
-/** Reads a file that Kubernetes adds to each pod; undefined outside of one. */
+/** Reads a service account file, which Kubernetes adds to each pod. Returns undefined outside of a pod. */
 function accountFile(name: string): string | undefined {
   try {
     return readFileSync(`${SERVICE_ACCOUNT}/${name}`, 'utf8').trim();

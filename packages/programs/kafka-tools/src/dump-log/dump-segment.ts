@@ -163,7 +163,7 @@ function controlText(record: Pick<DecodedRecord, 'key' | 'value'>): string {
   const type = parseControlRecordType(record.key);
   if (!(type in KRAFT_RECORDS)) return `controlType: UNKNOWN(${new Reader(record.key!, 2).int16()})`;
   const [title, name, decode] = KRAFT_RECORDS[type as keyof typeof KRAFT_RECORDS];
-  // Every version of these records begins with its version number, which is also its first field.
+  // Every version of KRaft's control records begins with its version number, which is also the record's first field.
   const version = new Reader(record.value!).int16();
   return `${title} ${recordJson(name, decode(new Reader(record.value!), version), version)}`;
 }

@@ -117,7 +117,7 @@ export async function offsetsAt(
   return (partition) => offsets.get(partitionName(partition)) ?? -1;
 }
 
-/** As `offsetsAt`, but with the end of the log for partitions without a later record. */
+/** Like `offsetsAt` for a timestamp, but returns the end of the log for partitions without a record at or after that time. */
 async function offsetsSince(
   client: AdminClient,
   partitions: readonly TopicPartition[],

@@ -55,7 +55,7 @@ function textOf(outcomes: Outcomes<boolean>, type: string): string {
   return text;
 }
 
-/** Returns undefined for all partitions. */
+/** Returns the partition that the options select, or undefined if they select all partitions. */
 function selectedPartition(args: LeaderElectionContext['args']): TopicPartition[] | undefined {
   const topic = args.value('topic');
   return topic === undefined ? undefined : [{ topic, partition: args.integer('partition')! }];

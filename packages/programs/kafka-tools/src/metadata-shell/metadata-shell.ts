@@ -36,7 +36,7 @@ export class MetadataShell {
     this.run(wordsOf(line));
   }
 
-  /** Runs a command. Prints what is wrong with it, too. */
+  /** Runs a command. If the command is invalid, this prints the problem. */
   run(words: readonly string[]): void {
     if (words.every((word) => word === '')) return;
     try {

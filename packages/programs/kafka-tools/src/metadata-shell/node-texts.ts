@@ -94,7 +94,7 @@ export function scramText({ salt, storedKey, serverKey, iterations }: ScramCrede
   return `ScramCredentialData(${text})`;
 }
 
-/** The parentheses are unbalanced in Kafka, too. */
+/** Formats a delegation token. The parentheses are unbalanced, as in JVM Kafka's output. */
 export function tokenText(token: DelegationToken): string {
   const { tokenId, owner, requester, renewers, issueTimestampMs, maxTimestampMs, expirationTimestampMs } = token;
   const times = `issueTimestamp=${issueTimestampMs}, maxTimestamp=${maxTimestampMs}), expiryTimestamp=${expirationTimestampMs}`;

@@ -2,7 +2,7 @@
 import type { ClientMetric } from '@skarab/client';
 
 const PREFIX = 'org.apache.kafka.';
-/** Java's groups of metrics without their suffix `-metrics`. A name belongs to the longest one that it starts with. */
+/** The metric groups of Java's clients, without their suffix `-metrics`. A metric belongs to the longest group that its name starts with. */
 const GROUPS = [
   'producer-node',
   'producer',

@@ -94,7 +94,7 @@ async function alterOffsets(client: AdminClient, groupId: string, offsets: reado
   throw new ApiError(errorCode, `Failed altering group offsets for the following partitions: [${names}]`);
 }
 
-/** Offsets can also be set for a group that does not exist yet. Errors: `TerseFailure`. */
+/** Checks that a share group is inactive. A group that does not exist yet passes, because offsets can also be set for it. Errors: `TerseFailure`. */
 async function checkInactive(client: AdminClient, groupId: string): Promise<void> {
   try {
     const { state } = onlyResult(await describeShareGroups(client, [groupId]));

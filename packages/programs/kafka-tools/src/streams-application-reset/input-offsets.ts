@@ -53,7 +53,7 @@ export async function inputOffsets(
 }
 
 function withinLog(wanted: NewOffset, start: number, end: number, stdout: Output): NewOffset {
-  // Kafka's tool also warns of offsets that are equal to the first or last one.
+  // JVM Kafka's tool also warns about offsets that are equal to the start or the end of the log, so the comparisons are strict.
   if (wanted.offset > start && wanted.offset < end) return wanted;
   const isBeyond = wanted.offset >= end;
   const offset = isBeyond ? end : start;

@@ -116,7 +116,7 @@ async function partitionsOf(
       cursor,
     });
     const response = await client.send(describeTopicPartitionsApi, request).catch(async (error: unknown) => {
-      // Brokers before Kafka 3.8 only have Metadata.
+      // Brokers before Kafka 3.8 lack DescribeTopicPartitions, so fall back on a Metadata request.
       if (error instanceof TransportError && error.code === 'UNSUPPORTED_VERSION') return undefined;
       throw error;
     });
@@ -175,7 +175,7 @@ async function ongoingReassignments(
   );
 }
 
-/** Returns the condition of --under-replicated-partitions and its like; undefined without such an option. */
+/** Returns the filter for --under-replicated-partitions and similar options, or undefined without such an option. */
 function partitionFilter(
   args: TopicsArguments,
   minInsyncReplicas: number,
@@ -195,7 +195,7 @@ function partitionFilter(
   return (partition) => wanted.some((name) => conditions[name](partition));
 }
 
-/** Replicas that a reassignment adds don't count until it is complete. */
+/** Returns the replication factor of a partition. Replicas that a reassignment adds don't count until the reassignment is complete. */
 function replicationFactor(
   { replicaNodes }: Partition,
   reassignment: OngoingPartitionReassignment | undefined,

@@ -40,7 +40,7 @@ const UNKNOWN: ReadonlySet<number> = new Set([ErrorCode.UNKNOWN_MEMBER_ID, Error
 
 export interface ClassicMemberOptions extends MemberOptions {
   readonly partitions: number;
-  /** The same for all members of a group. */
+  /** Whether the member rebalances cooperatively instead of eagerly. It must be the same for all members of a group. */
   readonly isCooperative: boolean;
 }
 
@@ -51,7 +51,7 @@ export class ClassicMember extends Member {
   #sessionEndMs = 0;
   /** False if the group had the consumer protocol at the last join. */
   #hasLeader = true;
-  /** True after the first assignment. A new coordinator does not know members without one. */
+  /** True after the member's first assignment. A new coordinator does not know members that have never had an assignment. */
   #isKnown = false;
   /** True after another member has taken this member's instance ID. */
   #isReplaced = false;
@@ -61,7 +61,7 @@ export class ClassicMember extends Member {
     this.#options = options;
   }
 
-  /** Returns true until the member's session expires, except in one case of Kafka. When a group switches from the consumer protocol to the classic one, Kafka treats a member's target assignment as its partitions. If the group switches back before the member has rejoined, the member's other partitions are reassigned. */
+  /** Returns whether this member still owns its partitions. That is true until its session expires, except in one case that JVM Kafka also has. When a group switches from the consumer protocol to the classic protocol, the coordinator treats a member's target assignment as the member's partitions. If the group switches back before the member has rejoined, the partitions outside that target assignment are reassigned. */
   override isOwnerAt(nowMs: number, groupEpoch: number): boolean {
     return nowMs < this.#sessionEndMs && groupEpoch < this.memberEpoch + 2;
   }
@@ -126,14 +126,14 @@ export class ClassicMember extends Member {
   }
 
   /**
-   * Gives up the ownership of all partitions until the leader has assigned them. If the group switches to the consumer protocol, Kafka
-   * immediately reassigns the partitions that the leader has taken away, before the member has given them up.
+   * Gives up the ownership of all partitions until the group's leader has assigned them again. This is needed because, if the group switches to the consumer protocol, the coordinator
+   * immediately reassigns the partitions that the leader has taken away, before this member has revoked them.
    */
   #releaseToLeader(): void {
     if (this.#hasLeader) for (const partition of this.owned) this.#options.owners.giveUp(partition, this);
   }
 
-  /** Sends the assignment if it leads the group, and receives its own. Returns false if it must join again. */
+  /** Sends SyncGroup, with the assignments of all members if this member leads the group, and receives this member's assignment. Returns false if the member must join again. */
   async #sync({ generationId, leader, members, skipAssignment }: JoinGroupResponse): Promise<boolean> {
     const { groupId, topic, partitions, sessionTimeoutMs } = this.#options;
     const sentMs = this.nowMs;
@@ -161,7 +161,7 @@ export class ClassicMember extends Member {
     return this.#reconcile(partitionsIn(response!.assignment));
   }
 
-  /** Starts to own new partitions and gives up others. Returns false if it gave up any, because it must then join again. */
+  /** Starts to own the newly assigned partitions, and gives up those that are no longer assigned. Returns false if the member gave up any, because it must then join again. */
   async #reconcile(assigned: readonly number[]): Promise<boolean> {
     this.partitions.take(assigned);
     const revoked = this.owned.filter((partition) => !assigned.includes(partition));

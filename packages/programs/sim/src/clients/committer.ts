@@ -1,7 +1,7 @@
 /**
- * A process that commits increasing offsets to a group without members, and checks at the end that the last one is found.
+ * A process that commits increasing offsets to a group without members, and checks at the end that the group has the last committed offset.
  *
- * A commit without a response may take effect late, so its offset is valid as well.
+ * A commit without a response may take effect late, so finding the offset of such a commit is valid as well.
  */
 import { CoordinatorType } from '@skarab/connections';
 import { ErrorCode, errorName } from '@skarab/protocol';
@@ -16,7 +16,7 @@ const MAX_PAUSE_MS = 200;
 export class Committer extends RunningClient {
   readonly #coordinator: CoordinatorClient;
   readonly #offsets: GroupOffsets;
-  /** Offsets whose commit was sent more than once. */
+  /** The offsets whose commit was sent more than once. */
   readonly #repeated = new Set<number>();
   #last = 0;
 

@@ -30,7 +30,7 @@ export interface MemberIdentity {
 
 export interface CommittedOffset {
   readonly errorCode: ErrorCode;
-  /** -1 if there is none. */
+  /** The committed offset, or -1 if there is none. */
   readonly offset: number;
 }
 

@@ -19,7 +19,7 @@ import { buildBatch } from '@skarab/records';
 /** A record as it is sent. */
 export interface SentRecord {
   readonly key: string | null;
-  /** null deletes the key. */
+  /** The record's value. Null is a tombstone, which deletes the key. */
   readonly value: string | null;
   /** Bytes added to the record as a header. */
   readonly padding?: number;

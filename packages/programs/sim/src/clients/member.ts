@@ -12,7 +12,7 @@ import { RunningClient } from './running-client.ts';
 export interface MemberOptions {
   readonly groupId: string;
   readonly topic: string;
-  /** null for a dynamic member. */
+  /** The instance ID of a static member, or null for a dynamic member. */
   readonly instanceId: string | null;
   readonly sessionTimeoutMs: number;
   readonly owners: Owners;
@@ -22,7 +22,7 @@ export abstract class Member extends RunningClient implements Owner {
   readonly name: string;
   readonly instanceId: string | null;
   abstract memberId: string;
-  /** Epoch or generation of the group that it has joined. */
+  /** The member's epoch, or the generation of the group that the member has joined. */
   abstract memberEpoch: number;
   protected readonly coordinator: CoordinatorClient;
   protected readonly partitions: OwnedPartitions;

@@ -8,11 +8,11 @@ import assert from 'node:assert/strict';
 
 export interface Owner {
   readonly name: string;
-  /** Null for a dynamic member. */
+  /** The instance ID of a static member, or null for a dynamic member. */
   readonly instanceId: string | null;
   /** The member epoch or generation. */
   readonly memberEpoch: number;
-  /** True if its ownership is valid at `nowMs`, when another member gets the partition in `groupEpoch`. */
+  /** True if this member still owns its partition at `nowMs`, which is when another member gets the partition in the group epoch `groupEpoch`. */
   isOwnerAt(nowMs: number, groupEpoch: number): boolean;
 }
 
@@ -83,7 +83,7 @@ export class Owners {
   }
 
   /**
-   * Called when a member has fetched its position, after `atLeast` was committed. Errors: AssertionError if the position has decreased or skips
+   * Called when a member has fetched its position. `atLeast` is the offset that had been committed before the fetch. Errors: AssertionError if the position has decreased or skips
    * records.
    */
   foundPosition(partition: number, position: number, atLeast: number): void {

@@ -7,7 +7,7 @@ import type { Simulation } from '../cluster/simulation.ts';
 import type { Writer } from './producer.ts';
 import { RunningClient } from './running-client.ts';
 
-/** Longer than all faults, so that every record is written in the end. */
+/** A delivery timeout that is longer than any fault lasts, so that every record is written in the end. */
 const DELIVERY_TIMEOUT_MS = 3_600_000;
 const MAX_PAUSE_MS = 40;
 const MAX_BURST = 5;

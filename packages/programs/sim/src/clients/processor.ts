@@ -44,7 +44,7 @@ const MAX_PAUSE_MS = 100;
 export class Processor extends RunningClient {
   /** Offset of the next input record; undefined until the committed position is known. */
   position: number | undefined;
-  /** True once its successor exists or is about to start. */
+  /** True once this processor's successor exists or is about to start. */
   isSuperseded = false;
   readonly #task: Task;
   readonly #tracker: TransferTracker;
@@ -110,7 +110,7 @@ export class Processor extends RunningClient {
     }
   }
 
-  /** Finds the current coordinator by committing. A replaced coordinator may still return old positions until it learns of its successor, but it cannot write. */
+  /** Finds the current coordinator by committing. A replaced coordinator may still return old positions until it learns of its successor, but it cannot accept a commit. */
   async #findCoordinatorThatWrites(): Promise<void> {
     const errorCode = await this.#offsets.commit(this.#task.inputPartition === 0 ? 1 : 0, 0);
     if (errorCode !== ErrorCode.NONE) throw new Error(`commit to ${this.#group}: ${errorName(errorCode)}`);

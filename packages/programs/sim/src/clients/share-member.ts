@@ -26,7 +26,7 @@ const LEAVE_EPOCH = -1;
 const LEAVE_ATTEMPTS = 3;
 const RELEASE_SHARE = 0.15;
 const FORGET_SHARE = 0.05;
-/** Records are accepted after this many deliveries, because `share.delivery.count.limit` ends their delivery. */
+/** A record that has been delivered this many times is always accepted, because `share.delivery.count.limit` would otherwise end its delivery. */
 const MANY_DELIVERIES = 4;
 /** Acknowledgement types of KIP-932. */
 const AcknowledgeType = { ACCEPT: 1, RELEASE: 2 } as const;
@@ -66,7 +66,7 @@ export class ShareMember extends RunningClient {
   #assigned: readonly number[] = [];
   /** Whether the next heartbeat must contain the subscription, so that its response contains the assignment. */
   #isFull = true;
-  /** By node ID. */
+  /** The share sessions, by the node ID of their broker. */
   readonly #sessions = new Map<number, ShareSession>();
   /** Acknowledgements that were not sent yet, by partition. */
   readonly #pending = new Map<number, Map<number, number>>();
@@ -192,7 +192,7 @@ export class ShareMember extends RunningClient {
     }
   }
 
-  /** Without a response, or after any other error, the acknowledgement may have been persisted. */
+  /** Records the result of one partition's acknowledgements. Without a response, or after an error that does not rule it out, they may have been persisted. */
   #settleOne(partition: number, types: Acknowledgements, errorCode: number | undefined): void {
     const { tracker } = this.#options;
     const isRefused = errorCode !== undefined && NOTHING_DONE.has(errorCode);
@@ -222,7 +222,7 @@ export class ShareMember extends RunningClient {
 
   #decide(partition: number, offset: number, deliveryCount: number): void {
     const types = getOrInsert(this.#pending, partition, () => new Map<number, number>());
-    // A pending acknowledgement belongs to the previous delivery.
+    // Drop an acknowledgement that is still pending for this offset, because it belongs to the record's previous delivery.
     types.delete(offset);
     const mood = deliveryCount < MANY_DELIVERIES ? this.simulation.random.next() : 1;
     if (mood < FORGET_SHARE) return;

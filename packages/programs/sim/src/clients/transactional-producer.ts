@@ -42,7 +42,7 @@ const oldApis = {
 const newApis = { produce: produceApi, commit: txnOffsetCommitApi, end: endTxnApi };
 const ACKS_TIMEOUT_MS = 1500;
 
-/** The errors that mean that another producer has taken the transactional ID, or that the coordinator has aborted the transaction after its timeout. The last two occur if the producer then continues the transaction. */
+/** The errors that mean that another producer has taken the transactional ID, or that the coordinator has aborted the transaction after its timeout. The last two errors in the list occur if the producer continues such an aborted transaction. */
 const FENCED: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_PRODUCER_EPOCH,
   ErrorCode.PRODUCER_FENCED,
@@ -81,7 +81,7 @@ export class TransactionalProducer implements Transactor {
   readonly transactionalId: string;
   readonly #cluster: ClusterClient;
   readonly #coordinator: CoordinatorClient;
-  /** By group ID. */
+  /** The clients of the group coordinators, by group ID. */
   readonly #groups = new Map<string, CoordinatorClient>();
   readonly #attempts: Attempts;
   readonly #timeoutMs: number;
@@ -95,7 +95,7 @@ export class TransactionalProducer implements Transactor {
   readonly #sequences = new Map<string, number>();
   /** Partitions that the producer has added to the transaction. */
   readonly #added = new Set<string>();
-  /** `retries` at the start of the epoch. */
+  /** The value of `retries` at the start of the current producer epoch. */
   #earlierRetries = 0;
 
   constructor(

@@ -6,7 +6,7 @@
  */
 import assert from 'node:assert/strict';
 
-/** A transaction must be invisible until its commit is requested. Without a response to this request, it may or may not be committed. */
+/** A transaction of a processor. Its records must be invisible until its commit is requested. If the commit request gets no response, the transaction may or may not be committed. */
 export interface Transaction {
   readonly id: number;
   /** Name of the input. */

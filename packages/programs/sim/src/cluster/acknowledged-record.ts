@@ -1,4 +1,4 @@
-/** A record that a producer may rely on. */
+/** A record that the cluster has acknowledged, so that its producer may rely on it. */
 import type { SentRecord } from '../clients/idempotent-producer.ts';
 
 export interface AcknowledgedRecord extends SentRecord {

@@ -1,6 +1,6 @@
 /**
- * Compacts the log of a group or transaction coordinator at random before each load. The real cleaner would need much longer runs to leave such
- * sequences of records. The log itself stays as it is.
+ * Compacts the log of a group or transaction coordinator at random before each load. The real log cleaner would need much longer runs to produce such
+ * sequences of records. Only the records that the coordinator loads are compacted; the log itself stays as it is.
  */
 import type { Random } from '@skarab/base';
 import { ReplicaCoordinatorLog } from '@skarab/broker/testing';

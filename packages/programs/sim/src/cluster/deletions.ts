@@ -53,7 +53,7 @@ export class Deletions {
     this.#wanted.set(topic, Math.max(offset, this.#wanted.get(topic) ?? 0));
   }
 
-  /** Called when this deletion is acknowledged for all replicas. */
+  /** Called when the deletion of all records before an offset is acknowledged for all replicas. */
   onDone(topic: string, offset: number): void {
     this.#done.set(topic, Math.max(offset, this.#done.get(topic) ?? 0));
   }

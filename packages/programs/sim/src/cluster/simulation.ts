@@ -39,7 +39,7 @@ const START_MS = 1_700_000_000_000;
 const LONG_TURN_SHARE = 0.2;
 
 const PROPERTIES: Readonly<Record<string, string>> = {
-  // The cleaner uses threads, which are not deterministic.
+  // Turn the log cleaner off, because it uses threads, which are not deterministic.
   'log.cleaner.enable': 'false',
   'broker.heartbeat.interval.ms': '500',
   'broker.session.timeout.ms': '3000',

@@ -17,7 +17,7 @@ interface StoredBatch {
 
 const COPY_STARTED = 0;
 const COPY_FINISHED = 1;
-/** A broker writes such an object at its start to test the store, and may die before it has deleted it. */
+/** Matches the probe objects that a broker writes at its start to test the store. The broker may die before it has deleted its probe. */
 const PROBE = /^skarab-check-/;
 
 export class Tiers {

@@ -8,7 +8,7 @@ import type { Scenario } from './scenario.ts';
 import { between, someLeader, someNode } from './victims.ts';
 
 const DURATION_MS = 600_000;
-/** Shorter than a broker session. After a longer pause, a replaced coordinator could send outdated responses before it learns of its successor. */
+/** The longest pause of a broker, which is shorter than a broker session. After a longer pause, a replaced coordinator could send outdated responses before it learns of its successor. */
 const MAX_PAUSE_MS = 3000;
 
 const victims: readonly ((simulation: Simulation) => SimNode | undefined)[] = [
@@ -46,7 +46,7 @@ export const churn: Scenario = {
   },
 };
 
-/** The same with the consumers of @skarab/client. */
+/** The churn scenario with the consumers of @skarab/client. */
 export const clientChurn: Scenario = {
   ...churn,
   name: 'client-churn',

@@ -126,14 +126,14 @@ export const directoryMoves: Scenario = {
   },
 };
 
-/** The same moves with Kafka's default of not syncing before an acknowledgement. */
+/** Like `directoryMoves`, but with Kafka's default of not syncing before an acknowledgement. */
 export const unsyncedDirectoryMoves: Scenario = {
   ...directoryMoves,
   name: 'directory-moves-unsynced',
   properties: { ...RETENTION_PROPERTIES, 'log.dirs': DIRECTORIES.join(',') },
 };
 
-/** Damages the files of dead nodes that can be rebuilt. */
+/** Damages those files of dead nodes that a node can rebuild from its records. */
 export const damagedFiles: Scenario = {
   ...shared,
   name: 'damaged-files',

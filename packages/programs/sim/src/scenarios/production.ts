@@ -56,7 +56,7 @@ const missingDisk: Fault = async ({ simulation, node, directory }) => {
   storage.rename('/unmounted', directory);
 };
 
-/** Every call on the disk fails. A node that has another disk must serve it. */
+/** Every call on the disk fails. A node that has a second disk must keep serving the partitions on that second disk. */
 const deadDisk: Fault = async ({ simulation, node, directory }) => {
   for (const operation of ['read', 'write', 'create'] as const)
     node.storage.fail({ operation, path: directory, errno: 'EIO', times: Number.POSITIVE_INFINITY });
@@ -68,7 +68,7 @@ const deadDisk: Fault = async ({ simulation, node, directory }) => {
   node.storage.heal();
 };
 
-/** The disk returns with old data, so other replicas must have the rest. */
+/** The disk comes back restored from a backup, with old data. Other replicas must therefore have the newer records. */
 const restoredDisk: Fault = async ({ node, directory, backup }) => {
   node.storage.delete(directory);
   copyDirectory(backup, node.storage, directory);

@@ -35,7 +35,7 @@ const withThreeBrokers: Scenario<Replication> = {
   disrupt: (stage) => disturbService(stage, () => causeFaults(stage.simulation, [someNode], 1), 1),
 };
 
-/** A frozen replicator wakes up and copies a few stale records. Its successor has copied far more, and crashed after storing its offsets but before writing its offset runs. The group's position is among those records, and must not be translated to the stale copies. */
+/** A frozen replicator wakes up and copies a few stale records again. Its successor has copied far more, and has crashed after storing its offsets but before writing its offset runs. The consumer group's position is among the stale records, and must not be translated to the offsets of their second copies. */
 const superseded: Scenario<Replication> = {
   name: 'replicator-superseded',
   nodes: 1,

@@ -12,7 +12,7 @@ interface Stage {
   readonly workload: ServiceWorkload;
 }
 
-/** `process` takes the step. */
+/** Injects one fault. `process` is the service process that is taking the step at which the fault strikes. */
 type ServiceFault = (stage: Stage, process: SimProcess, durationMs: number) => void;
 
 /** The brokers of all scenarios with services. */
@@ -43,7 +43,7 @@ const ROUNDS = 3;
 const ROUND_MS = 4000;
 const MAX_FAULT_MS = 6000;
 const MAX_PAUSE_MS = 1200;
-/** A fault strikes within so many events after an operator's request, so that it mostly finds a change half done. */
+/** A fault strikes within this many events after an operator's request, so that it usually finds the requested change half done. */
 const MAX_FAULT_EVENTS = 120;
 
 export const serviceFaults = {

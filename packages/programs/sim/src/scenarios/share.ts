@@ -36,7 +36,7 @@ export const share: Scenario = {
   disrupt: ({ simulation }) => causeFaults(simulation, victims, ROUNDS),
 };
 
-/** The same with the share consumers of @skarab/client. */
+/** The share group scenario with the share consumers of @skarab/client. */
 export const clientShare: Scenario = {
   ...share,
   name: 'client-share',

@@ -21,7 +21,7 @@ export interface Sweep extends Pick<Scenario<ServiceWorkload>, 'name' | 'remoteN
 
 const BROKER_PORT = portOf(1, 0);
 
-/** Selects the steps at which each fault is injected. A crash after one change has the same effect as a crash before the next. So a worker fails before each change, which is then lost or late, and an external system fails after each of its changes, whose response is then lost. */
+/** Selects the steps at which each fault is injected. A crash after one change has the same effect as a crash before the next change, so one of the two moments is enough. A worker fails before each of its changes, and that change is then lost or late. An external system fails after each of its changes, and the response is then lost. */
 const STEPS: Record<SweepFault, (step: Step) => boolean> = {
   'kill-worker': ({ isDone }) => !isDone,
   'freeze-worker': ({ isDone }) => !isDone,
@@ -31,7 +31,7 @@ const STEPS: Record<SweepFault, (step: Step) => boolean> = {
 
 export const SWEEP_FAULTS = Object.keys(STEPS) as SweepFault[];
 
-/** A short fault ends before the session of a worker, and a long one after it. */
+/** The durations of faults. A short fault ends before a worker's session expires, and a long fault ends after that. */
 const SHORT_MS = 300;
 const LONG_MS = 3500;
 
@@ -45,7 +45,7 @@ async function takeSteps(workload: ServiceWorkload): Promise<void> {
   await workload.redivide();
 }
 
-/** Returns how many steps each fault has, from a run without one. */
+/** Returns at how many steps each fault can strike, counted in a run without faults. */
 export async function countSteps(sweep: Sweep, seed: number): Promise<Record<string, number>> {
   let steps: Step[] = [];
   const disrupt: Scenario<ServiceWorkload>['disrupt'] = async ({ workload }) => {
@@ -58,7 +58,7 @@ export async function countSteps(sweep: Sweep, seed: number): Promise<Record<str
   );
 }
 
-/** The steps of a fault are counted from 1. The run fails if it has fewer. */
+/** Returns the run in which a fault strikes at this step, counted from 1. The run fails if it has fewer steps. */
 export function sweepAt(sweep: Sweep, fault: SweepFault, step: number): Scenario<ServiceWorkload> {
   return {
     ...sweep,

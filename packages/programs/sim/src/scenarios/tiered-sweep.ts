@@ -18,7 +18,7 @@ import { ONE_BROKER } from './service-faults.ts';
 export const TIERED_FAULTS = ['kill', 'freeze', 'power-loss'] as const;
 export type TieredFault = (typeof TIERED_FAULTS)[number];
 
-/** Longer than a session, so that another broker takes over. */
+/** How long the struck broker stays unavailable. This is longer than a broker session, so that another broker takes over. */
 const ABSENCE_MS = 5000;
 
 /** Injects the fault. Resolves when the process may continue, and never if it was killed. */
@@ -79,7 +79,7 @@ export async function countTieredSteps(fault: TieredFault, seed: number): Promis
   return count;
 }
 
-/** Steps are counted from 1. The run fails if it has fewer. */
+/** Returns the run in which a fault strikes at this step, counted from 1. The run fails if it has fewer steps. */
 export function tieredSweepAt(fault: TieredFault, step: number): Scenario<Archive> {
   let count = 0;
   const scenario = sweepRun(`tiered/${fault}/${step}`, fault, () => ++count === step);

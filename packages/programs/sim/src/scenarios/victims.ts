@@ -41,8 +41,8 @@ export function mayLosePower(simulation: Simulation, { id }: SimNode): boolean {
 }
 
 /**
- * Ways in which a node dies. For the controller, a kill is an unclean shutdown as well. In runs with power losses, both therefore require
- * another replica with all records.
+ * The ways in which a node dies. The controller treats a kill as an unclean shutdown, just like a power loss. In runs with power losses, a node may therefore be killed or lose power only if
+ * another replica has all its records.
  */
 export const deaths: readonly ((node: SimNode, simulation: Simulation, mayLose: boolean) => void)[] = [
   (node, simulation, mayLose) => {

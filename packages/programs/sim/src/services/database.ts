@@ -41,7 +41,7 @@ export class Database {
     return { id, partition: id % ROWS_PARTITIONS, rows: 0, confirmed: [] };
   });
   readonly #simulation: Simulation;
-  /** The number of crashes so far. A connection ends when it changes. */
+  /** The number of database crashes so far. A connection ends when this number changes. */
   #crashes = 0;
   #downUntilMs = 0;
   #isInserting = true;
@@ -139,7 +139,7 @@ async function* read(context: Context, positions: Map<Table, number>, check: () 
   }
 }
 
-/** Returns the rows after `from`. Either each of them has its position, or one position follows them all. */
+/** Returns the rows after `from`. Either each row carries its own source position, or a single position follows all rows. */
 function itemsOf({ id, partition }: Table, from: number, to: number, hasOwnPositions: boolean): SourceItem[] {
   const sourcePartition = { table: id };
   const items: SourceItem[] = [];

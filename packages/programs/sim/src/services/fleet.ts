@@ -16,7 +16,7 @@ export interface Incarnation<Running> {
   readonly process: SimProcess;
   /** The running service; undefined while the process starts or shuts down. */
   service: Running | undefined;
-  /** The requests that it has received, and not yet responded to. */
+  /** The number of requests that the process has received, and not yet responded to. */
   pending: number;
 }
 

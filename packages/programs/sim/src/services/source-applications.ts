@@ -117,7 +117,7 @@ export class SourceApplications {
     return this.#insist(() => this.#admin.alterGroupOffsets(EVENTS_GROUP, offsets));
   }
 
-  /** `doneCode` is the error which says that an earlier attempt has succeeded. */
+  /** Repeats `attempt` until it succeeds. The error `doneCode` also counts as success, because it says that an earlier attempt has succeeded. */
   async #insist(attempt: () => Promise<void>, doneCode?: string): Promise<void> {
     for (; ; await this.#client.pause(RETRY_MS))
       try {

@@ -34,7 +34,7 @@ export class Users {
     for (const name of this.names) await this.#insist(`put ${name}`, this.#put(name, tasks));
   }
 
-  /** Creates the connectors that are missing, and resumes the others. It does not touch one that runs, because that could hide a fault. */
+  /** Creates the connectors that are missing, and resumes those that exist. It does not touch a connector that is running, because that could hide a fault. */
   async restore(): Promise<void> {
     for (const name of this.names)
       await this.#insist(`restore ${name}`, async (herder) => {

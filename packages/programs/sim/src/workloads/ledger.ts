@@ -16,7 +16,7 @@ export class Ledger extends WritingWorkload implements Workload {
   readonly #readers: Reader[] = [];
   readonly #committer: Committer;
 
-  /** `Writers` is the class of the producers. */
+  /** `Writers` is the class from which the workload creates its producers. */
   constructor(
     simulation: Simulation,
     admin: Admin,

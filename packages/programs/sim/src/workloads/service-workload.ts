@@ -26,7 +26,7 @@ export interface ServiceWorkload extends Workload {
 export const HEARTBEAT_MS = 500;
 export const SESSION_MS = 2500;
 const READER = 198;
-/** The transaction of a dead task may stay open for its timeout of a minute, and other tasks wait for it. */
+/** The time limit for a service to recover. It is long, because the transaction of a dead task may stay open for its timeout of a minute, and other tasks wait for that transaction. */
 export const SERVICE_RECOVERY_MS = 120_000;
 
 /** Lets time pass until `mismatch` has returned nothing for `calmMs`. Errors: rejects with its last result. */

@@ -20,7 +20,7 @@ const MAX_MEMBERS = 4;
 const MAX_PAUSE_MS = 300;
 const MAX_CHANGE_MS = 4000;
 /**
- * If the share state of a partition could not be initialized, Kafka retries only after 30 s, because an earlier retry could reset accepted
+ * The time limit until all records are accepted. It is long, because if the share state of a partition could not be initialized, the coordinator retries only after 30 s. An earlier retry could reset accepted
  * records.
  */
 const ACCEPTED_MS = 3 * RECOVERY_MS;
@@ -33,7 +33,7 @@ export class Shared extends WritingWorkload implements Workload {
   readonly #Members: typeof ShareMember | typeof ApplicationShareMember;
   #nextProcess = FIRST_CLIENT + 11;
 
-  /** `Members` is the class of the members. */
+  /** `Members` is the class from which the workload creates the group's members. */
   constructor(
     simulation: Simulation,
     admin: Admin,

@@ -10,7 +10,7 @@ import type { Step } from './sim-process.ts';
 
 type Faults = Pick<FaultyObjectStore, 'probabilities' | 'hasVanished'>;
 
-/** Returns a promise if the process must not go on before it resolves. */
+/** Called at each step of a node. If it returns a promise, the node's process waits until that promise resolves. */
 type StepWatcher = (node: number, step: Step) => Promise<void> | undefined;
 
 const NO_FAULTS: Faults = { probabilities: {}, hasVanished: false };
@@ -112,7 +112,7 @@ export class SimBucket {
     };
   }
 
-  /** A connection whose process waits at a step delivers nothing in that direction meanwhile. */
+  /** Returns a dialer that reports appends to the metadata topic as steps. While the process waits at such a step, the connection delivers nothing in the direction of that step. */
   #watchedDialer(node: number, dialer: Dialer): Dialer {
     return {
       dial: (address, events) => {
@@ -146,5 +146,5 @@ export class SimBucket {
   }
 }
 
-/** Returns what the keys of a segment's objects have in common. */
+/** Returns the key prefix that all objects of a segment have in common. */
 export const segmentOf = (key: string): string => key.slice(0, key.lastIndexOf('.'));

@@ -52,7 +52,7 @@ export class ClockControl implements BrokerClock {
         const clients = [...this.#brokers()].map(([id, { localClient }]) => [id, localClient] as const);
         await this.#members.sendHeartbeats(new Map(clients));
       }
-      // Pause first, because records that were written in the same millisecond would not be older than their retention after the jump.
+      // Pause first. Otherwise, records that were written in the same millisecond as the jump would not be older than their retention after the jump.
       await pause();
       this.#clock.fireOverdue();
       await Promise.all(brokers.map(({ logs }) => logs.deleteExpired()));

@@ -6,7 +6,7 @@ import type { AnyApiHandler, RequestContext } from '@skarab/broker';
 import type { ErrorCode } from '@skarab/protocol';
 import { mergeResponses, respondsPerTopic } from './partial-response.ts';
 
-/** A request without some of its topics and partitions, and a request with only these. */
+/** A request that is split in two: one part without the selected topics and partitions, and one part with only those. */
 export interface RequestSelection {
   readonly failing: object;
   readonly others: object;
@@ -27,8 +27,8 @@ export function closingHandler(handler: AnyApiHandler): AnyApiHandler {
 }
 
 /**
- * Fails one part of each request if the response has an error for each topic, or else the whole request. Closes the connection if the response cannot
- * carry an error.
+ * Returns a handler that fails the selected topics and partitions of each request. If the API's response has no error code for each topic, it fails the whole request. It closes the connection if the response cannot
+ * carry an error at all.
  */
 export function failingHandler(
   handler: AnyApiHandler,

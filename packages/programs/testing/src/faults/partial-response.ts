@@ -1,6 +1,4 @@
-/**
- * Combines the responses to two parts of one request, of which each names other topics or partitions.
- */
+/** Combines the responses to two parts of one request, where each part names different topics or partitions. */
 import { ZERO_UUID } from '@skarab/base';
 import { isFields } from './message-topics.ts';
 

@@ -20,7 +20,7 @@ interface PartitionLag {
   readonly partition: number;
   /** Number of committed messages that the group has not consumed, or `UNKNOWN`. */
   readonly lag: number;
-  /** Undefined if the group has not committed an offset. */
+  /** The group's committed offset, or undefined if it has not committed one. */
   readonly committed: number | undefined;
 }
 
@@ -50,7 +50,7 @@ function describeLag({ topic, partition, lag, committed }: PartitionLag): string
   return `\n  ${topic}-${partition}: lag ${lag === UNKNOWN ? 'unknown' : lag}, ${position}`;
 }
 
-/** Counts messages rather than offsets, because markers of transactions and compacted records take offsets too. */
+/** Measures the lag of a group. It counts messages rather than offsets, because transaction markers and compacted records take offsets too. */
 class LagMeter {
   readonly #brokers: LocalBrokers;
   readonly #readers = new Map<string, TopicReader>();

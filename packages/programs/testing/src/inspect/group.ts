@@ -104,7 +104,7 @@ async function membersOf(coordinator: LocalClient, groupId: string, type: string
 
 interface DescribedMember {
   readonly memberId: string;
-  /** Members of share groups have none. */
+  /** The instance ID of a static member. Members of share groups have none. */
   readonly instanceId?: string | null;
   readonly clientId: string;
   readonly assignment: {

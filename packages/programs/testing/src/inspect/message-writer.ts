@@ -33,11 +33,11 @@ interface Placed {
   readonly record: SimpleRecord;
 }
 
-/** Well below the default of `max.message.bytes`. */
+/** The size limit of a batch, which is well below the default of `max.message.bytes`. */
 const MAX_BATCH_BYTES = 512 << 10;
 const ACKS_ALL = -1;
 const REQUEST_TIMEOUT_MS = 30_000;
-/** After these errors, nothing was appended. */
+/** The errors after which an append is retried. That is safe, because nothing was appended. */
 const RETRIED: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.NOT_ENOUGH_REPLICAS,

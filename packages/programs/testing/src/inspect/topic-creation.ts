@@ -17,7 +17,7 @@ import { describeMissingTopic, type LocalBrokers } from './local-brokers.ts';
 
 const AUTO_CREATE = 'auto.create.topics.enable';
 const TIMEOUT_MS = 30_000;
-/** Leaves the number to the broker's configuration. */
+/** The partition count or replication factor that selects the broker's default. */
 const DEFAULT = -1;
 
 /** Errors: `ApiError` for an invalid name, and if the brokers don't create topics automatically. */

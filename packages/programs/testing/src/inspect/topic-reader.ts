@@ -12,7 +12,7 @@ export class TopicReader {
   readonly #topic: string;
   #topicId: string | undefined;
   #partitions: PartitionReader[] = [];
-  /** By partition. */
+  /** The messages that have been read so far, indexed by partition. */
   #messages: StoredMessage[][] = [];
 
   constructor(brokers: LocalBrokers, topic: string) {

@@ -9,7 +9,7 @@ const BROKER = /^(broker-\d+-fetcher|transaction-markers|transaction-verificatio
 export function clientIdOf(firstBytes: Buffer): string | undefined {
   if (firstBytes.length < CLIENT_ID_OFFSET + 2) return undefined;
   const start = CLIENT_ID_OFFSET + 2;
-  // -1 stands for null.
+  // A length of -1 stands for a null client ID.
   const end = start + Math.max(0, firstBytes.readInt16BE(CLIENT_ID_OFFSET));
   return firstBytes.length < end ? undefined : firstBytes.toString('utf8', start, end);
 }

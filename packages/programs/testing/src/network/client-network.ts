@@ -100,7 +100,7 @@ export class ClientNetwork implements NetworkFaults, Dialer {
   }
 }
 
-/** Adds up latencies; the slowest limit applies. */
+/** Combines the conditions of several faults: latencies add up, and the lowest speed limit applies. */
 function combine(conditions: readonly Partial<LineConditions>[]): LineConditions {
   if (conditions.length === 0) return GOOD_CONDITIONS;
   return {

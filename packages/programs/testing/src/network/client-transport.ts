@@ -30,7 +30,7 @@ export class ClientTransport implements Transport {
     this.#events = events;
   }
 
-  /** undefined until the first request. */
+  /** The client's `client.id`, or undefined until its first request has arrived. */
   get clientId(): string | undefined {
     return this.#clientId;
   }

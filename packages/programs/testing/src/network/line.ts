@@ -7,7 +7,7 @@ export interface LineConditions {
   /** Whether delivery is suspended. As with TCP, the bytes that were sent meanwhile arrive later. */
   readonly isSilent: boolean;
   readonly latencyMs: number;
-  /** `Infinity` for no limit. */
+  /** The speed limit of the connection, or `Infinity` for no limit. */
   readonly bytesPerSecond: number;
 }
 
