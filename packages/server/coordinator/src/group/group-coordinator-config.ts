@@ -13,7 +13,7 @@ export const groupCoordinatorOptions = {
   maxSessionTimeoutMs: { name: 'group.max.session.timeout.ms', default: 1_800_000 },
   initialRebalanceDelayMs: { name: 'group.initial.rebalance.delay.ms', default: 3000 },
   maxSize: { name: 'group.max.size', default: 0x7fffffff },
-  /** Despite its name, Kafka compares this limit with the number of UTF-16 code units. */
+  /** Despite the option's name, JVM Kafka compares this limit with the number of UTF-16 code units, not bytes. */
   offsetMetadataMaxBytes: { name: 'offset.metadata.max.bytes', default: 4096 },
   offsetsRetentionMinutes: { name: 'offsets.retention.minutes', default: 7 * 24 * 60 },
   offsetsRetentionCheckIntervalMs: { name: 'offsets.retention.check.interval.ms', default: 600_000 },
@@ -41,7 +41,7 @@ export const groupCoordinatorOptions = {
   streamsAssignmentIntervalMs: { name: 'group.streams.assignment.interval.ms', default: 1000 },
 };
 
-/** Fixed while the coordinator runs. */
+/** The configuration of the group coordinator. It does not change while the coordinator runs. */
 export type GroupCoordinatorConfig = {
   readonly [Field in keyof typeof groupCoordinatorOptions]: (typeof groupCoordinatorOptions)[Field]['default'];
 };
@@ -61,5 +61,5 @@ export function newGroupCoordinatorConfig(fields: Partial<GroupCoordinatorConfig
 /** How long a JoinGroup of a new dynamic member may wait. The member cannot send heartbeats before the response. */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 5 * 60 * 1000;
 
-/** How long to wait before a failed write of a member's timer is retried. */
+/** How long to wait before retrying when the write that a member's timer has triggered fails. */
 export const TIMER_RETRY_BACKOFF_MS = 500;

@@ -51,7 +51,7 @@ export type RespondEffect = {
   };
 }[GroupRequestKind];
 
-/** The marker of a transaction is committed (NONE) or has failed. */
+/** Reports that a transaction marker is committed (error code NONE) or has failed. */
 interface TransactionEndedEffect {
   readonly type: 'transactionEnded';
   readonly token: number;

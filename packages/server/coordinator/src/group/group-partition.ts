@@ -12,6 +12,6 @@ export function partitionForGroup(groupId: string, partitionCount: number): numb
 
 /** Returns the partition for a key with this hash. */
 export function partitionForHash(hash: number, partitionCount: number): number {
-  // The most negative hash has no positive counterpart; Kafka takes 0.
+  // The most negative hash has no positive counterpart, so JVM Kafka uses 0 for it.
   return (hash === -0x80000000 ? 0 : Math.abs(hash)) % partitionCount;
 }

@@ -1,7 +1,7 @@
 /**
  * The groups of one shard, by ID.
  *
- * The set of groups is hard state on the timeline; the contents of a classic group are not (see ClassicGroup).
+ * The set of groups is hard state on the timeline. The contents of a classic group are soft state (see ClassicGroup).
  */
 import type { Timeline } from '../runtime/timeline.ts';
 import { TimelineMap } from '../runtime/timeline-map.ts';

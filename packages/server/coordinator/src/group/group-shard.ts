@@ -128,7 +128,7 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
     this.#scheduleExpiration(nowMs);
   }
 
-  /** Switches to a newer image; groups that subscribe to changed topics check them at their next heartbeat. */
+  /** Switches to a newer image. A group that subscribes to a changed topic checks its topics at its next heartbeat. */
   onMetadataUpdate(image: ClusterImage, change: ClusterChange): void {
     const { topics, registry } = this.deps;
     for (const groupId of topics.update(image, change)) registry.get(groupId)?.requestMetadataRefresh();
@@ -149,7 +149,7 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
     const { groupId } = group;
     const size = group.members.size;
     if (size <= config.maxSize) return;
-    // `group.max.size` was lowered since the last load. No member has rejoined yet, so there is no decision to append.
+    // The group is too large, because `group.max.size` was lowered since it was last loaded. Start a rebalance. No member has rejoined yet, so the rebalance produces no records to append.
     const reason = `Freshly-loaded group ${groupId} (size ${size}) is over capacity ${config.maxSize}. Rebalancing in order to give a chance for consumers to commit offsets`;
     prepareRebalance(this.deps, group, reason, nowMs);
   }
@@ -184,7 +184,7 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
     return decided(records, results);
   }
 
-  /** Decides which offsets and share states to delete with topics. */
+  /** Decides which offsets and share states must be deleted because their topics were deleted. */
   onTopicsDeleted(topics: readonly DeletedTopic[]): Decision<null, GroupRecord> {
     const topicIds = new Set(topics.map(({ id }) => id));
     const { offsets } = this.deps;

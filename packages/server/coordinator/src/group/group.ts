@@ -41,7 +41,7 @@ export interface Group {
   /** Makes the next heartbeat check the subscribed topics for changes. */
   requestMetadataRefresh(): void;
   isSubscribedToTopic(topic: string): boolean;
-  /** Returns when retention periods start, or null if no offset of the group may expire now. */
+  /** Returns a function that gives the start of an offset's retention period. Returns null if no offset of the group may expire now. */
   retentionBase(): RetentionBase | null;
   /** Returns the records that delete the group. */
   tombstones(): GroupRecord[];

@@ -33,7 +33,7 @@ export function listGroups(
   return listed;
 }
 
-/** Returns the name of a state in filters; for one state of streams groups it differs from the listed name. */
+/** Returns the name by which a ListGroups filter refers to a state. For one state of streams groups, this name differs from the name in the response. */
 function filterNameOf(stateName: string): string {
   return stateName === 'NotReady' ? 'not_ready' : stateName.toLowerCase();
 }

@@ -39,7 +39,7 @@ export abstract class ModernGroup<M> {
     this.#metadataEpoch = null;
   }
 
-  /** Whether the group's topics must be checked: on request, or because the group epoch that resulted from the last check was reverted. */
+  /** Whether the group's topics must be checked for changes. That is the case if a check was requested, or if the group epoch that resulted from the last check has been reverted. */
   get needsMetadataRefresh(): boolean {
     return this.#metadataEpoch === null || this.groupEpoch < this.#metadataEpoch;
   }

@@ -1,6 +1,4 @@
-/**
- * The response callback of a request. A parked JoinGroup or SyncGroup keeps it in the member that has sent the request.
- */
+/** The response callback of a request. For a parked JoinGroup or SyncGroup, the member that has sent the request holds the callback. */
 
 /** Sends the first response; later ones are ignored. */
 export class Reply<R> {

@@ -5,7 +5,7 @@
 export interface TargetMetadata {
   /** The group epoch that the target assignment was computed for. */
   readonly epoch: number;
-  /** When it was computed; 0 if that is unknown or it never was. */
+  /** When the target assignment was computed; 0 if that time is unknown or no target assignment was ever computed. */
   readonly timestampMs: number;
 }
 

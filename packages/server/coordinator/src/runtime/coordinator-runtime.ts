@@ -38,7 +38,7 @@ export class CoordinatorRuntime<S extends CoordinatorShard<U>, U> {
     return [...this.#contexts.values()].some((context) => context.state === 'loading');
   }
 
-  /** This broker became the leader in `leaderEpoch`; an epoch that is not newer than the known one is ignored. */
+  /** Called when this broker has become the leader of a partition in `leaderEpoch`. An epoch that is not newer than the known epoch is ignored. */
   onElected(partition: number, leaderEpoch: number): void {
     let context = this.#contexts.get(partition);
     if (context === undefined) {
@@ -49,7 +49,7 @@ export class CoordinatorRuntime<S extends CoordinatorShard<U>, U> {
     if (context.state === 'failed' || context.state === 'closed') context.startLoad();
   }
 
-  /** This broker lost the partition in `leaderEpoch`, or in any epoch (null). */
+  /** Called when this broker has lost the leadership of a partition in `leaderEpoch`. Null means that it has lost the leadership in any epoch. */
   onResigned(partition: number, leaderEpoch: number | null, nowMs: number): void {
     const context = this.#contexts.get(partition);
     if (context === undefined || (leaderEpoch !== null && context.leaderEpoch >= leaderEpoch)) return;
@@ -118,7 +118,7 @@ export class CoordinatorRuntime<S extends CoordinatorShard<U>, U> {
     return deadlineMs;
   }
 
-  /** Hands open batches to the host, except those that linger. */
+  /** Hands the open batches to the host, except batches that still wait for their linger time to pass. */
   flush(): void {
     for (const context of this.#contexts.values()) context.flushUnlessLingering();
   }

@@ -30,7 +30,7 @@ export abstract class Coordinator<S extends CoordinatorShard<U>, U, E> {
     this.runtime.onElected(partition, leaderEpoch);
   }
 
-  /** This broker lost the partition in `leaderEpoch`, or in any epoch (null). Pending requests fail with NOT_COORDINATOR. */
+  /** Called when this broker has lost the leadership of a partition in `leaderEpoch`. Null means that it has lost the leadership in any epoch. Pending requests fail with NOT_COORDINATOR. */
   onResigned(partition: number, leaderEpoch: number | null, nowMs: number): void {
     this.runtime.onResigned(partition, leaderEpoch, nowMs);
   }
@@ -55,7 +55,7 @@ export abstract class Coordinator<S extends CoordinatorShard<U>, U, E> {
     this.runtime.onTimer(nowMs);
   }
 
-  /** The wall clock was set forward by `byMs` (negative: back). Deadlines move with it, so that waits keep their length. */
+  /** Called when the wall clock has jumped by `byMs`, which is negative for a jump back. Deadlines move by the same amount, so that waits keep their length. */
   onClockJump(byMs: number): void {
     this.runtime.onClockJump(byMs);
   }

@@ -11,14 +11,11 @@ export interface Decision<R, U> {
   readonly records: readonly U[];
   /** Passed to the caller once the records, and everything written before them, are committed. */
   readonly response: R;
-  /**
-   * Whether the records are replayed when they are appended. False if the decider has already changed the state and the record is a
-   * checkpoint of it (classic group metadata); `onWritten` must then repair the state if the write fails.
-   */
+  /** Whether the records are replayed when they are appended. False if the decider has already changed the state and the record is only a checkpoint of that state, as for classic group metadata. `onWritten` must then repair the state if the write fails. */
   readonly replayRecords: boolean;
   /** Whether all records must go into one batch. */
   readonly isAtomic: boolean;
-  /** Called once, before the response: with NONE when the records are committed, else with the error (on a timeout they may still commit). */
+  /** Called once, before the response is sent. It receives NONE when the records are committed, and otherwise the error. After a timeout error, the records may still be committed. */
   readonly onWritten: WriteListener | null;
 }
 

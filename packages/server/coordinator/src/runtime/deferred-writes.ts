@@ -8,7 +8,7 @@ import { ErrorCode } from '@skarab/protocol';
 import type { WriteListener } from './decision.ts';
 
 interface DeferredWrite {
-  /** Exclusive: committed when the high watermark reaches it. */
+  /** The offset after the write's last record. The write is committed when the high watermark reaches this offset. */
   readonly offset: number;
   deadlineMs: number;
   readonly complete: WriteListener;

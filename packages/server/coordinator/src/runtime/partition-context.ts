@@ -32,7 +32,7 @@ export interface ContextOptions<S extends CoordinatorShard<U>, U> {
   readonly serde: CoordinatorRecordSerde<U>;
   /** How long a write may wait for its commit before it fails with REQUEST_TIMED_OUT. */
   readonly writeTimeoutMs: number;
-  /** How long a batch waits for more records. -1: until the host takes the effects. */
+  /** How long a batch waits for more records. With -1, it waits until the host takes the effects. */
   readonly appendLingerMs: number;
   /** The largest batch that the topic accepts now. */
   readonly maxBatchBytes: () => number;
@@ -84,7 +84,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     return this.#state === 'loading' ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : ErrorCode.NOT_COORDINATOR;
   }
 
-  /** The state machine; only while active. */
+  /** The state machine. May be read only while the partition is active. */
   get shard(): S {
     assert(this.#state === 'active', `partition ${this.partition} is ${this.#state}`);
     return this.#shard;
@@ -126,10 +126,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     this.#activate(nowMs);
   }
 
-  /**
-   * Starts serving once everything that was loaded is committed. Before that, this leader may not yet know of commits that the previous leader
-   * acknowledged, so its responses could go back in time.
-   */
+  /** Starts serving once everything that was loaded is committed. Until then, this leader may not know of all commits that the previous leader acknowledged, so it could return older state than clients have already seen. */
   #activate(nowMs: number): void {
     if (this.#load !== null || this.#timeline.committedOffset < this.#timeline.nextOffset) return;
     this.#state = 'active';
@@ -150,7 +147,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
   }
 
   /**
-   * Runs a decider, appends what it decided, and completes when the records are committed. Only while active.
+   * Runs a decider, appends what it decided, and completes when the records are committed. May be called only while the partition is active.
    * Records of a transactional `producer` get a batch of their own.
    * Walk: group-heartbeat 4 — runs the decider and collects its records into a batch.
    */
@@ -180,7 +177,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     this.#maybeFlush(nowMs);
   }
 
-  /** Responds from the current state. Only while active. */
+  /** Responds from the current state. May be called only while the partition is active. */
   read<R>(decide: (shard: S) => R, complete: Completion<R>, nowMs: number): void {
     let response: R;
     try {
@@ -193,7 +190,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     this.#complete(complete, ErrorCode.NONE, response, nowMs);
   }
 
-  /** Calls `complete`. If it throws, it is called again with an error, and requests that complete after it are not affected. */
+  /** Calls `complete`. If `complete` throws, it is called again with an error code, and the exception does not affect the requests that complete afterwards. */
   #complete<R>(
     complete: Completion<R>,
     error: ErrorCode,
@@ -210,12 +207,12 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     }
   }
 
-  /** Logs a bug: it fails the request that triggered it, but not the partition. */
+  /** Logs an exception that is caused by a bug. Such an exception fails the request that triggered it, but not the partition. */
   #onFault(fault: unknown, what: string): void {
     this.#options.logger.error({ partition: this.partition, error: stackOf(fault) }, what);
   }
 
-  /** Discards the open batch and everything decided on top of it: a decision that was replayed only in part cannot stay. */
+  /** Discards the open batch and everything that was decided on top of it, because a decision that was replayed only in part must not stay in the state. */
   #revertOpenBatch(nowMs: number): void {
     if (this.#open === null) return;
     const { baseOffset } = this.#open;
@@ -224,7 +221,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     this.#deferred.failFrom(baseOffset, ErrorCode.UNKNOWN_SERVER_ERROR, nowMs);
   }
 
-  /** Appends the end of a transaction after everything decided so far; completes when it is committed. Only while active. */
+  /** Appends the end of a transaction after everything decided so far, and completes when the marker is committed. May be called only while the partition is active. */
   endTransaction(end: TransactionEnd, complete: Completion<null>, nowMs: number): void {
     this.flush();
     const { partition, leaderEpoch } = this;
@@ -277,7 +274,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     };
   }
 
-  /** Completes now if everything written so far is committed, else when the last record written so far is. */
+  /** Completes a decision now if everything written so far is committed. Otherwise completes it once the last record written so far is committed. */
   #defer<R>(decision: Decision<R, U>, complete: Completion<R>, nowMs: number): void {
     const listener = this.#listenerOf(decision, complete);
     const offset = this.#timeline.nextOffset;
@@ -322,7 +319,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
   onAppendFailed(appendId: number, error: ErrorCode, nowMs: number): void {
     if (this.#state !== 'active' || appendId < this.#firstAppendId) return;
     const index = this.#inFlight.findIndex((batch) => batch.appendId === appendId);
-    // The batch was already reverted together with an earlier one.
+    // The batch is no longer in flight, because it was already reverted together with an earlier batch.
     if (index < 0) return;
     const { baseOffset } = this.#inFlight[index]!;
     this.#options.logger.warn({ partition: this.partition, baseOffset, error }, 'append to the coordinator log failed');
@@ -356,7 +353,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     this.#maybeFlush(nowMs);
   }
 
-  /** Shifts all deadlines after the wall clock was set by `byMs`, and ends the linger of the open batch. */
+  /** Shifts all deadlines after the wall clock has jumped by `byMs`, and ends the linger time of the open batch. */
   onClockJump(byMs: number): void {
     this.#timers.shift(byMs);
     this.#deferred.shift(byMs);

@@ -28,7 +28,7 @@ class MapChange<K, V> implements TimelineChange {
   }
 }
 
-/** Shared by all maps that were never written to. This saves memory, because each of thousands of groups has several maps. */
+/** The empty map that all timeline maps share until their first write. Sharing saves memory, because each of thousands of groups has several maps. */
 const EMPTY = new Map<never, never>();
 
 /** A map whose uncommitted changes can be reverted. `undefined` is not a valid value. */

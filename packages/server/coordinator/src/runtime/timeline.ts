@@ -27,7 +27,7 @@ export class Timeline {
   #committed = 0;
   #next = 0;
 
-  /** Exclusive: every change with a lower stamp is committed. */
+  /** The exclusive upper bound of committed changes: every change with a lower stamp is committed. */
   get committedOffset(): number {
     return this.#committed;
   }

@@ -1,8 +1,7 @@
 /**
- * Keyed timers of one shard: each key has at most one timer, and scheduling it again replaces it.
+ * The timers of one shard, by key. Each key has at most one timer, and scheduling a key again replaces its timer.
  *
- * A binary heap ordered by deadline. Moving a timer later (as every heartbeat does) only updates the entry; its position in the heap is corrected
- * when it reaches the top. A reschedule is therefore O(1) and the heap holds one live entry per key. Ties fire in the order they were scheduled.
+ * The timers are in a binary heap ordered by deadline. Postponing a timer, as every heartbeat does, only updates its entry. The entry's position in the heap is corrected when it reaches the top. Postponing is therefore O(1), and the heap holds one live entry per key. Timers with equal deadlines fire in the order in which they were scheduled.
  */
 import { PriorityQueue } from '@skarab/base';
 
@@ -10,9 +9,9 @@ interface Entry<T> {
   readonly key: string;
   task: T;
   deadlineMs: number;
-  /** Order among equal deadlines. */
+  /** Orders timers with equal deadlines by the time at which they were scheduled. */
   sequence: number;
-  /** The position in the heap: never later than (deadlineMs, sequence). */
+  /** The heap is ordered by `heapDeadlineMs` and `heapSequence`. They lag behind `deadlineMs` and `sequence` after the timer has been postponed, and are never later. */
   heapDeadlineMs: number;
   heapSequence: number;
   isCancelled: boolean;

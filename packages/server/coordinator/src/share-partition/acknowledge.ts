@@ -13,7 +13,7 @@ import { invalidRequest, invalidState, type ShareProblem } from './share-problem
 export interface AcknowledgementBatch {
   readonly firstOffset: number;
   readonly lastOffset: number;
-  /** Never empty. */
+  /** The acknowledgement types: one for all offsets, or one per offset. The list is never empty. */
   readonly acknowledgeTypes: readonly number[];
 }
 
@@ -31,7 +31,7 @@ export function acknowledgeBatch(
   const { acknowledgeTypes, firstOffset, lastOffset } = acknowledged;
   if (acknowledgeTypes.some((type) => !types.has(type)))
     return invalidRequest(`Invalid acknowledge type: [${acknowledgeTypes.join(', ')}]`);
-  // The whole batch is already gone from the log.
+  // The whole batch lies before the start offset, so its records are already gone from the log.
   if (lastOffset < inFlightRecords.startOffset) return null;
   const batches = batchesOf(inFlightRecords, acknowledged);
   if (!Array.isArray(batches)) return batches;

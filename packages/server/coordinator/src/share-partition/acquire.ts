@@ -29,7 +29,7 @@ export function acquire(
   const run = { ...acquisition, maxRecords, inFlightRecords, batches: fetched.batches, nowMs };
   archiveStale(inFlightRecords, acquisition.fetchOffset, first.baseOffset);
   const baseOffset = adjustedBase(inFlightRecords, first.baseOffset);
-  // At the limit of record locks, only records already in flight may be acquired. The fetch returned none of them, so they are gone from the log.
+  // When the limit of record locks is reached, only records that are already in flight may be acquired. If the fetch returned none of those records, they are gone from the log.
   if (lastOffset < baseOffset) return nothingAcquired;
   const inFlight = inFlightRecords.batches.range(Math.min(first.baseOffset, baseOffset), lastOffset);
   if (inFlight.length === 0)
@@ -53,7 +53,7 @@ function limits(
   return { maxRecords: Math.min(maxRecords, before), lastOffset: Math.min(lastOffset, inFlightRecords.endOffset) };
 }
 
-/** Returns the first offset to acquire: at least the start offset, and the beginning of an in-flight batch if it is inside one. */
+/** Returns the first offset to acquire. It is at least the start offset. If it lies inside an in-flight batch, the beginning of that batch is returned instead. */
 function adjustedBase({ batches, startOffset }: InFlightRecords, baseOffset: number): number {
   const floor = batches.floor(baseOffset);
   if (floor === undefined) return Math.max(baseOffset, startOffset);

@@ -26,7 +26,7 @@ export function mergeAdjacent(single: readonly AcquiredRecords[]): AcquiredRecor
   return ranges;
 }
 
-/** Returns the ranges without the offsets in `removed`. Both must be sorted. */
+/** Returns the acquired ranges without the offsets in `removed`. Both lists must be sorted. */
 export function without(acquired: readonly AcquiredRecords[], removed: readonly OffsetRange[]): AcquiredRecords[] {
   const left: AcquiredRecords[] = [];
   for (const range of acquired) {

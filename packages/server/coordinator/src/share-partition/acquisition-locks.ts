@@ -12,7 +12,7 @@ export interface AcquisitionLock {
   readonly firstOffset: number;
   readonly lastOffset: number;
   readonly expirationMs: number;
-  /** Set when the deadline passes. A pending state change may still refer to the lock. */
+  /** True once the lock's deadline has passed. A pending state change may still refer to an expired lock. */
   hasExpired: boolean;
 }
 

@@ -1,6 +1,5 @@
 /**
- * Limits the redelivery of records that were already delivered often: fewer at a time, so that a bad record is isolated without using up the
- * deliveries of the good ones, and one at a time for the last delivery.
+ * Limits the redelivery of records that were already delivered often. Such records are delivered in smaller numbers at a time, so that a bad record is isolated without using up the delivery attempts of the good records. For its last delivery attempt, a record is delivered alone.
  *
  * Source: SharePartition.throttleRecordsDeliveryLimit, shouldThrottleRecordsDelivery.
  */
@@ -28,7 +27,7 @@ export function throttledCount(length: number, deliveryCount: number, limit: num
   return Math.max(1, Math.floor(length / 2 ** (deliveryCount - limit + 1)));
 }
 
-/** Whether the next delivery is a record's last one, which it gets alone. */
+/** Whether the next delivery is a record's last attempt. For that attempt, the record is delivered alone. */
 export function isLastDelivery(deliveryCountBefore: number, maxDeliveryCount: number): boolean {
   return maxDeliveryCount > 2 && deliveryCountBefore === maxDeliveryCount - 1;
 }

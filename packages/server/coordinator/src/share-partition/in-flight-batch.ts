@@ -1,5 +1,5 @@
 /**
- * A range of in-flight offsets: with one state for all of them, or with one per offset after it was split.
+ * A range of in-flight offsets. All offsets share one state, until the batch is split and each offset gets its own state.
  *
  * Source: org.apache.kafka.server.share.fetch.InFlightBatch.
  */

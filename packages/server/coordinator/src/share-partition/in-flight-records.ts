@@ -36,7 +36,7 @@ export interface StateChange {
   readonly firstOffset: number;
   readonly lastOffset: number;
   readonly state: InFlightState;
-  /** The values to persist; `state` may change again before they are written. */
+  /** A snapshot of the values to persist, because `state` may change again before they are written. */
   readonly deliveryState: number;
   readonly deliveryCount: number;
 }
@@ -114,14 +114,14 @@ export class InFlightRecords {
     return null;
   }
 
-  /** Records up to `offset`, exclusive, were acquired, which closes the gaps before it. */
+  /** Notes that the records before `offset` were acquired, which closes the gaps before that offset. */
   closeGapTo(offset: number): void {
     if (this.gap === null) return;
     if (this.isGapOpen && offset <= this.gap.endOffset) this.gap.startOffset = offset;
     else this.gap = null;
   }
 
-  /** Moves the start offset past completed records and drops these. Returns whether it moved. */
+  /** Moves the start offset past the completed records and drops those records. Returns whether the start offset moved. */
   moveStart(): boolean {
     if (!this.#canMoveStart()) return false;
     const { lastOffset, count } = this.#completedPrefix();

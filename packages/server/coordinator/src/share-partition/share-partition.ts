@@ -1,12 +1,11 @@
 /**
- * One topic partition as seen by one share group: which member has acquired which records, until when, and which of that is persisted.
+ * One topic partition as seen by one share group: which member has acquired which records, until when, and how much of that state is persisted.
  *
  * ```
  *   empty ─initialize─► initializing ─onRead─► active ─fence─► fenced
  *                            └─ the state cannot be read ─► failed
  * ```
- * A state change is visible immediately, but the record is not delivered again until the change is persisted. If that fails, the change is
- * reverted. The broker creates an instance per leader epoch; a new leader starts from the persisted state. Shape: reactor.
+ * A state change is visible immediately, but the record is not delivered again until the change is persisted. If persisting fails, the change is reverted. The broker creates an instance per leader epoch; a new leader starts from the persisted state. Shape: reactor.
  * Source: kafka.server.share.SharePartition (KIP-932).
  */
 import { assert } from '@skarab/base';
@@ -33,10 +32,7 @@ export interface WriteStateEffect {
   readonly type: 'write';
   readonly writeId: number;
   readonly stateEpoch: number;
-  /**
-   * The start offset before these changes. They move it only once they are persisted, so the next write is the first with the new value. The
-   * persisted start offset therefore depends on how acknowledgements were batched; `deliveryCompleteCount` corrects the lag.
-   */
+  /** The start offset before these changes. The changes move the start offset only once they are persisted, so the next write is the first to contain the new value. The persisted start offset therefore depends on how acknowledgements were batched. `deliveryCompleteCount` compensates for that when the group's lag is computed. */
   readonly startOffset: number;
   readonly deliveryCompleteCount: number;
   readonly stateBatches: readonly StateBatch[];
@@ -56,7 +52,7 @@ export type ChangeCompletion = (problem: ShareProblem | null) => void;
 
 interface PendingWrite {
   readonly changes: readonly StateChange[];
-  /** Called when the write has finished. Null for expired locks, whose changes are never reverted. */
+  /** Called when the write has finished. Null for a write caused by expired locks, because its changes are never reverted. */
   readonly complete: ChangeCompletion | null;
 }
 
@@ -89,7 +85,7 @@ export class SharePartition {
     return this.#inFlightRecords.startOffset;
   }
 
-  /** The last offset in flight, or the next one to fetch if none is. */
+  /** The last offset in flight. If no offset is in flight, the next offset to fetch. */
   get endOffset(): number {
     return this.#inFlightRecords.endOffset;
   }
@@ -150,7 +146,7 @@ export class SharePartition {
     return acquire(this.#inFlightRecords, acquisition, fetched, nowMs);
   }
 
-  /** Completes, releases or renews records of a member: all of them or, if there is a problem, none. */
+  /** Completes, releases or renews records of a member. Either all records are acknowledged or, if there is a problem, none. */
   acknowledge(
     memberId: string,
     batches: readonly AcknowledgementBatch[],

@@ -21,7 +21,7 @@ const shareCoordinatorOptions = {
   },
 };
 
-/** Fixed while the coordinator runs. */
+/** The configuration of the share coordinator. It does not change while the coordinator runs. */
 export type ShareCoordinatorConfig = {
   readonly [Field in keyof typeof shareCoordinatorOptions]: (typeof shareCoordinatorOptions)[Field]['default'];
 };

@@ -36,7 +36,7 @@ export interface ShareRespondEffect {
   readonly response: ShareStateResponse<ShareStateRequestKind>;
 }
 
-/** Delete the partition's log up to `offset`, exclusive. It is no longer needed, so a failure may be ignored. */
+/** Delete the partition's records below `offset`. They are merely no longer needed, so a failure to delete them may be ignored. */
 export interface PruneEffect {
   readonly type: 'prune';
   readonly partition: number;
@@ -160,7 +160,7 @@ export class ShareCoordinator extends Coordinator<ShareStateShard, ShareRecord, 
     this.#nextSnapshotMs = isEnabled ? nowMs + coldPartitionSnapshotIntervalMs : null;
   }
 
-  /** This broker lost the partition in `leaderEpoch`, or in any epoch (null). Pending requests fail with NOT_COORDINATOR. */
+  /** Called when this broker has lost the leadership of a partition in `leaderEpoch`. Null means that it has lost the leadership in any epoch. Pending requests fail with NOT_COORDINATOR. */
   override onResigned(partition: number, leaderEpoch: number | null, nowMs: number): void {
     this.#pruned.delete(partition);
     super.onResigned(partition, leaderEpoch, nowMs);
@@ -187,7 +187,7 @@ export class ShareCoordinator extends Coordinator<ShareStateShard, ShareRecord, 
     }
   }
 
-  /** Emits a 'prune' effect once all earlier writes are committed: only then are the snapshots that replace older records safe. */
+  /** Emits a 'prune' effect once all earlier writes are committed. Older records may be deleted only when the snapshots that replace them are committed. */
   #prune(partition: number, nowMs: number): void {
     const complete = (_error: ErrorCode, offset: number | null): void => {
       if (offset === null || this.#pruned.get(partition) === offset) return;

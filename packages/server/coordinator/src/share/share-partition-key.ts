@@ -14,9 +14,9 @@ export interface SharePartitionKey {
   readonly partition: number;
 }
 
-/** Parses the string form; null if it is invalid. Parsed from the right, since a group ID may contain colons. */
+/** Parses the string form of a key; returns null if it is invalid. The string is parsed from the right, because a group ID may contain colons. */
 export function parseSharePartitionKey(text: string): SharePartitionKey | null {
-  // Java's split drops empty parts at the end.
+  // Ignore trailing colons, because Java's `split` drops empty parts at the end.
   const parts = text.replace(/:+$/, '').split(':');
   if (parts.length < 3) return null;
   const [topicId, partition] = parts.slice(-2) as [string, string];
@@ -26,7 +26,7 @@ export function parseSharePartitionKey(text: string): SharePartitionKey | null {
   return number > 0x7fffffff || number < -0x80000000 ? null : { groupId, topicId, partition: number };
 }
 
-/** Caches the hash of the last group ID, because a request has one group, whose ID may be long, and thousands of partitions. */
+/** The last group ID with its hash. Caching it helps because a request has one group, whose ID may be long, and may have thousands of partitions. */
 let lastGroup = { id: '', hash: 0 };
 
 /** Returns the partition of `__share_group_state` that stores the state of `key`. */

@@ -22,13 +22,13 @@ export interface ShareTopicsView {
 
 /** The immutable state of one key. */
 export interface SharePartitionState {
-  /** The same object for as long as the key has a state. */
+  /** The key of the state. It stays the same object for as long as the key has a state. */
   readonly key: SharePartitionKey;
   readonly offset: ShareGroupOffset;
-  /** The highest epochs seen; requests with lower ones are fenced. The state epoch is null until there is a snapshot. */
+  /** The highest leader epoch and state epoch seen; requests with lower epochs are fenced. The state epoch is null until there is a snapshot. */
   readonly leaderEpoch: number;
   readonly stateEpoch: number | null;
-  /** The number of updates since the last snapshot that the update limit triggered. */
+  /** The number of updates since the last snapshot that was written because the limit of updates per snapshot was reached. */
   readonly updateCount: number;
 }
 
@@ -80,7 +80,7 @@ export class ShareStateShard implements CoordinatorShard<ShareRecord> {
       offset: offsetFromSnapshot(value),
       leaderEpoch: Math.max(before?.leaderEpoch ?? value.leaderEpoch, value.leaderEpoch),
       stateEpoch: Math.max(before?.stateEpoch ?? value.stateEpoch, value.stateEpoch),
-      // Only a snapshot that the update limit triggered resets the count.
+      // Reset the update count only if this snapshot was written because the limit of updates per snapshot was reached.
       updateCount: updateCount >= this.config.snapshotUpdateRecordsPerSnapshot ? 0 : updateCount,
     };
   }

@@ -2,10 +2,7 @@
 import type { Random } from '@skarab/base';
 import { buildBatch, RecordBatch } from '@skarab/records';
 
-/**
- * Returns the batches without a random part of the records that a later, committed record of the same key supersedes. Records in transactions
- * supersede nothing, because they may be aborted.
- */
+/** Returns the batches with a random selection of superseded records removed. A record is superseded if a later, committed record has the same key. Records in transactions supersede nothing, because their transaction may be aborted. */
 export function compactAtRandom(batches: readonly RecordBatch[], highWatermark: number, random: Random): RecordBatch[] {
   const keyOf = (key: Uint8Array | null): string => String(key);
   const lastOffsets = new Map<string, number>();
@@ -14,7 +11,7 @@ export function compactAtRandom(batches: readonly RecordBatch[], highWatermark: 
     for (const { key, offset } of batch.records()) lastOffsets.set(keyOf(key), offset);
   }
   const share = random.next();
-  // A replica that was offline has its own records up to some point, and the leader's compacted ones after it.
+  // Simulate a replica that was offline. It has its own uncompacted records up to some offset, and the leader's compacted records after that offset.
   const intactEnd = random.int(2) === 0 ? 0 : random.next() * highWatermark;
   const isKept = ({ key, offset }: { key: Uint8Array | null; offset: number }): boolean =>
     offset < intactEnd || offset >= (lastOffsets.get(keyOf(key)) ?? 0) || (intactEnd === 0 && random.next() >= share);

@@ -11,7 +11,7 @@ import type { TransactionDependencies } from './transaction-dependencies.ts';
 import { NO_TIMEOUT_MS } from './transaction-metadata.ts';
 import type { TransactionView } from './transaction-store.ts';
 
-/** Fences the producers of timed-out transactions and aborts these. Also starts markers that were not started after a late commit. */
+/** Fences the producers of timed-out transactions and aborts those transactions. Also starts the markers of transactions whose decision was committed only after its write had timed out. */
 export function abortTimedOut(deps: TransactionDependencies, nowMs: number): Decision<null, TransactionRecord> {
   startAllMarkers(deps, nowMs);
   const records: TransactionRecord[] = [];

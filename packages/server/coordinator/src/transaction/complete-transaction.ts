@@ -13,12 +13,12 @@ import type { MarkerResult } from './transaction-effects.ts';
 import { completed, type TransactionMetadata } from './transaction-metadata.ts';
 import { isPrepared } from './transaction-state.ts';
 
-/** Marker errors that mean that the producer or the coordinator was superseded. The successor then ends the transaction. */
+/** Marker errors that mean that the producer or the coordinator was superseded. The newer producer or coordinator then ends the transaction. */
 const fencedErrors: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.INVALID_PRODUCER_EPOCH,
   ErrorCode.TRANSACTION_COORDINATOR_FENCED,
 ]);
-/** Besides NONE, the errors of partitions that cannot hold transactional records and so need no marker. */
+/** The results after which a partition needs no further marker: NONE, and the errors of partitions that cannot hold transactional records. */
 const doneErrors: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.NONE,
   ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT,
@@ -47,7 +47,7 @@ function startMarkers(deps: TransactionDependencies, transactionalId: string, no
   const { store, markers } = deps;
   const metadata = store.getCommitted(transactionalId);
   if (metadata === undefined || !isPrepared(metadata.state) || markers.has(transactionalId, metadata)) return;
-  // The completion is already in the log. Once that is committed, further markers could end the next transaction.
+  // If the newest state differs, the record that completes the transaction is already in the log. Once that record is committed, a further marker could end the producer's next transaction.
   if (store.getNewest(transactionalId) !== metadata) return;
   store.dropFailedFence(transactionalId);
   markers.begin(transactionalId, metadata);
@@ -55,7 +55,7 @@ function startMarkers(deps: TransactionDependencies, transactionalId: string, no
   else markers.send(transactionalId);
 }
 
-/** Starts all markers that are due: after a load, and for decisions that were committed after their write had timed out. */
+/** Starts the markers of all prepared transactions that need them. That is needed after a load, and for decisions that were committed after their write had timed out. */
 export function startAllMarkers(deps: TransactionDependencies, nowMs: number): void {
   for (const [transactionalId, { metadata }] of deps.store.entries())
     if (isPrepared(metadata.state)) startMarkers(deps, transactionalId, nowMs);
@@ -117,7 +117,7 @@ function scheduleCompletion(
 ): void {
   deps.timers.schedule(markersTimer(transactionalId), atMs, null, (nowMs) => {
     const verdict = completeTransaction(deps, transactionalId, metadata, nowMs);
-    // Nothing is left to write if an earlier attempt timed out but its record is in the log.
+    // Nothing is left to write if an earlier attempt to complete the transaction timed out, but its record is in the log.
     if (verdict === nothing) deps.markers.end(transactionalId, metadata);
     return verdict;
   });

@@ -40,9 +40,9 @@ export function describeTransaction(
 export interface TransactionFilter {
   readonly states: ReadonlySet<TransactionState> | null;
   readonly producerIds: ReadonlySet<number> | null;
-  /** Exclusive lower bound for the time since the transaction began. */
+  /** Only transactions that began more than this many milliseconds ago match. */
   readonly longerThanMs: number | null;
-  /** Must match the whole transactional ID. */
+  /** A pattern that must match the whole transactional ID. */
   readonly pattern: { matches(text: string): boolean } | null;
 }
 

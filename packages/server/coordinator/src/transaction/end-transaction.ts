@@ -1,7 +1,7 @@
 /**
  * Decides EndTxn from a client: the outcome is written, the client gets its response, then the markers are written.
  *
- * With epoch bump (version 2) each end raises the epoch, which distinguishes a repeated request from the next one:
+ * With epoch bump (transaction version 2), each end of a transaction raises the producer epoch. The epoch then distinguishes a repeated request from a request for the next transaction:
  * ```
  *                    abort                    commit
  *                    repeated     next        repeated     next
@@ -9,7 +9,7 @@
  *   CompleteAbort    NONE         abort       INVALID_…    INVALID_…
  *   CompleteCommit   INVALID_…    abort       NONE         INVALID_…
  * ```
- * Without it, the request must have the current epoch, and a repeated request gets NONE if the outcome is the same. Shape: decider.
+ * Without epoch bump, the request must have the current epoch, and a repeated request gets NONE if the outcome is the same. Shape: decider.
  * Source: TransactionCoordinator.endTransaction, endTransactionWithTV1.
  */
 import { ErrorCode, errorName } from '@skarab/protocol';
@@ -78,7 +78,7 @@ function endWithEpochBump(deps: TransactionDependencies, call: EndTransactionCal
       producerEpoch: metadata.producerEpoch,
     });
   }
-  // A client that does not know whether its transaction has begun aborts it to be safe.
+  // Accept an abort even without an open transaction. A client that does not know whether its transaction has begun aborts it to be safe.
   if (!isCommit && !(isEnded && isRepeated)) return bumpAndEnd(deps, call, metadata, nowMs);
   return rejectInvalidState(deps, call, metadata);
 }

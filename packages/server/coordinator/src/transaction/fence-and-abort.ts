@@ -1,8 +1,7 @@
 /**
  * Decides the abort of an open transaction on behalf of the coordinator. A higher epoch fences the producer.
  *
- * Without epoch bump, the epoch is raised for the fence and stays raised in memory if it cannot be written. With epoch bump, ending the
- * transaction raises the epoch anyway, and assigns a new producer ID if the epochs are exhausted. Shape: decider.
+ * Without epoch bump (before transaction version 2), the epoch is raised just to fence the producer, and it stays raised in memory even if it cannot be written. With epoch bump, ending the transaction raises the epoch anyway, and assigns a new producer ID if the epochs are exhausted. Shape: decider.
  * Source: TransactionMetadata.prepareFenceProducerEpoch, TransactionCoordinator.endTransaction (isFromClient = false).
  */
 import { ErrorCode } from '@skarab/protocol';

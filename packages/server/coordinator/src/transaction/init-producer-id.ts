@@ -1,8 +1,7 @@
 /**
- * Decides InitProducerId for a transactional ID: a producer starts, or recovers from an error (KIP-360), and all earlier ones are fenced.
+ * Decides InitProducerId for a transactional ID. A producer sends it when it starts or recovers from an error (KIP-360), and all earlier producers with that transactional ID are fenced.
  *
- * An open transaction is aborted first; the producer gets CONCURRENT_TRANSACTIONS and retries. When the epochs of the producer ID are
- * exhausted, a new ID replaces it. Shape: decider. Source: kafka.coordinator.transaction.TransactionCoordinator.handleInitProducerId.
+ * An open transaction is aborted first; the producer gets CONCURRENT_TRANSACTIONS and retries. When the epochs of the producer ID are exhausted, a new ID replaces it. Shape: decider. Source: kafka.coordinator.transaction.TransactionCoordinator.handleInitProducerId.
  */
 import { ErrorCode } from '@skarab/protocol';
 import { decided, rejected, type Verdict } from '../runtime/decision.ts';
@@ -53,7 +52,7 @@ function created(deps: TransactionDependencies, timeoutMs: number, nowMs: number
   return producerId === null ? null : newTransactionMetadata(producerId, timeoutMs, nowMs);
 }
 
-/** True if the expected ID is the current one or the one it replaced, or if the current state has no epoch to contradict it. */
+/** True if the producer ID that the request expects is the current ID, or the previous ID whose epochs were exhausted. Also true if the transactional ID has no producer epoch yet. */
 function isOwnProducer(metadata: TransactionMetadata, expected: ProducerIdAndEpoch): boolean {
   return (
     metadata.producerEpoch === NO_PRODUCER_EPOCH ||
@@ -73,7 +72,7 @@ function nextProducer(
   const { producerId, producerEpoch, lastProducerEpoch } = metadata;
   const isCurrent = expected?.producerEpoch === producerEpoch;
   if (isEpochExhausted(producerEpoch)) {
-    // Kafka fails its own assertion here: the epochs are exhausted and a different epoch is expected.
+    // The epochs are exhausted, and the request expects an epoch other than the current one. JVM Kafka fails an assertion in this case, so the error is UNKNOWN_SERVER_ERROR.
     if (expected !== null && !isCurrent) return ErrorCode.UNKNOWN_SERVER_ERROR;
     const fresh = deps.takeProducerId();
     if (fresh === null) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;

@@ -26,7 +26,7 @@ interface PendingTransaction {
 export interface PendingMarkersOptions {
   readonly partition: number;
   readonly leaderEpoch: () => number;
-  /** Returns a number that is unique in this process, even if the partition moves away and back: late results must not match a new attempt. */
+  /** Returns an attempt number that is unique in this process, even if the partition moves to another broker and back. Late results of an old attempt must not match a new attempt. */
   readonly nextAttempt: () => number;
   readonly emit: (effect: WriteMarkersEffect) => void;
 }
@@ -39,7 +39,7 @@ export class PendingMarkers {
     this.#options = options;
   }
 
-  /** Whether the markers of this transaction are being written, as opposed to those of an earlier one with the same ID. */
+  /** Whether the markers of this transaction are being written, as opposed to the markers of an earlier transaction with the same transactional ID. */
   has(transactionalId: string, metadata: TransactionMetadata): boolean {
     return this.#byId.get(transactionalId)?.metadata === metadata;
   }

@@ -5,7 +5,7 @@
  * Source: org.apache.kafka.coordinator.transaction.TransactionStateManagerConfig.
  */
 
-/** Fixed while the coordinator runs. */
+/** The configuration of the transaction coordinator. It does not change while the coordinator runs. */
 export interface TransactionCoordinatorConfig {
   /** `transactional.id.expiration.ms` */
   readonly idExpirationMs: number;

@@ -8,7 +8,7 @@ import type { TransactionRequestKind, TransactionResponse } from './transaction-
 
 /**
  * Write the markers that end a transaction to the leaders of these partitions, then call `onMarkersWritten` with one result per partition.
- * The decision is already committed. A marker may be written twice, but not after the completion: before version 2, it would end the next transaction.
+ * The decision to commit or abort is already committed. A marker may be written twice, but not after the transaction has completed. Before transaction version 2, such a late marker would end the producer's next transaction.
  */
 export interface WriteMarkersEffect {
   readonly type: 'writeMarkers';
@@ -21,7 +21,7 @@ export interface WriteMarkersEffect {
   readonly partitions: readonly TopicPartition[];
 }
 
-/** The outcome for one partition; also NONE if the partition no longer exists. */
+/** The result of writing the marker to one partition. The error code is also NONE if the partition no longer exists. */
 export interface MarkerResult extends TopicPartition {
   readonly errorCode: ErrorCode;
 }

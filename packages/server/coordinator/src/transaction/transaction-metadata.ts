@@ -9,7 +9,7 @@ import type { TransactionState } from './transaction-state.ts';
 
 export const NO_PRODUCER_ID = -1;
 export const NO_PRODUCER_EPOCH = -1;
-/** The last epoch. Only the coordinator uses it, to fence a producer. */
+/** The highest producer epoch. It is never given to a client; only the coordinator uses it, to fence a producer. */
 export const MAX_PRODUCER_EPOCH = 0x7fff;
 /** The timeout of a two-phase commit transaction, which never times out. */
 export const NO_TIMEOUT_MS = 0x7fffffff;
@@ -18,7 +18,7 @@ export interface TransactionMetadata {
   readonly producerId: number;
   /** The producer ID before the last change; identifies a repeated EndTxn after the ID was replaced. */
   readonly previousProducerId: number;
-  /** The ID that replaces this one when the transaction completes, because its epochs are exhausted; -1 if it stays. */
+  /** If the epochs of the current producer ID are exhausted, this is the ID that replaces it when the transaction completes. Otherwise it is -1. */
   readonly nextProducerId: number;
   readonly producerEpoch: number;
   /** The epoch before the last InitProducerId or EndTxn; not written to the log. */
@@ -91,14 +91,14 @@ export function extended(
   });
 }
 
-/** Returns the state after the outcome was decided; the epoch is raised if the transaction version does so. */
+/** Returns the state after the decision to commit or abort. The producer epoch is raised if the transaction version uses epoch bump. */
 export function prepared(
   current: TransactionMetadata,
   end: {
     readonly isCommit: boolean;
     readonly transactionVersion: number;
     readonly nextProducerId: number;
-    /** True for an abort without partitions: the transaction begins with it. */
+    /** True for the abort of a transaction without partitions. Such a transaction begins at the time of its abort. */
     readonly isWithoutPartition: boolean;
   },
   nowMs: number,

@@ -14,7 +14,7 @@ export interface ProducerIdAndEpoch {
   readonly producerEpoch: number;
 }
 
-/** Both IDs are -1 if there is an error, or if the transaction version does not return them. */
+/** A result with a producer ID and epoch. Both are -1 if there is an error, or if the transaction version does not return them. */
 export interface ProducerResult extends ProducerIdAndEpoch {
   readonly errorCode: ErrorCode;
 }

@@ -21,7 +21,7 @@ export const transactionStateIds = {
   PrepareEpochFence: 7,
 } as const;
 
-/** Dead and PrepareEpochFence are transient in Kafka and never written. */
+/** The states Dead and PrepareEpochFence are transient in JVM Kafka, and are never written to the log. */
 export type TransactionState = keyof typeof transactionStateIds;
 
 const statesById: ReadonlyMap<number, TransactionState> = new Map(

@@ -1,8 +1,7 @@
 /**
  * The contract between a consumer group and its partition assignors.
  *
- * Assignors are pure and deterministic. Members, topics and partitions arrive in the iteration order of a JVM coordinator, so that both
- * coordinators compute the same assignment. Source: org.apache.kafka.coordinator.group.api.assignor (PartitionAssignor, GroupSpec, GroupAssignment).
+ * Assignors are pure and deterministic. Members, topics and partitions arrive in the iteration order of a JVM coordinator, so that Skarab computes the same assignment as JVM Kafka. Source: org.apache.kafka.coordinator.group.api.assignor (PartitionAssignor, GroupSpec, GroupAssignment).
  */
 import type { Uuid } from '@skarab/base';
 import type { Assignment } from '../consumer/assignment.ts';
@@ -24,15 +23,15 @@ export interface GroupSpec {
   readonly subscriptionType: SubscriptionType;
   /** Whether a partition is in any member's current target assignment. */
   isPartitionAssigned(topicId: Uuid, partition: number): boolean;
-  /** The topic must exist. */
+  /** Returns the number of partitions of a topic, which must exist. */
   partitionCount(topicId: Uuid): number;
 }
 
-/** Partitions by member ID; a missing member gets none. */
+/** The assigned partitions by member ID. A member that is missing from the map gets no partitions. */
 export type GroupAssignment = ReadonlyMap<string, Assignment>;
 
 export interface Assignor {
   readonly name: string;
-  /** Returns the assignment. Null if partitions are left over, which happens only if a partition has two owners; replay rejects such groups. */
+  /** Returns the assignment, or null if some partitions are left unassigned. That happens only if a partition has two owners, and replay rejects such groups. */
   assign(group: GroupSpec): GroupAssignment | null;
 }

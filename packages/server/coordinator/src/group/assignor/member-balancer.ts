@@ -10,8 +10,7 @@
  *              +-----------------------> members
  *                least loaded: expands rightwards
  * ```
- * All members of a range start with the same number of partitions. The members are balanced once the two levels differ by at most one, whether
- * or not the ranges touch. Source: UniformHeterogeneousAssignmentBuilder.MemberAssignmentBalancer.
+ * The balancer keeps two ranges of members, the least loaded and the most loaded. All members of a range start with the same number of partitions, which is the range's level. The members are balanced once the two levels differ by at most one, whether or not the ranges touch. Source: UniformHeterogeneousAssignmentBuilder.MemberAssignmentBalancer.
  */
 
 /** The balancer of one assignment; call `initialize` for each topic. */
@@ -61,7 +60,7 @@ export class MemberBalancer {
   /** Returns the member that gives up the next partition, and counts that partition as given up; -1 if no member has any. */
   nextMostLoaded(): number {
     if (this.#nextMost < this.#mostStart) {
-      // The range is empty if all of its members were excluded.
+      // The range of the most loaded members is empty if all of its members were excluded.
       if (this.#mostEnd <= this.#mostStart && this.#mostStart > 0) this.#mostLevel = this.#sizeAt(this.#mostStart - 1);
       else this.#mostLevel--;
       while (this.#mostStart > 0 && this.#sizeAt(this.#mostStart - 1) === this.#mostLevel) this.#mostStart--;

@@ -23,7 +23,7 @@ export class MutableAssignment {
     }
   }
 
-  /** `setCapacity` is the initial capacity of the partition set if the topic is new; it affects the iteration order. */
+  /** Adds a partition. If its topic is new, `setCapacity` is the initial capacity of the topic's partition set, which affects the iteration order. */
   add(topicId: Uuid, partition: number, setCapacity = 16): void {
     let set = this.#topics.get(topicId);
     if (set === undefined) {

@@ -1,7 +1,7 @@
 /**
  * The assignor of share groups: gives every member partitions, and shares a partition between members if there are more members than partitions.
  *
- * Members keep their partitions as far as the balance allows. Ties are broken by the order of the input; the JVM follows its hash tables.
+ * Members keep their partitions as far as the balance allows. Ties are broken by the order of the input, whereas JVM Kafka breaks them by the order of its hash tables.
  * Source: org.apache.kafka.coordinator.group.assignor.SimpleAssignor (homogeneous and heterogeneous).
  */
 import { getOrInsert, type Uuid } from '@skarab/base';
@@ -36,7 +36,7 @@ export function simpleAssignor(
   return new Map([...assigned].map(([memberId, partitions]) => [memberId, parsed(partitions)]));
 }
 
-/** Spreads partitions over members that all subscribe to all of them. */
+/** Spreads partitions over members. Every member must subscribe to all of these partitions. */
 function balance(members: readonly ShareMemberSpec[], partitions: readonly string[]): Map<string, Set<string>> {
   const wanted = new Set(partitions);
   const sharing = partitions.length === 0 ? 0 : Math.ceil(members.length / partitions.length);

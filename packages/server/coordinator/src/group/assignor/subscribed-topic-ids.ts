@@ -22,7 +22,7 @@ export class SubscribedTopicIds {
     return this.#names.length;
   }
 
-  /** In the order of the subscribed names. */
+  /** The topic IDs, in the order of the subscribed topic names. */
   get ids(): readonly Uuid[] {
     this.#ids ??= this.#names.flatMap((name) => this.#image.topicByName(name)?.id ?? []);
     return this.#ids;
@@ -34,7 +34,7 @@ export class SubscribedTopicIds {
   }
 }
 
-/** Returns the union of two sets of strings in the order of Kafka's union: the larger set first. */
+/** Returns the union of two sets of strings. As in JVM Kafka, the elements of the larger set come first. */
 export function unionInOrder(a: readonly string[], b: readonly string[]): readonly string[] {
   if (a.length === 0) return b;
   if (b.length === 0) return a;

@@ -1,5 +1,5 @@
 /**
- * The uniform assignor: spreads partitions evenly over members, and moves as few of them as that allows.
+ * The uniform assignor: spreads partitions evenly over members, and moves as few partitions as an even spread allows.
  *
  * Source: org.apache.kafka.coordinator.group.assignor.UniformAssignor.
  */

@@ -13,17 +13,17 @@ import type { GroupAssignment, GroupSpec } from './assignor.ts';
 import { MemberBalancer } from './member-balancer.ts';
 import { MutableAssignment } from './mutable-assignment.ts';
 
-/** Overlapping subscriptions converge slowly: each round roughly halves the imbalance. */
+/** The maximum number of balancing rounds. Overlapping subscriptions converge slowly, because each round only roughly halves the imbalance. */
 const MAX_ROUNDS = 16;
 const NO_MEMBER = -1;
 
-/** A topic during the assignment; members are indexes into the group's list. */
+/** The state of a topic during the assignment. Members are represented by their index in the group's member list. */
 interface Topic {
   readonly id: Uuid;
   readonly idBytes: Buffer;
   /** Owner per partition. */
   readonly owners: number[];
-  /** Ascending. */
+  /** The indexes of the members that subscribe to the topic, in ascending order. */
   readonly subscribers: number[];
 }
 

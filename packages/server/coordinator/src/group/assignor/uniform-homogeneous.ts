@@ -27,7 +27,7 @@ interface Kept {
   readonly remainingQuota: number;
 }
 
-/** Returns the assignment, or null if partitions are left over, which the quotas rule out unless a partition has two owners. */
+/** Returns the assignment, or null if some partitions are left unassigned. The quotas rule that out, unless a partition has two owners. */
 export function assignUniformHomogeneous(group: GroupSpec): GroupAssignment | null {
   const { members } = group;
   const [first] = members;
@@ -47,7 +47,7 @@ export function assignUniformHomogeneous(group: GroupSpec): GroupAssignment | nu
     let takesExtra = extraCount > 0;
     const kept = keep(old, subscribed, minimumQuota + Number(takesExtra), unassigned);
     let { remainingQuota } = kept;
-    // The extra partition is left to a later member, unless every remaining member must take one.
+    // If the partitions cannot be divided evenly, `extraCount` members take one extra partition. This member does not own enough partitions to fill its quota, so it leaves the extra partition to a later member, unless every remaining member must take one.
     if (remainingQuota > 0 && takesExtra && members.length - index > extraCount) {
       remainingQuota--;
       takesExtra = false;

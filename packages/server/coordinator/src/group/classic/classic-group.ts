@@ -1,9 +1,7 @@
 /**
  * A classic group: its members, which choose the protocol and the assignment among themselves, and their current generation.
  *
- * Soft state: members and state change in memory while requests are decided, because a rebalance need not survive its coordinator. A finished
- * generation is checkpointed as one record, from which the next coordinator continues (`fromRecord`). Only the group's existence is on the
- * timeline. The deciders are in the other files of this directory. Source: org.apache.kafka.coordinator.group.classic.ClassicGroup.
+ * Soft state: members and state change in memory while requests are decided, because a rebalance need not survive a change of coordinator. A finished generation is checkpointed as one record, from which the next coordinator continues (`fromRecord`). Only the group's existence is on the timeline. The deciders are in the other files of this directory. Source: org.apache.kafka.coordinator.group.classic.ClassicGroup.
  */
 import { assert } from '@skarab/base';
 import { inHashOrder } from '@skarab/base/java';
@@ -58,7 +56,7 @@ export class ClassicGroup implements Group {
     this.#currentStateTimestampMs = nowMs;
   }
 
-  /** Restores a group from its checkpoint. Errors: `CorruptDataError` if no valid group has this checkpoint. */
+  /** Restores a group from its checkpoint record. Errors: `CorruptDataError` if the record does not describe a valid group. */
   static fromRecord(groupId: string, value: GroupMetadataValue): ClassicGroup {
     const members = loadedMembers(groupId, value);
     const timestamp = Number(value.currentStateTimestamp);
@@ -69,7 +67,7 @@ export class ClassicGroup implements Group {
     return group.#populate(members, () => value.protocol);
   }
 
-  /** Creates a stable group of members that already have an assignment. The first one leads, and the members vote for the protocol. */
+  /** Creates a stable group of members that already have an assignment. The first member becomes the leader, and the members vote for the protocol. */
   static ofMembers(groupId: string, generation: StableGeneration, members: readonly ClassicMember[]): ClassicGroup {
     const group = new ClassicGroup(groupId, generation.currentStateTimestampMs);
     group.generationId = generation.generationId;
@@ -182,7 +180,7 @@ export class ClassicGroup implements Group {
     this.#park(member, reply);
   }
 
-  /** Removes a member, or an assigned ID that has not joined. Its parked requests fail, so that a live client joins again. */
+  /** Removes a member, or a member ID that was assigned to a client that has not joined with it yet. The member's parked requests fail, so that a live client joins again. */
   remove(memberId: string): void {
     const member = this.members.get(memberId);
     if (member !== undefined) {
@@ -215,7 +213,7 @@ export class ClassicGroup implements Group {
     return replacement;
   }
 
-  /** Replaces the parked JoinGroup of a member. An earlier one can only come from a connection that is closed by now. */
+  /** Replaces the parked JoinGroup of a member. An earlier parked JoinGroup can only come from a connection that is closed by now. */
   #park(member: ClassicMember, reply: Reply<JoinGroupResponse> | null): void {
     const { memberId, awaitingJoin } = member;
     this.#awaitingJoinCount += Number(reply !== null) - Number(awaitingJoin !== null);
@@ -244,7 +242,7 @@ export class ClassicGroup implements Group {
     return reply !== null;
   }
 
-  /** Replaces a leader that has not joined by a member that has; returns false if no member has joined. */
+  /** If the leader has not rejoined, makes a member that has rejoined the leader. Returns false if no member has rejoined. */
   maybeElectNewJoinedLeader(): boolean {
     if (this.leaderId === null) return false;
     if (this.member(this.leaderId).awaitingJoin !== null) return true;
@@ -253,7 +251,7 @@ export class ClassicGroup implements Group {
     return joined !== undefined;
   }
 
-  /** The order in which a JVM coordinator looks for the next leader. */
+  /** Returns the member IDs in the order in which a JVM coordinator looks for the next leader. */
   #idsInHashOrder(): string[] {
     return inHashOrder([...this.members.keys()]);
   }
@@ -278,7 +276,7 @@ export class ClassicGroup implements Group {
     this.pendingSyncMembers.clear();
   }
 
-  /** Lists the members for the leader. */
+  /** Lists the members for the JoinGroup response to the group's leader. */
   joinResponseMembers(): JoinGroupResponseMember[] {
     const { protocolName } = this;
     assert(protocolName !== null, `group ${this.groupId} has no protocol yet`);
@@ -288,7 +286,7 @@ export class ClassicGroup implements Group {
     });
   }
 
-  /** Returns a successful JoinGroup response for a member; only the leader's lists the members. */
+  /** Returns a successful JoinGroup response for a member. Only the response to the leader lists the members. */
   joinResponse(memberId: string): JoinGroupResponse {
     return newJoinGroupResponse({
       generationId: this.generationId,
@@ -300,7 +298,7 @@ export class ClassicGroup implements Group {
     });
   }
 
-  /** Returns the checkpoint of the current generation, with the given assignments or else with those of the members. */
+  /** Returns the checkpoint record of the current generation. It contains `assignments` if they are given, and otherwise the members' current assignments. */
   toRecord(assignments?: ReadonlyMap<string, Uint8Array>): GroupRecord {
     const { groupId, protocolType, protocolName, generationId, leaderId } = this;
     const members = [...this.members.values()].map((member) => {
@@ -323,7 +321,7 @@ export class ClassicGroup implements Group {
     return newListedGroup({ groupId, protocolType: protocolType ?? '', groupState, groupType });
   }
 
-  /** Returns NONE, or why a request does not come from a current member. */
+  /** Returns NONE if a request comes from a current member, and otherwise the error code that says why it does not. */
   validateMember(memberId: string, groupInstanceId: string | null): ErrorCode {
     if (groupInstanceId !== null) {
       const current = this.staticMembers.get(groupInstanceId);
@@ -366,10 +364,10 @@ export class ClassicGroup implements Group {
     return this.isEmpty ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
   }
 
-  /** Does nothing: the members watch the metadata themselves. */
+  /** Does nothing, because the members of a classic group watch the topic metadata themselves. */
   requestMetadataRefresh(): void {}
 
-  /** While the subscriptions of a group of consumers are unknown, it counts as subscribed to every topic. */
+  /** While the subscriptions of a group of consumers are unknown, the group counts as subscribed to every topic. */
   isSubscribedToTopic(topic: string): boolean {
     return this.#subscribedTopics?.has(topic) ?? this.usesConsumerProtocol;
   }

@@ -1,7 +1,7 @@
 /**
  * A member of a classic group, with its parked requests.
  *
- * Bytes are copied, because request buffers are reused. Source: org.apache.kafka.coordinator.group.classic.ClassicGroupMember.
+ * Protocol metadata and assignments are copied from the request, because request buffers are reused. Source: org.apache.kafka.coordinator.group.classic.ClassicGroupMember.
  */
 import { assert } from '@skarab/base';
 import {
@@ -32,14 +32,14 @@ export class ClassicMember {
   readonly protocolType: string;
   rebalanceTimeoutMs: number;
   sessionTimeoutMs: number;
-  /** In the member's order of preference. */
+  /** The protocols that the member supports, in its order of preference. */
   protocols: readonly MemberProtocol[];
   assignment: Uint8Array = EMPTY_BYTES;
   /** The parked JoinGroup. */
   awaitingJoin: Reply<JoinGroupResponse> | null = null;
   /** The parked SyncGroup. */
   awaitingSync: Reply<SyncGroupResponse> | null = null;
-  /** True until the first JoinGroup has its response. */
+  /** True until the member's first JoinGroup has received its response. */
   isNew = false;
 
   constructor(
@@ -75,7 +75,7 @@ export class ClassicMember {
     return areSameProtocols(this.protocols, protocols);
   }
 
-  /** Returns the candidate that the member prefers. */
+  /** Returns the protocol that the member prefers among `candidates`. */
   vote(candidates: ReadonlySet<string>): string {
     const choice = this.protocols.find(({ name }) => candidates.has(name));
     assert(choice !== undefined, `member ${this.memberId} supports no candidate protocol`);

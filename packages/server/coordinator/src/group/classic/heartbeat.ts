@@ -9,7 +9,7 @@ import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { ClassicGroup } from './classic-group.ts';
 import { renewSession, type SessionDependencies } from './session.ts';
 
-/** Decides a Heartbeat. It renews the session even if the member must rejoin. */
+/** Decides a Heartbeat. The heartbeat renews the member's session even if the member must rejoin. */
 export function heartbeat(
   deps: SessionDependencies & Pick<ShardDependencies, 'registry'>,
   request: HeartbeatRequest,

@@ -106,7 +106,7 @@ function joinExistingMember(
   const { request } = joining;
   const { memberId, groupInstanceId } = request;
   if (group.pendingJoinMembers.has(memberId)) {
-    // Only dynamic members get an ID with MEMBER_ID_REQUIRED, so a static member that presents such an ID is a different client.
+    // Only dynamic members get a member ID with MEMBER_ID_REQUIRED. So a static member that presents such an ID is not the client that the ID was assigned to.
     if (groupInstanceId !== null) return reject(joining, '', ErrorCode.UNKNOWN_SERVER_ERROR);
     return addMember(deps, group, joining, memberId);
   }
@@ -119,7 +119,7 @@ function joinExistingMember(
       return rejoin(deps, group, joining, `Member ${memberId} is joining group ${during}`);
     case 'CompletingRebalance':
     case 'Stable': {
-      // A leader that rejoins always triggers a rebalance: it may want partitions reassigned although its metadata is unchanged.
+      // A leader that rejoins always triggers a rebalance, because it may want partitions reassigned although its metadata is unchanged.
       if (group.state === 'Stable' && group.isLeader(memberId))
         return rejoin(deps, group, joining, `Leader ${memberId} re-joining group ${during}`);
       if (!member.matches(request.protocols))
@@ -151,8 +151,7 @@ function rejoin(
 /**
  * Adds a new member with its parked JoinGroup.
  *
- * The member sends no heartbeats yet, and its connection is not read while the request is pending, so a lost client would go unnoticed. The first
- * JoinGroup therefore has a long timeout of its own.
+ * The member sends no heartbeats yet, and its connection is not read while the request is pending, so the coordinator would not notice if the client disappeared. The first JoinGroup therefore has a long timeout of its own.
  */
 function addMember(
   deps: RebalanceDependencies,

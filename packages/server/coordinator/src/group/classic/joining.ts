@@ -14,7 +14,7 @@ export interface Joining {
   readonly nowMs: number;
 }
 
-/** Returns the client's reason, or Kafka's message for none. */
+/** Returns the client's reason for joining, or Kafka's placeholder text if the client gave no reason. */
 export function joinReason(request: JoinGroupRequest): string {
   return request.reason === null || request.reason === '' ? 'not provided' : request.reason;
 }

@@ -9,7 +9,7 @@ export interface MemberProtocol {
   readonly metadata: Uint8Array;
 }
 
-/** Copies protocols from a request or a record, whose bytes must not be kept. */
+/** Copies protocols from a request or a record, because the bytes of the request or record must not be kept. */
 export function copyProtocols(protocols: readonly MemberProtocol[]): MemberProtocol[] {
   return protocols.map(({ name, metadata }) => ({ name, metadata: Uint8Array.from(metadata) }));
 }

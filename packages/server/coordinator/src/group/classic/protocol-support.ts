@@ -1,6 +1,4 @@
-/**
- * Counts how many members of a group support each protocol, and holds the vote for the one they use.
- */
+/** Counts how many members of a group support each protocol, and runs the vote that selects the group's protocol. */
 import { assert } from '@skarab/base';
 import { inHashOrder } from '@skarab/base/java';
 import { decrement, increment } from '../consumer/subscription-counts.ts';
@@ -34,7 +32,7 @@ function namesOf(protocols: readonly MemberProtocol[]): Set<string> {
   return new Set(protocols.map(({ name }) => name));
 }
 
-/** Returns the candidate with the most votes. A tie goes to the first one in a Java hash map, as on the JVM. */
+/** Returns the candidate protocol with the most votes. As in JVM Kafka, a tie goes to the candidate that comes first in a Java hash map. */
 export function selectProtocol(members: Iterable<ClassicMember>, candidates: ReadonlySet<string>): string {
   const votes = new Map<string, number>();
   for (const member of members) increment(votes, member.vote(candidates));

@@ -1,7 +1,7 @@
 /**
- * The rebalance of a classic group. In the first phase members join again; in the second they fetch their assignment.
+ * The rebalance of a classic group. In the first phase members join again; in the second phase they fetch their assignment.
  *
- * Both phases have a time limit: the `join-` timer ends the first one, and the `sync-` timer removes members that do not fetch their assignment.
+ * Both phases have a time limit: the `join-` timer ends the first phase, and the `sync-` timer removes members that do not fetch their assignment.
  * Source: GroupMetadataManager (prepareRebalance, completeClassicGroupJoin, expirePendingSync).
  */
 import { EMPTY_BYTES, ErrorCode, errorName, newSyncGroupResponse } from '@skarab/protocol';
@@ -57,7 +57,7 @@ export function prepareRebalance(
   return nothing;
 }
 
-/** Ends the first phase if all members have joined. An initial rebalance waits for its delay in any case. */
+/** Ends the join phase if all members have joined. The initial rebalance of a new group always waits until its delay has passed. */
 export function maybeCompleteJoin(
   deps: RebalanceDependencies,
   group: ClassicGroup,
@@ -75,7 +75,7 @@ function scheduleJoinPhaseEnd(deps: RebalanceDependencies, group: ClassicGroup, 
   });
 }
 
-/** Gives more members of a new group time to join. The delay repeats while members join, up to the rebalance timeout. */
+/** Gives more members of a new group time to join. The delay is repeated as long as new members keep joining, up to the rebalance timeout. */
 function awaitFirstMembers(
   deps: RebalanceDependencies,
   groupId: string,
@@ -95,10 +95,9 @@ function awaitFirstMembers(
 }
 
 /**
- * Ends the first phase: removes dynamic members that have not joined, and sends the new generation to the others.
+ * Ends the join phase: removes dynamic members that have not joined, and sends the new generation to the members that have.
  *
- * Static members that have not joined stay until their session expires. If no member has joined at all, the phase continues for another rebalance
- * timeout. The generation of an empty group is checkpointed immediately.
+ * Static members that have not joined stay until their session expires. If no member has joined at all, the phase continues for another rebalance timeout. The generation of an empty group is checkpointed immediately.
  */
 export function completeJoinPhase(
   deps: RebalanceDependencies,
@@ -120,7 +119,7 @@ export function completeJoinPhase(
   if (group.isEmpty) {
     deps.logger.info({ groupId, generationId }, 'group is now empty');
     return checkpointed([group.toRecord()], null, (error) => {
-      // A failed write is only logged. After a failover, the previous generation would then be loaded, and its members would time out.
+      // A failed write is only logged. If the record is missing after a failover, the new coordinator loads the previous generation, whose members then time out.
       if (error !== ErrorCode.NONE)
         deps.logger.warn({ groupId, error: errorName(error) }, 'failed to write empty metadata of group');
     });
@@ -170,7 +169,7 @@ function expirePendingSync(
   return prepareRebalance(deps, group, reason, nowMs);
 }
 
-/** Notes that a member has fetched its assignment; the last one stops the timer. */
+/** Notes that a member has fetched its assignment. When the last member has done so, the sync timer is cancelled. */
 export function removePendingSync(
   { timers }: Pick<ShardDependencies, 'timers'>,
   group: ClassicGroup,

@@ -8,7 +8,7 @@ import type { GroupRecord } from '../records/group-record.ts';
 import type { ClassicGroup } from './classic-group.ts';
 import { completeJoinPhase, maybePrepareRebalance, type RebalanceDependencies } from './rebalance.ts';
 
-/** Ends the expired session of a member, or of an assigned ID that has not joined. */
+/** Ends the expired session of a member, or of a member ID that was assigned to a client that has not joined with it. */
 export function expireSession(
   deps: RebalanceDependencies,
   groupId: string,
@@ -31,7 +31,7 @@ export function expireSession(
     : completeIfAllJoined(deps, group, nowMs);
 }
 
-/** Completes the join phase if all remaining members have joined. Unlike a LeaveGroup, an expired session can end an initial rebalance before its delay. */
+/** Completes the join phase if all remaining members have joined. Unlike a LeaveGroup, an expired session can end an initial rebalance before the initial rebalance delay has passed. */
 function completeIfAllJoined(
   deps: RebalanceDependencies,
   group: ClassicGroup,

@@ -1,7 +1,7 @@
 /**
  * The sessions of classic members: a member that sends no heartbeat in time is removed (see session-expiry.ts).
  *
- * A parked JoinGroup or SyncGroup stands in for heartbeats; its response renews the session.
+ * A member with a parked JoinGroup or SyncGroup need not send heartbeats. The response to the parked request renews the session.
  * Source: GroupMetadataManager.rescheduleClassicGroupMemberHeartbeat.
  */
 import type { Group } from '../group.ts';
@@ -25,7 +25,7 @@ export function renewSession(
   startSession(deps, group, member.memberId, member.sessionTimeoutMs, nowMs);
 }
 
-/** Starts or renews a session, of a member or of an assigned ID that has not joined. */
+/** Starts or renews the session of a member, or of a member ID that was assigned to a client that has not joined with it yet. */
 export function startSession(
   deps: SessionDependencies,
   { groupId }: ClassicGroup,

@@ -1,7 +1,7 @@
 /**
- * Decides the JoinGroup of a static member that has restarted (KIP-345): it replaces its old incarnation under a new member ID, if possible without a rebalance.
+ * Decides the JoinGroup of a static member that has restarted (KIP-345). The member replaces its old incarnation under a new member ID, if possible without a rebalance.
  *
- * In a stable group whose protocol stays the same, only the new ID is checkpointed; if that write fails, the old ID is restored. The leader of a stable group must not assign partitions again. From version 9 on, the response says so (skipAssignment, KIP-814); older versions get the ID of the old leader instead. Source: GroupMetadataManager.updateStaticMemberThenRebalanceOrCompleteJoin.
+ * In a stable group whose protocol stays the same, only the new ID is checkpointed. If that write fails, the old ID is restored. If the restarted member is the leader of a stable group, it must not assign partitions again. From JoinGroup version 9 on, the response tells it so (skipAssignment, KIP-814). In older versions, the response names the member's old ID as the leader, so that the member does not consider itself the leader. Source: GroupMetadataManager.updateStaticMemberThenRebalanceOrCompleteJoin.
  */
 import { assert } from '@skarab/base';
 import { ErrorCode, type JoinGroupResponse } from '@skarab/protocol';
@@ -31,7 +31,7 @@ export function replaceStaticMember(
   assert(groupInstanceId !== null, 'only a static member is replaced');
   const oldLeaderId = group.leaderId;
   const member = group.replaceStaticMember(groupInstanceId, oldMemberId, newMemberId);
-  // The old ID's session timer need not be cancelled, because it will find no member.
+  // The session timer of the old member ID need not be cancelled, because it will find no member when it fires.
   renewSession(deps, group, member, nowMs);
   const { protocols, rebalanceTimeoutMs, sessionTimeoutMs } = member;
   const before: MemberBefore = { oldMemberId, oldLeaderId, protocols, rebalanceTimeoutMs, sessionTimeoutMs };
@@ -63,10 +63,7 @@ interface MemberBefore {
   readonly sessionTimeoutMs: number;
 }
 
-/**
- * Checkpoints the new ID within the current generation. If a rebalance starts before the write ends, it completes the parked JoinGroup; the client
- * then knows the new ID, which therefore stays.
- */
+/** Checkpoints the new member ID within the current generation. If a rebalance starts before the write ends, that rebalance completes the parked JoinGroup. The client then knows the new ID, so the new ID stays even if the write fails. */
 function keepGeneration(
   deps: RebalanceDependencies,
   group: ClassicGroup,

@@ -74,7 +74,7 @@ function checkpointAssignment(
   for (const id of group.members.keys()) assignments.set(id, assigned.get(id) ?? EMPTY_BYTES);
   deps.logger.info({ groupId, generationId, memberId }, 'assignment received from leader');
   return checkpointed([group.toRecord(assignments)], null, (error, nowMs) => {
-    // A rebalance that has started since then invalidates the assignment.
+    // A rebalance that has started since the assignment was appended invalidates the assignment.
     if (!group.isIn('CompletingRebalance') || group.generationId !== generationId) return;
     if (error === ErrorCode.NONE) {
       propagateAssignment(deps, group, assignments, nowMs);

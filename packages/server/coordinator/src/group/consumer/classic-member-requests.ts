@@ -1,5 +1,5 @@
 /**
- * Decides SyncGroup, Heartbeat and LeaveGroup for members of a consumer group that use the classic protocol.
+ * Decides SyncGroup, Heartbeat and LeaveGroup for members that use the classic protocol in a consumer group.
  *
  * Source: GroupMetadataManager (classicGroupSyncToConsumerGroup, classicGroupHeartbeatToConsumerGroup, classicGroupLeaveToConsumerGroup).
  */
@@ -34,7 +34,7 @@ interface ClassicConsumerMember extends ConsumerMember {
   readonly classic: ClassicMemberMetadata;
 }
 
-/** Returns the classic member that a request comes from, if the request has its current generation. */
+/** Returns the classic member that a request comes from, if the request has the member's current generation. */
 function findMember(
   group: ConsumerGroup,
   memberId: string,
@@ -64,7 +64,7 @@ export function syncConsumerGroup(
   if (protocolType !== null && protocolType !== CONSUMER_PROTOCOL_TYPE)
     return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   if (protocolName !== null && protocolName !== protocol?.name) return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-  // A member that still has to revoke partitions gets its assignment first, even if that is outdated.
+  // A member that still has to revoke partitions gets its assignment first, even if that assignment is outdated.
   if (group.target.epoch > member.memberEpoch && member.state !== MemberState.UNREVOKED_PARTITIONS) {
     awaitJoin(deps, groupId, member, nowMs);
     return rejected(ErrorCode.REBALANCE_IN_PROGRESS);
@@ -83,7 +83,7 @@ export function syncConsumerGroup(
   });
 }
 
-/** Decides a Heartbeat; the member must rejoin to fetch a new assignment or to confirm a revocation. */
+/** Decides a Heartbeat. The response asks the member to rejoin if it must fetch a new assignment or confirm a revocation. */
 export function heartbeatToConsumerGroup(
   deps: MemberTimerDependencies,
   group: ConsumerGroup,
@@ -131,7 +131,7 @@ export function leaveConsumerGroupAsClassic(
   return fenceMembers(deps, group, [...leaving.values()], newLeaveGroupResponse({ members }), nowMs);
 }
 
-/** Administrators identify static members by their instance ID alone. */
+/** Finds a member that is leaving. Administrators identify static members by their instance ID alone. */
 function findLeaving(group: ConsumerGroup, { memberId, groupInstanceId }: MemberIdentity): ConsumerMember | Rejection {
   const member = groupInstanceId === null ? group.members.get(memberId) : group.staticMember(groupInstanceId);
   if (member === undefined) return rejected(ErrorCode.UNKNOWN_MEMBER_ID);

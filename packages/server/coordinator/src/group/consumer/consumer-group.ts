@@ -1,8 +1,7 @@
 /**
- * A consumer group (KIP-848): its members and their subscriptions, the target assignment, and how far the members have reached it.
+ * A consumer group (KIP-848): its members and their subscriptions, the target assignment, and each member's progress towards that target.
  *
- * Hard state: everything is on the timeline and changes in replay only. What the log does not hold (counts, owners of partitions) is derived from
- * the members in `putMember` and `removeMember`. Source: org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup, ModernGroup.
+ * Hard state: everything is on the timeline and changes only in replay. State that the log does not hold (counts, owners of partitions) is derived from the members in `putMember` and `removeMember`. Source: org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup, ModernGroup.
  */
 import type { Uuid } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
@@ -31,7 +30,7 @@ interface ResolvedRegex {
   readonly topics: readonly string[];
   /** The version of the cluster metadata that the expression was matched against. */
   readonly version: number;
-  /** When the resolution started. */
+  /** When the matching of the expression against the topics started. */
   readonly timestampMs: number;
 }
 
@@ -47,7 +46,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
   readonly staticMembers: TimelineMap<string, string>;
   /** Number of members by preferred assignor. */
   readonly assignorCounts: TimelineMap<string, number>;
-  /** Whether the log still holds the group's topics in the format of versions before 4.1. */
+  /** Whether the log still holds a record with the group's topics, in the format that Kafka versions before 4.1 wrote. */
   readonly hasSubscriptionMetadataRecord: TimelineValue<boolean>;
   readonly #groupEpoch: TimelineValue<number>;
   readonly #metadataHash: TimelineValue<bigint>;
@@ -163,7 +162,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
     this.#subscriptionType.set(type);
   }
 
-  /** Removes a member's instance ID, unless another member has it. That happens if compaction has removed the earlier member's tombstone. */
+  /** Removes a member's instance ID from the static members, unless another member has the same instance ID. Two members can have it during replay if compaction has removed the earlier member's tombstone. */
   #forgetInstance(instanceId: string, { memberId }: ConsumerMember): void {
     if (this.staticMembers.get(instanceId) === memberId) this.staticMembers.delete(instanceId);
   }
@@ -208,7 +207,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
     return names.some((name) => (this.#classicProtocolCounts.get(name) ?? 0) === this.classicMemberCount);
   }
 
-  /** Accepts commits in an older epoch (KIP-1251), subject to `validatePartitionCommit`. */
+  /** Accepts commits with an older member epoch (KIP-1251), if `validatePartitionCommit` also accepts each of their partitions. */
   validateOffsetCommit({ memberId, groupInstanceId, ...origin }: CommitOrigin): ErrorCode {
     const { generationIdOrMemberEpoch: epoch, isTransactional, apiVersion } = origin;
     if (epoch < 0 && this.isEmpty) return ErrorCode.NONE;
@@ -221,7 +220,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
     return epoch > member.memberEpoch ? staleEpochError(member) : ErrorCode.NONE;
   }
 
-  /** A commit in an older epoch must not be older than the assignment of the partition to the member. */
+  /** A commit with an older member epoch is accepted only if that epoch is not older than the epoch in which the partition was assigned to the member. */
   validatePartitionCommit(origin: CommitOrigin, topicId: Uuid, partition: number): ErrorCode {
     const { generationIdOrMemberEpoch: epoch, memberId } = origin;
     const member = this.members.get(memberId);
@@ -256,7 +255,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
   }
 }
 
-/** Members of the consumer protocol must commit with this version or above. */
+/** The lowest OffsetCommit version with which members of the consumer protocol may commit. */
 const MEMBER_EPOCH_COMMIT_MIN_VERSION = 9;
 
 function staleEpochError({ classic }: ConsumerMember): ErrorCode {

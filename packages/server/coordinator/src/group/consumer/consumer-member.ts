@@ -1,7 +1,7 @@
 /**
- * A member of a consumer group: its subscription, and how far it has reached its target assignment.
+ * A member of a consumer group: its subscription, and its progress towards its target assignment.
  *
- * Immutable. A member that uses the classic protocol has `classic`.
+ * Immutable. The field `classic` is set only for a member that uses the classic protocol.
  * Source: org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroupMember.
  */
 
@@ -15,7 +15,7 @@ import { areSameProtocols, copyProtocols, type MemberProtocol } from '../classic
 import { epochsByPartition, hasSameFields, type ReconcilingMember } from '../reconciling-member.ts';
 import { type EpochAssignment, isSameEpochAssignment, NO_PARTITIONS } from './assignment.ts';
 
-/** How far a member has reached its target assignment. The numbers are those stored in records. */
+/** A member's progress towards its target assignment. The numbers are those stored in records. */
 export const MemberState = {
   /** The member has the target assignment of its epoch. */
   STABLE: 0,
@@ -37,7 +37,7 @@ export interface ClassicMemberMetadata {
 export interface ConsumerMember extends ReconcilingMember {
   readonly state: MemberState;
   readonly clientHost: string;
-  /** Distinct, in the order of `stringSetOrder`. */
+  /** The subscribed topic names, without duplicates, in the order of `stringSetOrder`. */
   readonly subscribedTopicNames: readonly string[];
   readonly subscribedTopicRegex: string | null;
   readonly serverAssignorName: string | null;
@@ -108,7 +108,7 @@ function memberStateOf(value: number): MemberState {
   return [STABLE, UNREVOKED_PARTITIONS, UNRELEASED_PARTITIONS].find((state) => state === value) ?? UNKNOWN;
 }
 
-/** A stored assignment without partitions. Reconciliation distinguishes it from `NO_PARTITIONS`, which was never stored. */
+/** An empty assignment that was loaded from a record. Reconciliation distinguishes it from `NO_PARTITIONS`, the empty assignment of a member that has no such record yet. */
 const NOTHING_STORED: EpochAssignment = new Map();
 
 function epochAssignmentOf(topics: readonly StoredTopicPartitions[], memberEpoch: number): EpochAssignment {

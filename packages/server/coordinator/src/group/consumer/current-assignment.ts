@@ -31,7 +31,7 @@ interface Reconciliation {
   partitionEpoch(topicId: Uuid, partition: number): number;
 }
 
-/** Returns the member after its next step, or the same member if there is none. Rejects a member that must rejoin. */
+/** Returns the member after its next reconciliation step, or the same member if no step is possible. Rejects a member that must rejoin. */
 export function nextAssignment(reconciliation: Reconciliation): ConsumerMember | Rejection {
   const { member, targetEpoch, hasSubscriptionChanged, owned } = reconciliation;
   switch (member.state) {
@@ -53,7 +53,7 @@ export function nextAssignment(reconciliation: Reconciliation): ConsumerMember |
   }
 }
 
-/** Whether the member owns any of the pending partitions; true if it does not report its partitions. */
+/** Whether the member still owns any of the partitions that are pending revocation; true if the member does not report its partitions. */
 function ownsAny(owned: readonly TopicPartitionList[] | null, pending: EpochAssignment): boolean {
   if (owned === null) return true;
   return owned.some(({ topicId, partitions }) => {

@@ -71,7 +71,7 @@ function responsibility({ assignedPartitions, partitionsPendingRevocation }: Con
   return partitions;
 }
 
-/** Deleted topics are left out. */
+/** Converts an assignment for the response. Deleted topics are left out. */
 function describeAssignment(assignment: Assignment, image: ClusterImage): DescribedAssignment {
   return newDescribedAssignment({
     topicPartitions: [...assignment].flatMap(([topicId, partitions]) => {

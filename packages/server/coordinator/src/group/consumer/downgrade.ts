@@ -1,9 +1,7 @@
 /**
- * Converts a consumer group to a classic group when its last member of the consumer protocol leaves, or is replaced by a classic member with the
- * same instance ID.
+ * Converts a consumer group to a classic group when its last member of the consumer protocol leaves, or is replaced by a classic member with the same instance ID.
  *
- * The classic group takes effect immediately and its record is a checkpoint, because members may have to rejoin. If the write fails, the consumer
- * group is restored. Source: GroupMetadataManager (validateOnlineDowngrade…, convertToClassicGroup), ClassicGroup.fromConsumerGroup.
+ * The classic group takes effect immediately, because its members may have to rejoin. Its record is only a checkpoint of that state. If the write fails, the consumer group is restored. Source: GroupMetadataManager (validateOnlineDowngrade…, convertToClassicGroup), ClassicGroup.fromConsumerGroup.
  */
 import { assert } from '@skarab/base';
 import { inHashOrder } from '@skarab/base/java';
@@ -48,7 +46,7 @@ export function canDowngradeReplacing(
   return isDowngradeEnabled(config.consumerMigrationPolicy) && size <= config.maxSize;
 }
 
-/** Converts the group without the leaving members; the others must rejoin. */
+/** Converts the group to a classic group without the leaving members. The remaining members must rejoin. */
 export function downgradeWithout<R>(
   deps: DowngradeDependencies,
   group: ConsumerGroup,
@@ -67,7 +65,7 @@ export function downgradeWithout<R>(
   return checkpointed(records, response, null);
 }
 
-/** Converts the group with a classic member in place of a static one; adds the records to `records`. If `isStale`, all members must rejoin. */
+/** Converts the group to a classic group in which a classic member replaces a static member, and adds the records to `records`. If `isStale` is true, the target assignment is outdated and all members must rejoin. */
 export function downgradeReplacing(
   deps: DowngradeDependencies,
   group: ConsumerGroup,

@@ -1,8 +1,7 @@
 /**
- * The messages that consumers of the classic protocol send to each other through the coordinator: subscriptions and assignments, each preceded by
- * its version.
+ * The messages that consumers of the classic protocol send to each other through the coordinator: subscriptions and assignments, each preceded by its version.
  *
- * A higher version than the highest known one is read as that one. Source: org.apache.kafka.clients.consumer.internals.ConsumerProtocol.
+ * A message of an unknown, higher version is read as the highest known version. Source: org.apache.kafka.clients.consumer.internals.ConsumerProtocol.
  */
 import { CorruptDataError } from '@skarab/base';
 import {
@@ -44,7 +43,7 @@ export function readAssignment(bytes: Uint8Array): ConsumerProtocolAssignment | 
   return read(bytes, decodeConsumerProtocolAssignment);
 }
 
-/** Returns the version of a message of either kind, or null if it is malformed. */
+/** Returns the version of a subscription or an assignment, or null if the message is malformed. */
 export function embeddedVersion(bytes: Uint8Array): number | null {
   return read(bytes, (_reader, version) => version);
 }

@@ -37,7 +37,7 @@ export function fenceMembers<R>(
   return decided(records, response);
 }
 
-/** Returns the regular expressions that no other member uses. */
+/** Returns the regular expressions that only the given members use. */
 function abandonedRegexes(group: ConsumerGroup, members: readonly ConsumerMember[]): string[] {
   const counts = new Map<string, number>();
   for (const member of members) {

@@ -13,7 +13,7 @@ import { ConsumerGroup } from './consumer-group.ts';
 import { newConsumerGroup } from './new-consumer-group.ts';
 import { type UpgradeDependencies, upgradeClassicGroup } from './upgrade.ts';
 
-/** Returns the group. If it is new or was a classic group, the result is temporary, and the replay of `records` creates the group in the shard. */
+/** Returns the consumer group. If the group is new or was a classic group, the returned object is temporary, and the replay of `records` creates the real group in the shard. */
 export function consumerGroupToJoin(
   deps: UpgradeDependencies & Pick<ShardDependencies, 'registry'>,
   groupId: string,

@@ -1,8 +1,7 @@
 /**
- * Decides ConsumerGroupHeartbeat: members join, stay and leave with it (KIP-848).
+ * Decides ConsumerGroupHeartbeat, with which members join a group, stay in it and leave it (KIP-848).
  *
- * A heartbeat takes three steps, each of which may add records: it updates the member and perhaps the group epoch, computes the target assignment
- * of a new epoch, and takes the member one step towards its target. Source: GroupMetadataManager.consumerGroupHeartbeat.
+ * A heartbeat takes three steps, each of which may add records: it updates the member and perhaps the group epoch, computes the target assignment of a new epoch, and takes the member one step towards its target. Source: GroupMetadataManager.consumerGroupHeartbeat.
  */
 import { randomUuid } from '@skarab/base';
 import { stringSetOrder } from '@skarab/base/java';
@@ -70,7 +69,7 @@ function stayInGroup(
   const mayDescribe = context.mayDescribe;
   const regexChange = maybeUpdateRegexes(deps, group, before, after, mayDescribe, records, nowMs);
   if (typeof regexChange !== 'string') return regexChange;
-  // An unresolved expression bumps the epoch later, once it is resolved.
+  // A regular expression that is not resolved yet bumps the group epoch later, once it is resolved.
   const isBumped = haveNamesChanged || regexChange === 'resolved';
   const update = maybeUpdateSubscriptionMetadata(deps, group, isBumped, before, after, records);
 
@@ -84,7 +83,7 @@ function stayInGroup(
   return decided(records, responseOf(request, before, next, heartbeatIntervalMs));
 }
 
-/** Applies the request to the member; null means unchanged. */
+/** Returns the member with the request's fields applied. A null field in the request means that the field is unchanged. */
 function memberAfter(
   before: ConsumerMember,
   { clientId, clientHost }: GroupRequestContext,
@@ -105,7 +104,7 @@ function memberAfter(
   };
 }
 
-/** Sends the assignment if it has changed, or if the member repeats all of its fields, which means that it does not know its assignment. */
+/** Builds the response. It includes the assignment if the assignment has changed, or if the request sets all its fields, which a member does when it does not know its assignment. */
 function responseOf(
   request: ConsumerGroupHeartbeatRequest,
   before: ConsumerMember,

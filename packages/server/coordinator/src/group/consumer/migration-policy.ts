@@ -14,7 +14,7 @@ export function isDowngradeEnabled(policy: string): boolean {
   return ['bidirectional', 'downgrade'].includes(policy.toLowerCase());
 }
 
-/** Whether a group may not have members of both protocols. */
+/** Whether the policy forbids groups that have members of both the classic and the consumer protocol. */
 export function isMigrationDisabled(policy: string): boolean {
   return policy.toLowerCase() === 'disabled';
 }

@@ -1,8 +1,7 @@
 /**
- * Resolves the regular expressions of a group: matches them with all topics, in slices that yield to the event loop, and appends the result.
+ * Resolves the regular expressions of a group: matches them against all topics, in slices that yield to the event loop, and appends the result.
  *
- * Runs as a timer of the shard, so that a group has one resolution at a time, and none outlives its shard. A resolution sees the topics of the
- * moment when it starts. Source: org.apache.kafka.coordinator.group.modern.consumer.TopicRegexResolver,
+ * A resolution runs as a timer of the shard, so that a group has only one resolution at a time and no resolution outlives its shard. A resolution sees the topics that exist when it starts. Source: org.apache.kafka.coordinator.group.modern.consumer.TopicRegexResolver,
  * GroupMetadataManager.handleRegularExpressionsResult.
  */
 import { type Decision, decided, nothing } from '../../runtime/decision.ts';
@@ -15,9 +14,9 @@ import { ConsumerGroup } from './consumer-group.ts';
 import { isSameSet } from './consumer-member.ts';
 import { compileTopicRegex, type TopicRegex } from './topic-regex.ts';
 
-/** The cost of one slice, about a millisecond. Matching a name costs 1, and more if the expression and the name are long. */
+/** The work budget of one slice, which takes about a millisecond. Matching one topic name costs 1, or more if the expression and the name are long. */
 const COST_PER_SLICE = 500;
-/** A match costs 1 for each this many units of (expression length × topic name length). */
+/** The cost of a match is the expression's length times the topic name's length, divided by this number. */
 const PRODUCT_PER_COST = 1024;
 /** How often topics with a pending authorization decision are checked again. */
 const DECISION_INTERVAL_MS = 100;
@@ -52,7 +51,7 @@ export function isResolving({ timers }: Pick<ShardDependencies, 'timers'>, group
   return timers.isScheduled(keyOf(groupId));
 }
 
-/** Starts a resolution. It finds only topics that `mayDescribe` allows, on behalf of the member that has caused it. */
+/** Starts a resolution. It finds only the topics that `mayDescribe` allows, which is the permission check of the member that has caused the resolution. */
 export function startResolving(
   deps: ResolutionDependencies,
   groupId: string,
@@ -63,7 +62,7 @@ export function startResolving(
   const compiled = new Map<string, TopicRegex>();
   for (const regex of regexes) {
     const result = compileTopicRegex(regex);
-    // Expressions from requests were validated earlier, but one loaded from the log may use the syntax of a later version.
+    // Compiling can fail here. Expressions from requests were validated earlier, but an expression loaded from the log may use the syntax of a later version.
     if (typeof result === 'string')
       deps.logger.error({ groupId, regex, problem: result }, 'cannot compile regular expression');
     else compiled.set(regex, result);
@@ -76,7 +75,7 @@ function continueLater(deps: ResolutionDependencies, resolution: Resolution, atM
   deps.timers.schedule(keyOf(resolution.groupId), atMs, null, (dueMs) => step(deps, resolution, dueMs));
 }
 
-/** Matches the next slice of topics, and appends the result after the last one. */
+/** Matches the next slice of topics. After the last slice, appends the result. */
 function step(deps: ResolutionDependencies, resolution: Resolution, nowMs: number): Decision<null, GroupRecord> {
   const { regexes, found, mayDescribe } = resolution;
   const scan = resolution.scan ?? beginScan(deps, nowMs);

@@ -4,12 +4,12 @@
 const TOKEN =
   /\\Q.*?(?:\\E|$)|\[\^?\]?(?:\[:\^?[a-z]+:\]|\\.|[^\]\\])*\]?|\\[pPx]\{[^}]*\}?|\\[pP].|\\.|\{(\d+)(?:,(\d*))?\}|./gs;
 
-/** The sizes of two expensive tokens. A Unicode property has hundreds of ranges, and a case-insensitive wide range visits thousands of characters. */
+/** The sizes that are counted for two kinds of expensive tokens. A Unicode property has hundreds of ranges, and compiling a case-insensitive wide range visits thousands of characters. */
 const PROPERTY_SIZE = 50;
 const WIDE_RANGE_SIZE = 2000;
 
 export function expandedSize(regex: string): number {
-  /** The size of each open group so far, and of its last element. */
+  /** For each open parenthesized group: its size so far, and the size of its last element. */
   const groups = [{ total: 0, last: 0 }];
   const add = (size: number): void => {
     const group = groups.at(-1)!;

@@ -1,5 +1,5 @@
 /**
- * Decides when to resolve the regular expressions of a group: all of them together, so that a topic that several of them match causes one rebalance.
+ * Decides when to resolve the regular expressions of a group. All expressions are resolved together, so that a topic that matches several of them causes only one rebalance.
  *
  * Source: GroupMetadataManager.maybeUpdateRegularExpressions.
  */
@@ -71,7 +71,7 @@ function maybeResolve(
   const [last] = group.resolvedRegexes.values();
   const lastRefreshMs = last?.timestampMs ?? Number.NEGATIVE_INFINITY;
   if (nowMs <= lastRefreshMs + MIN_REFRESH_INTERVAL_MS) return;
-  // Count the expressions after the change. As in Kafka, an unchanged one is removed and added again, which can move it to the end.
+  // Count the expressions after the member's change. As in JVM Kafka, an unchanged expression is removed and added again, which can move it to the end of the map.
   const counts = new Map(group.regexCounts);
   const oldRegex = subscribedRegexOf(before);
   const newRegex = subscribedRegexOf(after);

@@ -59,7 +59,7 @@ export function endRevocation({ timers }: Pick<ShardDependencies, 'timers'>, gro
   timers.cancel(keyOf('rebalance-timeout', groupId, memberId));
 }
 
-/** Limits how long a classic member may take to join again. Another call does not extend the time. */
+/** Limits how long a classic member may take to join again. Calling this function again does not extend the deadline. */
 export function awaitJoin(deps: MemberTimerDependencies, groupId: string, member: ConsumerMember, nowMs: number): void {
   const { memberId, rebalanceTimeoutMs: timeoutMs } = member;
   if (deps.timers.isScheduled(keyOf('consumer-group-join', groupId, memberId))) return;

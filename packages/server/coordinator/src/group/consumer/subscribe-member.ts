@@ -62,7 +62,7 @@ interface StaticSubscriber extends Subscriber {
   readonly instanceId: string;
 }
 
-/** Members of the consumer protocol must release their instance ID before another member can take it. */
+/** Handles a static member that joins. A member of the consumer protocol must release its instance ID before another member can take the ID. */
 function joinStatic(
   group: ConsumerGroup,
   { memberId, instanceId, claim }: StaticSubscriber,
@@ -77,7 +77,7 @@ function joinStatic(
     );
   const replacement = { ...existing, memberId, memberEpoch: 0, previousMemberEpoch: 0 };
   const { groupId } = group;
-  // The timers of the old member keep running in case the write fails; otherwise they find no member.
+  // The timers of the old member keep running in case the write fails. If the write succeeds, they find no member when they fire.
   records.push(
     ...memberTombstones(groupId, existing.memberId),
     memberRecord(groupId, replacement),
@@ -99,7 +99,7 @@ function stayStatic(
   return rejection ?? existing;
 }
 
-/** Accepts epoch 0, with which a member starts again, and the previous epoch, because the response with the current one may have been lost. */
+/** Validates the epoch that a member reports. Besides the current epoch, it accepts epoch 0, with which a member starts again. It also accepts the previous epoch, because the response with the current epoch may have been lost. */
 function validateEpoch(
   member: ConsumerMember,
   received: number,

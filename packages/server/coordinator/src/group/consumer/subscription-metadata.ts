@@ -17,7 +17,7 @@ interface GroupUpdate {
   readonly subscriptionType: SubscriptionType;
 }
 
-/** Returns the group after a member's change; adds a record to `records` if the epoch is new. `isBumped` demands a new epoch. */
+/** Returns the group's epoch and subscription type after a member's change, and adds a record to `records` if the epoch is new. `isBumped` forces a new epoch. */
 export function maybeUpdateSubscriptionMetadata(
   { topics, logger }: Pick<ShardDependencies, 'topics' | 'logger'>,
   group: ConsumerGroup,

@@ -1,5 +1,5 @@
 /**
- * Computes the target assignment of a new group epoch, unless the last one is too recent (KIP-1263).
+ * Computes the target assignment of a new group epoch, unless the previous target assignment is too recent (KIP-1263).
  *
  * Source: GroupMetadataManager.maybeUpdateTargetAssignment, org.apache.kafka.coordinator.group.modern.TargetAssignmentBuilder.
  */
@@ -65,7 +65,7 @@ export function maybeUpdateTargetAssignment(
   return { kind: 'target', epoch: groupEpoch, assignment: assigned.get(after.memberId) ?? NO_PARTITIONS };
 }
 
-/** Describes the members after the change, with their current target assignments. A static member takes over the one of its predecessor. */
+/** Describes the members after the change, with their current target assignments. A static member takes over the target assignment of the member that it replaces. */
 function groupSpecOf({ topics }: TargetDependencies, { group, subscriptionType, after }: GroupChange): GroupSpec {
   const { image } = topics;
   const topicIds = new Map<readonly string[], SubscribedTopicIds>();

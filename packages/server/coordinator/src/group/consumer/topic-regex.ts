@@ -21,14 +21,14 @@ function re2(): Re2 {
 export interface TopicRegex {
   /** Whether the whole name matches. */
   matches(topic: string): boolean;
-  /** True after a name has taken too long to match. From then on, no name matches. */
+  /** True once matching some topic name has taken too long. From then on, the expression matches no name. */
   readonly isGivenUp: boolean;
 }
 
-/** The largest accepted `expandedSize`. Compiling takes a few microseconds per unit, and this limit lets an expression list a thousand names. */
+/** The largest accepted `expandedSize` of an expression. Compiling takes a few microseconds per unit of that size, and this limit lets an expression list a thousand topic names. */
 const MAX_EXPANDED_SIZE = 40_000;
 const MAX_MATCH_CPU_MS = 50;
-/** An expression with at most this number of instructions matches any name without delay. */
+/** An expression that compiles to at most this many instructions matches any topic name without noticeable delay. */
 const SMALL_PROGRAM = 500;
 
 /** Returns the compiled expression, or a description of what is wrong with it. */

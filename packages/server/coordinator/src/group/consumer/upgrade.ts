@@ -31,7 +31,7 @@ import { endTimers, type MemberTimerDependencies, renewConsumerSession } from '.
 /** The shard dependencies that the conversion of a classic group needs. */
 export type UpgradeDependencies = MemberTimerDependencies & Pick<ShardDependencies, 'config' | 'topics' | 'logger'>;
 
-/** Returns the converted group, which is temporary: the replay of `records` creates it in the shard. Parked requests fail and must be repeated. */
+/** Returns the converted group. The returned object is temporary, and the replay of `records` creates the real group in the shard. Parked requests of the classic group fail, and their clients must repeat them. */
 export function upgradeClassicGroup(
   deps: UpgradeDependencies,
   classic: ClassicGroup,
@@ -50,7 +50,7 @@ export function upgradeClassicGroup(
   if ('kind' in group) return group;
   records.push(...classic.tombstones(), ...recordsOf(group));
   for (const { memberId, classic: metadata } of group.orderedMembers()) {
-    // Cancel the timers from before an earlier downgrade. A downgrade leaves them running, because a failed write restores the consumer group.
+    // Cancel any member timers that remain from before an earlier downgrade. A downgrade leaves the timers running, because the consumer group is restored if the downgrade's write fails.
     endTimers(deps, groupId, memberId);
     renewConsumerSession(deps, groupId, memberId, metadata!.sessionTimeoutMs, nowMs);
   }
@@ -102,7 +102,7 @@ function convertMember(
   protocolName: string | null,
   generationId: number,
 ): ConvertedMember | string | Rejection {
-  // The metadata is unknown during the first rebalance of a group, and after the member has changed its protocols.
+  // The member may have no metadata for the group's protocol: during the first rebalance of a group, and after the member has changed its protocols.
   const protocol = member.protocols.find(({ name }) => name === protocolName);
   if (protocol === undefined) return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
   const assigned = member.assignment.length === 0 ? undefined : readAssignment(member.assignment);

@@ -32,7 +32,7 @@ export class SubscribedTopicsIndex {
     return this.#image;
   }
 
-  /** The newest version in which this shard has seen a new topic. */
+  /** The version of the newest cluster image in which this shard has seen a new topic. */
   get lastVersionWithNewTopics(): number {
     return this.#lastVersionWithNewTopics;
   }

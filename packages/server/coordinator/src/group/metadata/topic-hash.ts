@@ -28,7 +28,7 @@ export function groupHash(topicHashes: ReadonlyMap<string, bigint>): bigint {
   return xxh3(bytes);
 }
 
-/** Java holds the ID as two big-endian longs, and hashes each of them in little-endian order. */
+/** Java holds a topic ID as two big-endian longs, and hashes each of them in little-endian order. */
 function idBytes({ id }: TopicMetadata): Buffer {
   const bytes = Buffer.alloc(16);
   uuidToBytes(id, bytes);

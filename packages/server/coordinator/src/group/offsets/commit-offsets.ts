@@ -18,10 +18,10 @@ import type { ShardDependencies } from '../shard-dependencies.ts';
 import { CommitRecords } from './commit-records.ts';
 import { offsetFromRequest } from './offset-and-metadata.ts';
 
-/** From this version on, a commit to an unknown group has an error code of its own. */
+/** From this OffsetCommit version on, a commit to an unknown group fails with GROUP_ID_NOT_FOUND. */
 const GROUP_ID_NOT_FOUND_MIN_VERSION = 9;
 
-/** Decides an OffsetCommit. A commit without membership creates its group. */
+/** Decides an OffsetCommit. A commit from a client that is not a group member creates the group if it is missing. */
 export function commitOffsets(
   deps: SessionDependencies & Pick<ShardDependencies, 'registry' | 'config'>,
   request: OffsetCommitRequest,

@@ -19,7 +19,7 @@ import type { ShardDependencies } from '../shard-dependencies.ts';
 import { CommitRecords } from './commit-records.ts';
 import { offsetFromRequest } from './offset-and-metadata.ts';
 
-/** Decides a TxnOffsetCommit, whose records belong to the producer's transaction. A commit without membership creates its group. */
+/** Decides a TxnOffsetCommit, whose records belong to the producer's transaction. A commit from a client that is not a group member creates the group if it is missing. */
 export function commitTransactionalOffsets(
   { registry, config, topics: { image } }: Pick<ShardDependencies, 'registry' | 'config' | 'topics'>,
   request: TxnOffsetCommitRequest,

@@ -1,5 +1,5 @@
 /**
- * Decides which offsets are deleted by OffsetDelete, with a group, and with topics.
+ * Decides which offsets to delete: for an OffsetDelete request, when a group is deleted, and when topics are deleted.
  *
  * Source: OffsetMetadataManager.deleteOffsets, deleteAllOffsets, onTopicsDeleted.
  */

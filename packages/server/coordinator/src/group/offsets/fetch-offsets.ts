@@ -1,8 +1,7 @@
 /**
  * Handles OffsetFetch for one group.
  *
- * With `requireStable`, it reads the newest state, rejects partitions with an open transaction, and responds once the writes that it has read are
- * committed. Otherwise it reads the committed state. An unknown group has no offsets, which is not an error.
+ * With `requireStable`, the fetch reads the newest state, rejects partitions with an open transaction, and responds once the writes that it has read are committed. Without `requireStable`, it reads the committed state. An unknown group has no offsets, which is not an error.
  * Source: OffsetMetadataManager.fetchOffsets, fetchAllOffsets.
  */
 import { type Uuid, ZERO_UUID } from '@skarab/base';

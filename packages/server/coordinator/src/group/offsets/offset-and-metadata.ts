@@ -16,7 +16,7 @@ export interface OffsetAndMetadata {
   /** Set only by clients that choose a retention time (OffsetCommit v2 to v4). */
   readonly expireTimestampMs: bigint | null;
   readonly topicId: Uuid;
-  /** Offset of the record in the log; -1 before it is appended. */
+  /** The offset of this commit's own record in `__consumer_offsets`; -1 before the record is appended. */
   readonly recordOffset: number;
 }
 

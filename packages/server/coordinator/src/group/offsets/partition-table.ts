@@ -1,6 +1,4 @@
-/**
- * Values by group, topic and partition on a timeline. Empty levels are removed.
- */
+/** Values by group, topic and partition on a timeline. A group or topic without values is removed. */
 
 import { getOrInsert } from '@skarab/base';
 import type { Timeline } from '../../runtime/timeline.ts';
@@ -43,7 +41,7 @@ export class PartitionTable<V> {
     return this.#groups.get(groupId);
   }
 
-  /** Returns a group as of the last commit; use only methods that read the committed state of the result. */
+  /** Returns a group's values as of the last commit. On the result, use only the methods that read the committed state. */
   ofGroupCommitted(groupId: string): ByTopic<V> | undefined {
     return this.#groups.getCommitted(groupId);
   }

@@ -92,7 +92,7 @@ export function targetRecord(groupId: string, memberId: string, target: Assignme
   };
 }
 
-/** Written after the target assignments of all members. */
+/** The record with the epoch of the target assignment. It is written after the target assignments of all members. */
 export function targetEpochRecord(groupId: string, assignmentEpoch: number, timestampMs: number): ConsumerGroupRecord {
   return {
     type: 'consumerGroupTargetAssignmentMetadata',
@@ -146,12 +146,12 @@ export function regexRecord(
   };
 }
 
-/** Written when no member uses the regular expression any longer. */
+/** The tombstone of a regular expression. It is written when no member uses the expression any longer. */
 export function regexTombstone(groupId: string, regularExpression: string): ConsumerGroupRecord {
   return { type: 'consumerGroupRegularExpression', key: { groupId, regularExpression }, value: null };
 }
 
-/** Deletes the group's topics in the format of versions before 4.1. */
+/** Deletes the record with the group's topics that Kafka versions before 4.1 wrote. */
 export function partitionMetadataTombstone(groupId: string): ConsumerGroupRecord {
   return { type: 'consumerGroupPartitionMetadata', key: { groupId }, value: null };
 }

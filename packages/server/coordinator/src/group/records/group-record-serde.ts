@@ -17,7 +17,7 @@ import type { CoordinatorRecordSerde } from '../../runtime/coordinator-shard.ts'
 import type { GroupRecord } from './group-record.ts';
 import { streamsRecordTypes } from './streams-group-records.ts';
 
-/** Record types by number. The legacy number of offset commits comes first, so that `numbersByType` has the current one. */
+/** Record types by number. Offset commits have two numbers. The legacy number comes first, so that the current number overwrites it in `numbersByType`. */
 const typesByNumber: ReadonlyMap<number, GroupRecord['type']> = new Map<number, GroupRecord['type']>([
   [GroupRecordType.LEGACY_OFFSET_COMMIT, 'offsetCommit'],
   [GroupRecordType.OFFSET_COMMIT, 'offsetCommit'],

@@ -64,7 +64,7 @@ export function isStreamsGroupRecord<R extends { readonly type: string }>(
   return streamsTypes.has(record.type);
 }
 
-/** The group epoch, and the state that it was decided for. */
+/** The group epoch, and the state of the topics and configuration for which that epoch was created. */
 export interface StreamsEpoch {
   readonly epoch: number;
   readonly metadataHash: bigint;
@@ -124,7 +124,7 @@ export function streamsTargetRecord(groupId: string, memberId: string, target: T
   };
 }
 
-/** Written after the target tasks of all members. */
+/** The record with the epoch of the target assignment. It is written after the target tasks of all members. */
 export function streamsTargetEpochRecord(
   groupId: string,
   assignmentEpoch: number,

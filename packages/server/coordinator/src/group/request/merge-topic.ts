@@ -2,7 +2,7 @@
  * Combines the partitions of topics that occur several times in a response.
  */
 
-/** Adds a topic, or its partitions to the topic that already has this key. */
+/** Adds a topic to the map. If the map already has a topic with this key, adds the partitions to that topic instead. */
 export function mergeTopic<T extends { partitions: unknown[] }>(topics: Map<string, T>, key: string, topic: T): void {
   const known = topics.get(key);
   if (known === undefined) topics.set(key, { ...topic, partitions: [...topic.partitions] });

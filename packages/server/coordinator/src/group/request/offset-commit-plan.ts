@@ -25,7 +25,7 @@ const TOPIC_ID_MIN_VERSION = 10;
 interface OffsetCommitPlan {
   /** The request for the coordinator; null if nothing is left to commit. */
   readonly forward: OffsetCommitRequest | null;
-  /** Adds the rejected partitions to the coordinator's response, which is null if there was no request for it. */
+  /** Adds the rejected partitions to the coordinator's response. `response` is null if no request was sent to the coordinator. */
   finish(response: OffsetCommitResponse | null): OffsetCommitResponse;
 }
 

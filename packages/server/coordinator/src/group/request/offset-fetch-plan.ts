@@ -1,8 +1,7 @@
 /**
  * Prepares an OffsetFetch for the coordinator, and converts the responses of its groups to the client's version.
  *
- * The request has three forms: one group with topics, where null means all from v2 on (v1 to v7); several groups with topic names (v8, v9); several
- * groups with topic IDs (v10). Source: KafkaApis.handleOffsetFetchRequest, OffsetFetchRequest.groups, OffsetFetchResponse.Builder.
+ * The request has three forms. Versions 1 to 7 name one group and its topics, and from version 2 on a null list means all topics. Versions 8 and 9 name several groups with topic names. Version 10 names several groups with topic IDs. Source: KafkaApis.handleOffsetFetchRequest, OffsetFetchRequest.groups, OffsetFetchResponse.Builder.
  */
 import { ZERO_UUID } from '@skarab/base';
 import {
@@ -36,7 +35,7 @@ export function offsetFetchGroups(request: OffsetFetchRequest, apiVersion: numbe
   return [newOffsetFetchRequestGroup({ groupId: request.groupId, topics: topics ?? null })];
 }
 
-/** Builds the response from the responses of the groups; before v8 there is exactly one. */
+/** Builds the response from the responses of the groups. Before version 8, there is exactly one group. */
 export function offsetFetchResponse(
   groups: readonly OffsetFetchResponseGroup[],
   apiVersion: number,
@@ -55,7 +54,7 @@ export function offsetFetchResponse(
 /** The request for one group, and the conversion of its response. */
 interface OffsetFetchPlan {
   readonly forward: OffsetFetchRequestGroup;
-  /** Adds the rejected topics to the coordinator's response, and removes those that the client may not see. */
+  /** Adds the rejected topics to the coordinator's response, and removes the topics that the client may not see. */
   finish(response: OffsetFetchResponseGroup): OffsetFetchResponseGroup;
 }
 

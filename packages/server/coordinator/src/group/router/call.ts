@@ -41,7 +41,7 @@ export function either<R>(
     response === null ? onError(error, message ?? null) : onResponse(response);
 }
 
-/** Like `either`, for a write: `reject` receives the error that the client must see. */
+/** Like `either`, for a write. `reject` receives the write's error, mapped to the error code that the client must see. */
 export function whenWritten<R>(
   reply: Pick<Reply<R>, 'send'>,
   reject: (error: ErrorCode, message: string | null) => void,

@@ -34,7 +34,7 @@ export function joinGroup(router: GroupRouter, call: Call<'joinGroup'>): void {
   const { context, request, nowMs } = call;
   const { groupId, memberId, sessionTimeoutMs } = request;
   const { minSessionTimeoutMs, maxSessionTimeoutMs } = router.config;
-  // Version 0 has no rebalance timeout.
+  // JoinGroup version 0 has no rebalance timeout, so the session timeout is used instead.
   const rebalanceTimeoutMs = context.apiVersion === 0 ? sessionTimeoutMs : request.rebalanceTimeoutMs;
   const reply = new Reply<ReturnType<typeof newJoinGroupResponse>>((response) =>
     call.reply.send(forJoinVersion(response, context.apiVersion)),
@@ -81,7 +81,7 @@ export function syncGroup(router: GroupRouter, { context, request, reply, nowMs 
   );
 }
 
-/** While the shard is loading, the response has no error, so that the member keeps its assignment. */
+/** Handles Heartbeat. While the shard is loading, the response has no error, so that the member keeps its assignment. */
 export function heartbeat(router: GroupRouter, { request, reply, nowMs }: Call<'heartbeat'>): void {
   const { groupId } = request;
   const reject = (errorCode: ErrorCode): void => reply.send(newHeartbeatResponse({ errorCode }));

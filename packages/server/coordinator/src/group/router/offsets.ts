@@ -11,7 +11,7 @@ import { writeErrorToResponse } from '../write-error.ts';
 import { type Call, either, type GroupRouter, whenWritten } from './call.ts';
 import { errorResponse } from './error-response.ts';
 
-/** Unlike in other requests, the empty group ID is valid. */
+/** Handles OffsetCommit. Unlike in other requests, an empty group ID is valid. */
 export function offsetCommit(router: GroupRouter, { context, request, reply, nowMs }: Call<'offsetCommit'>): void {
   const { apiVersion } = context;
   router.runtime.write(
@@ -50,7 +50,7 @@ export function offsetFetch(router: GroupRouter, { context, request, reply, nowM
   );
 }
 
-/** Consumers before 3.9 do not retry after errors that become COORDINATOR_NOT_AVAILABLE; they do after NOT_COORDINATOR. */
+/** Maps a write error for OffsetFetch. Errors that would become COORDINATOR_NOT_AVAILABLE become NOT_COORDINATOR instead, because consumers before Kafka 3.9 retry only after NOT_COORDINATOR. */
 function fetchError(error: ErrorCode): ErrorCode {
   const mapped = writeErrorToResponse(error);
   const isRemapped = mapped === ErrorCode.COORDINATOR_NOT_AVAILABLE && error !== mapped;

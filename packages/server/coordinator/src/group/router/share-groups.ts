@@ -76,7 +76,7 @@ export function shareGroupStates(router: GroupRouter, groupId: string, reply: St
   );
 }
 
-/** Starts to delete a share group; its states must be deleted before it. */
+/** Starts to delete a share group. Its states at the share coordinator must be deleted before the group itself. */
 export function deleteShareGroupStates(router: GroupRouter, groupId: string, reply: StatesReply, nowMs: number): void {
   router.runtime.write(
     router.partitionFor(groupId),

@@ -1,8 +1,7 @@
 /**
- * Decides ShareGroupHeartbeat: members join, stay and leave with it (KIP-932).
+ * Decides ShareGroupHeartbeat, with which members join a group, stay in it and leave it (KIP-932).
  *
- * A heartbeat updates the member and perhaps the group epoch, computes the target assignment of a new epoch, and gives the member its partitions. It
- * also finds the partitions that need a state at the share coordinator first. Source: GroupMetadataManager.shareGroupHeartbeat.
+ * A heartbeat updates the member and perhaps the group epoch, computes the target assignment of a new epoch, and gives the member its partitions. It also finds the partitions that cannot be assigned until the share coordinator has initialized a state for them. Source: GroupMetadataManager.shareGroupHeartbeat.
  */
 import type { Uuid } from '@skarab/base';
 import {
@@ -47,12 +46,12 @@ export interface StatesToInitialize extends ShareStates {
   readonly topics: readonly {
     readonly topicId: Uuid;
     readonly partitions: readonly number[];
-    /** -1 lets the group's `share.auto.offset.reset` decide. */
+    /** The start offset of the new states. With -1, the group's `share.auto.offset.reset` decides. */
     readonly startOffset: number;
   }[];
 }
 
-/** The start offset for partitions that are added to a topic that the group already reads, so that it misses no earlier records (KAFKA-20742). */
+/** The start offset for partitions that are added to a topic that the group already reads. Starting at 0 ensures that the group misses no records of the new partitions (KAFKA-20742). */
 const START_OF_ADDED_PARTITIONS = 0;
 const START_BY_CONFIGURATION = -1;
 
@@ -137,7 +136,7 @@ function memberBefore(
   return member;
 }
 
-/** Applies the request to the member; null means unchanged. */
+/** Returns the member with the request's fields applied. A null field in the request means that the field is unchanged. */
 function memberAfter(
   before: ShareMember,
   { clientId, clientHost }: GroupRequestContext,
@@ -147,7 +146,7 @@ function memberAfter(
   return { ...before, rackId: rackId ?? before.rackId, clientId, clientHost, subscribedTopicNames: names };
 }
 
-/** Whether the target assignments lack partitions that have a state now. */
+/** Whether some partitions now have an initialized share state, but are in no member's target assignment. */
 function hasUnassignedStates(group: ShareGroup): boolean {
   if (group.isEmpty) return false;
   const assigned = new Map<Uuid, Set<number>>();

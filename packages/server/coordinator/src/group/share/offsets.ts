@@ -84,7 +84,7 @@ function alteredTopic({ topicName, partitions }: AlteredTopic, topic: TopicMetad
   return newAlteredTopic({ topicName, ...(topic && { topicId: topic.id }), partitions: altered });
 }
 
-/** The states that the share coordinator must delete, and the topics without any. */
+/** The states that the share coordinator must delete, and the requested topics that have no states. */
 export interface OffsetsToDelete {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;

@@ -38,7 +38,7 @@ export function combined(a: ByTopic, b: ByTopic): ByTopic {
   return union;
 }
 
-/** Returns the subscribed partitions without a state. Those that are being initialized are included if that takes too long. */
+/** Returns the subscribed partitions that have no share state. Partitions whose state is being initialized are included if the initialization is taking too long. */
 export function missingStates(
   states: ShareStatePartitions,
   topicNames: Iterable<string>,

@@ -95,7 +95,7 @@ function configure(subtopology: Subtopology, countOf: CountOf): ConfiguredSubtop
   };
 }
 
-/** Returns the missing internal topics, in the order of a `HashMap`. Existing ones must have the expected number of partitions. */
+/** Returns the missing internal topics, in the order of a `HashMap`. Internal topics that exist must have the expected number of partitions. */
 function missingTopics(
   topology: Topology,
   subtopologies: ReadonlyMap<string, ConfiguredSubtopology>,

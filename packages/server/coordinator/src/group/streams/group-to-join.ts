@@ -19,7 +19,7 @@ import { StreamsGroup } from './streams-group.ts';
 import { newStreamsMember, type StreamsMember } from './streams-member.ts';
 import { type TaskSet, withoutEpochs } from './tasks.ts';
 
-/** Returns the group. If it is new or was a classic group, the result is temporary, and the replay of `records` creates the group in the shard. */
+/** Returns the streams group. If the group is new or was a classic group, the returned object is temporary, and the replay of `records` creates the real group in the shard. */
 export function streamsGroupToJoin(
   { registry, config, logger }: Pick<ShardDependencies, 'registry' | 'config' | 'logger'>,
   groupId: string,
@@ -28,7 +28,7 @@ export function streamsGroupToJoin(
 ): StreamsGroup | Rejection {
   const group = registry.get(groupId);
   if (group instanceof StreamsGroup) {
-    // As in Kafka, a member that joins again needs room as well.
+    // As in JVM Kafka, a full group also rejects an existing member that joins again.
     const isFull = isJoining && group.members.size >= config.streamsMaxSize;
     return isFull ? fullGroup('streams', config.streamsMaxSize) : group;
   }
@@ -54,7 +54,7 @@ export function findStreamsMember(
   if (member === undefined) return unknownMember(group.groupId, memberId);
   if (memberEpoch > member.memberEpoch) return fencedEpoch('streams', memberEpoch, member.memberEpoch);
   if (memberEpoch === member.memberEpoch) return member;
-  // Accept the previous epoch too, because the response with the current one may have been lost.
+  // Accept the member's previous epoch too, because the response with the current epoch may have been lost.
   const { active, standby, warmup } = member.assigned;
   const isRepeated =
     memberEpoch === member.previousMemberEpoch &&

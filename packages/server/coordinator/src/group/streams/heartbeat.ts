@@ -1,8 +1,7 @@
 /**
- * Decides StreamsGroupHeartbeat: members join, stay and leave with it (KIP-1071).
+ * Decides StreamsGroupHeartbeat, with which members join a group, stay in it and leave it (KIP-1071).
  *
- * A heartbeat takes several steps, each of which may add records: it updates the member, the topology and the group epoch, computes the target
- * assignment of a new epoch, and takes the member one step towards its target. Source: GroupMetadataManager.streamsGroupHeartbeat.
+ * A heartbeat takes several steps, each of which may add records: it updates the member, the topology and the group epoch, computes the target assignment of a new epoch, and takes the member one step towards its target. Source: GroupMetadataManager.streamsGroupHeartbeat.
  */
 import {
   ErrorCode,
@@ -110,13 +109,13 @@ function stayInGroup(
     status: status.map(({ code, detail }) => ({ statusCode: code, statusDetail: detail })),
     ...(hasNewTasks ? taskFieldsOf(next) : {}),
     partitionsByUserEndpoint: needsEndpoints ? endpoints : null,
-    // A new group reports endpoint epoch 0, because replay replaces the temporary group with a fresh one.
+    // A new group reports endpoint epoch 0. This heartbeat has changed only a temporary group object, and replay creates a fresh group whose endpoint epoch is 0.
     endpointInformationEpoch: deps.registry.get(groupId) === undefined ? 0 : group.endpointEpoch,
   });
   return decided(records, { response, topicsToCreate });
 }
 
-/** Applies the request to the member; null means unchanged. */
+/** Returns the member with the request's fields applied. A null field in the request means that the field is unchanged. */
 function memberAfter(
   before: StreamsMember,
   { clientId, clientHost }: GroupRequestContext,

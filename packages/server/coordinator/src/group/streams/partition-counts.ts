@@ -1,6 +1,5 @@
 /**
- * Decides the number of partitions of a topology's internal topics: a repartition topic has as many as the largest input of its writers, joined
- * topics have equally many, and a changelog has one per task.
+ * Decides the number of partitions of a topology's internal topics. A repartition topic has as many partitions as the largest input topic of the subtopologies that write to it. Topics that are joined have the same number of partitions. A changelog topic has one partition per task.
  *
  * Source: org.apache.kafka.coordinator.group.streams.topics.RepartitionTopics, CopartitionedTopicsEnforcer, ChangelogTopics.
  */
@@ -10,7 +9,7 @@ import { ErrorCode } from '@skarab/protocol';
 import { StreamsStatus, type TopologyStatus } from './status.ts';
 import { type Subtopology, sourcesOf, type Topology } from './topology.ts';
 
-/** The existing topics do not fit the topology; other topics might. */
+/** The existing topics do not fit the topology, although the topology itself may be valid. */
 export class WrongTopicsError extends Error {
   readonly status: TopologyStatus;
 
@@ -67,7 +66,7 @@ function mustCount(topic: string, countOf: (topic: string) => number | undefined
   return count;
 }
 
-/** A repartition topic without a fixed size gets that of the largest source of a subtopology that writes to it. */
+/** Decides the partition counts of repartition topics. A topic without a fixed count gets the count of the largest source topic of any subtopology that writes to it. */
 function repartitionCounts(
   subtopologies: readonly Subtopology[],
   existing: (topic: string) => number | undefined,
@@ -158,7 +157,7 @@ function sameCount(topics: readonly string[], counts: ReadonlyMap<string, number
   return count;
 }
 
-/** As in Kafka, every topic of the topology with a fixed size is compared, even if it is not in the group. */
+/** As in JVM Kafka, every topic of the topology that has a fixed partition count is compared, even if it is not in the copartition group. */
 function internalCount(
   topics: readonly string[],
   fixed: ReadonlySet<string>,

@@ -1,7 +1,7 @@
 /**
  * The assignor of streams groups: tasks stay with members that had them as active or standby tasks, as far as the load stays even.
  *
- * Active tasks are assigned first: to the previous owner, else to a member with a standby, else to the least loaded member. Standby tasks follow the same order, but never go to a process that has the task already. Ties are broken by the order of Java's hash tables and heaps.
+ * Active tasks are assigned first. Each goes to its previous owner if possible, otherwise to a member that had it as a standby task, and otherwise to the least loaded member. Standby tasks follow the same order, but never go to a process that already has the task. Ties are broken by the order of Java's hash tables and heaps.
  * Source: org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor.
  */
 import { getOrInsert, PriorityQueue } from '@skarab/base';
@@ -185,7 +185,7 @@ class StickyAssignment {
       this.#totalQuota.onCount(process.addToLeastLoaded(task, false));
       isGiven = true;
     }
-    // Put the processes back into the heap in reverse order, as Kafka does, because the order breaks ties.
+    // Put the processes back into the heap in reverse order, as JVM Kafka does, because the insertion order breaks ties.
     for (const process of tried.reverse()) byLoad.add(process);
     return isGiven;
   }

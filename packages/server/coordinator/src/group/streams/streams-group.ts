@@ -1,8 +1,7 @@
 /**
- * A streams group (KIP-1071): its members, the topology that they run, the target assignment, and how far the members have reached it.
+ * A streams group (KIP-1071): its members, the topology that they run, the target assignment, and each member's progress towards that target.
  *
- * Hard state: everything is on the timeline and changes in replay only. The exceptions can be computed again (the configured topology), or are lost
- * in Kafka as well (the endpoint epoch, the requested shutdown). Source: org.apache.kafka.coordinator.group.streams.StreamsGroup.
+ * Hard state: everything is on the timeline and changes only in replay, with three exceptions. The configured topology can be computed again. The endpoint epoch and a requested shutdown are lost when the coordinator changes, as they are in JVM Kafka. Source: org.apache.kafka.coordinator.group.streams.StreamsGroup.
  */
 import type { Uuid } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
@@ -23,7 +22,7 @@ import { requiredTopics, type Topology } from './topology.ts';
 
 /** The states, named as ListGroups returns them. */
 type StreamsGroupState = 'Empty' | 'NotReady' | 'Assigning' | 'Reconciling' | 'Stable';
-/** Members must commit with this version or above. */
+/** The lowest OffsetCommit version with which members of a streams group may commit. */
 const MEMBER_EPOCH_COMMIT_MIN_VERSION = 9;
 
 export class StreamsGroup extends ModernGroup<StreamsMember> implements Group {
@@ -105,7 +104,7 @@ export class StreamsGroup extends ModernGroup<StreamsMember> implements Group {
     this.#shutdownRequester ??= memberId;
   }
 
-  /** Accepts commits in an older epoch, subject to `validatePartitionCommit`. */
+  /** Accepts commits with an older member epoch, if `validatePartitionCommit` also accepts each of their partitions. */
   validateOffsetCommit({ memberId, groupInstanceId, ...origin }: CommitOrigin): ErrorCode {
     const { generationIdOrMemberEpoch: epoch, isTransactional, apiVersion } = origin;
     if (epoch < 0 && this.isEmpty) return ErrorCode.NONE;
@@ -116,7 +115,7 @@ export class StreamsGroup extends ModernGroup<StreamsMember> implements Group {
     return epoch > member.memberEpoch ? ErrorCode.STALE_MEMBER_EPOCH : ErrorCode.NONE;
   }
 
-  /** A commit in an older epoch must not be older than the assignment of the partition's task to the member. */
+  /** A commit with an older member epoch is accepted only if that epoch is not older than the epoch in which the partition's task was assigned to the member. */
   validatePartitionCommit(origin: CommitOrigin, _topicId: Uuid, partition: number, topic: string): ErrorCode {
     const { generationIdOrMemberEpoch: epoch, memberId } = origin;
     const member = this.members.get(memberId);

@@ -1,5 +1,5 @@
 /**
- * A member of a streams group: its process, and how far it has reached its target tasks.
+ * A member of a streams group: its process, and its progress towards its target tasks.
  *
  * Immutable. Source: org.apache.kafka.coordinator.group.streams.StreamsGroupMember.
  */
@@ -11,7 +11,7 @@ import type {
 import { epochsByPartition, hasSameFields, type ReconcilingMember } from '../reconciling-member.ts';
 import { type EpochTaskSet, type EpochTasks, isSameEpochTasks, NO_EPOCH_TASKS, taskSetOf } from './tasks.ts';
 
-/** How far a member has reached its target tasks. The numbers are those stored in records. */
+/** A member's progress towards its target tasks. The numbers are those stored in records. */
 export const StreamsMemberState = {
   /** The member has the target tasks of its epoch. */
   STABLE: 1,
@@ -34,7 +34,7 @@ export interface StreamsMember extends ReconcilingMember {
   readonly state: StreamsMemberState;
   /** Epoch of the topology that the member runs; -1 if unknown. */
   readonly topologyEpoch: number;
-  /** Members of the same process share its state stores. */
+  /** The ID of the member's process. Members of the same process share its state stores. */
   readonly processId: string;
   readonly userEndpoint: UserEndpoint | null;
   readonly clientTags: ReadonlyMap<string, string>;

@@ -29,7 +29,7 @@ export interface TasksTarget {
 interface StreamsChange {
   readonly group: StreamsGroup;
   readonly groupEpoch: number;
-  /** The member whose heartbeat caused the change; null if it was a timer. */
+  /** The member whose heartbeat caused the change; null if a timer caused it. */
   readonly member: StreamsMember | null;
   readonly topology: ConfiguredTopology;
   readonly standbyCount: number;

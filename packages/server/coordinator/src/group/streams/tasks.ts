@@ -1,6 +1,5 @@
 /**
- * Tasks of a streams group, each identified by a subtopology and a partition. Active tasks process records, standby tasks keep a copy of the state,
- * and warm-up tasks build one.
+ * Tasks of a streams group, each identified by a subtopology and a partition. Active tasks process records, standby tasks keep a copy of the state, and warm-up tasks build such a copy.
  *
  * Immutable. Source: org.apache.kafka.coordinator.group.streams.TasksTuple, TasksTupleWithEpochs.
  */
@@ -92,7 +91,7 @@ export function hasNoTasks({ active, standby, warmup }: Tasks | EpochTasks): boo
   return active.size === 0 && standby.size === 0 && warmup.size === 0;
 }
 
-/** Whether a member owns at least one of the other tasks. */
+/** Whether `owned` contains at least one of the tasks in `others`. */
 export function ownsAnyOf(owned: Tasks, others: EpochTasks): boolean {
   return (
     overlaps(owned.active, withoutEpochs(others.active)) ||

@@ -79,7 +79,7 @@ export function updateTopology(
   return { topology: configured, groupEpoch: epoch, standbyCount };
 }
 
-/** Chooses the first topology that members send. Later ones must be equal or older. */
+/** Chooses the group's topology, which is the first topology that a member sends. A topology that is sent later must be equal to it or have an older epoch. */
 function chooseTopology(
   { groupId }: StreamsGroup,
   known: Topology | null,

@@ -1,7 +1,7 @@
 /**
  * Decides ReadShareGroupState and ReadShareGroupStateSummary for one partition.
  *
- * A read by a leader of a new epoch writes that epoch, which fences the writes of earlier leaders.
+ * When a leader with a new epoch reads the state, the coordinator stores that epoch, which fences the writes of earlier leaders.
  * Source: ShareCoordinatorShard.readStateAndMaybeUpdateLeaderEpoch, readStateSummary.
  */
 import {

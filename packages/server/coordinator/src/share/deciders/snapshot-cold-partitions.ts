@@ -1,5 +1,5 @@
 /**
- * Writes new snapshots of cold states, whose old snapshots would otherwise prevent pruning of the log.
+ * Writes new snapshots of cold states, which are states that have not been written for a while. Their old snapshots would otherwise prevent pruning of the log.
  *
  * Source: ShareCoordinatorShard.snapshotColdPartitions.
  */

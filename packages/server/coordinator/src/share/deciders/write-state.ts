@@ -34,7 +34,7 @@ export function writeState(
   const wrong =
     checkLeaderEpoch(state, data.leaderEpoch) ?? checkStateEpoch(state, data.stateEpoch) ?? checkExists(shard, key);
   if (wrong !== null) return rejectedWith(key, wrong);
-  // The request's leader epoch only fences stale writes. It is not stored: a read by a new leader raises the stored epoch.
+  // The request's leader epoch is used only to fence stale writes, and is not stored. The stored epoch is raised when a new leader reads the state.
   const record = stateChangeRecord(shard, state, { ...data, leaderEpoch: state.offset.leaderEpoch }, nowMs);
   return decided([record], { partition: key.partition, errorCode: ErrorCode.NONE, errorMessage: null });
 }
@@ -42,7 +42,7 @@ export function writeState(
 /** The fields of a state that an update changes. */
 export interface StateChange {
   readonly leaderEpoch: number;
-  /** -1 keeps the current value. */
+  /** The new start offset; -1 keeps the current start offset. */
   readonly startOffset: bigint;
   readonly deliveryCompleteCount: number;
   readonly stateBatches: readonly StateBatch[];

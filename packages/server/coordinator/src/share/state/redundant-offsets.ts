@@ -33,7 +33,7 @@ export class RedundantOffsets {
     let oldest = Number.POSITIVE_INFINITY;
     for (const offset of this.#offsets.values()) {
       oldest = Math.min(oldest, offset);
-      // Stop early, because no snapshot can be older than the current limit.
+      // Stop early, because no key's last snapshot can be older than `limit`, the first offset that was needed so far.
       if (oldest === limit) break;
     }
     return oldest;

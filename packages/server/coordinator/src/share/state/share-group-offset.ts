@@ -9,15 +9,15 @@ import { type StateBatch, stateBatchOf } from './state-batch.ts';
 
 /** A start offset or count that has not been set. */
 export const UNINITIALIZED = -1;
-/** The epoch before any leader or group has set one. */
+/** The value of an epoch before any leader or group has set it. */
 export const UNINITIALIZED_EPOCH = 0;
 
-/** Immutable. */
+/** The persisted state of one share partition. Immutable. */
 export interface ShareGroupOffset {
   readonly snapshotEpoch: number;
   readonly stateEpoch: number;
   readonly leaderEpoch: number;
-  /** -1 until the partition is first read. */
+  /** The start offset; -1 until the partition is first read. */
   readonly startOffset: bigint;
   /** The number of completed records at or after the start offset; -1 if unknown. */
   readonly deliveryCompleteCount: number;
