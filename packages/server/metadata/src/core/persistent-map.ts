@@ -1,8 +1,7 @@
 /**
- * An immutable map with string keys: an update returns a new map that shares all but one path with the old one.
+ * An immutable map with string keys. An update returns a new map that shares all of the old map's nodes, except those on the path to the changed key.
  *
- * Images contain tens of thousands of topics and change one at a time. Copying a Map for each change would take a millisecond; an update here
- * takes about a microsecond. Iteration follows the hashes; maps with equal contents may iterate differently.
+ * Images contain tens of thousands of topics, and the topics change one at a time. Copying a Map for each change would take a millisecond; an update here takes about a microsecond. Iteration follows the hashes; maps with equal contents may iterate differently.
  *
  * Shape: a hash trie with 32 slots per level; `bitmap` marks the existing slots, `slots` contains them without gaps.
  *
@@ -141,7 +140,7 @@ function asBranch<V>(node: Node<V>, shift: number): Branch<V> {
   return isBranch(node) ? node : { bitmap: 1 << ((node.hash >>> shift) & MASK), slots: [node] };
 }
 
-/** Returns the branch without `key`: a lone leaf if only one remains, null if none does. */
+/** Returns the branch without `key`. If only one leaf remains, returns that leaf. If nothing remains, returns null. */
 function deleteIn<V>(branch: Branch<V>, shift: number, hash: number, key: string): Node<V> | null {
   const bit = 1 << ((hash >>> shift) & MASK);
   const index = slotIndex(branch.bitmap, bit);

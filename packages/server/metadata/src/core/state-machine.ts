@@ -65,7 +65,7 @@ export class MetadataStateMachine {
   }
 
   /**
-   * Replays a batch. Returns the delta from the previous tip to the new one, or null if a transaction record splits it.
+   * Replays a batch. Returns the delta from the previous tip to the new tip, or null if a transaction record splits the batch into several deltas.
    * Errors: `CorruptDataError` for records that contradict the current state.
    */
   apply(batch: MetadataBatch): MetadataDelta | null {
@@ -124,14 +124,14 @@ export class MetadataStateMachine {
     this.#deltaBytes = 0;
   }
 
-  /** Tracks the boundaries of transactions; returns true if `record` is one. */
+  /** Tracks the boundaries of metadata transactions. Returns true if `record` begins, ends or aborts a transaction. */
   #replayTransaction(record: MetadataRecord, batch: MetadataBatch, index: number): boolean {
     switch (record.type) {
       case 'BeginTransactionRecord':
         if (this.#transactionStartOffset !== -1)
           throw new CorruptDataError('BeginTransactionRecord inside a metadata transaction');
         this.#transactionStartOffset = batch.baseOffset + index;
-        // The preceding records of the batch are a separate step; no snapshot may end there.
+        // The records of the batch that precede this one form a separate step. That step ends in the middle of a batch, so no snapshot may end with it.
         if (index > 0) {
           this.#tip = this.#delta.apply(provenanceAt(batch, batch.baseOffset + index - 1, false));
           this.#completeStep();

@@ -18,7 +18,7 @@ const BOOTSTRAP_FILE = 'bootstrap.checkpoint';
 
 const REMEDY = 'delete it if the cluster has started before: only the first start needs it';
 
-/** Reads the file; without one, returns the newest stable metadata version. Errors: `CorruptDataError`, `StateError`. */
+/** Reads `bootstrap.checkpoint`. If the file is missing, returns bootstrap metadata with the newest stable metadata version. Errors: `CorruptDataError`, `StateError`. */
 export function readBootstrap(storage: Storage, logDir: string): BootstrapMetadata {
   const path = `${logDir}/${BOOTSTRAP_FILE}`;
   if (storage.status(path) === null) return defaultBootstrap();

@@ -52,7 +52,7 @@ export interface ControllerMethod {
    * requests are forwarded in an envelope with the client's principal, which the controller authorizes.
    */
   readonly route: 'lifecycle' | 'replicas' | 'envelope';
-  /** True for client requests that change metadata which brokers publish. */
+  /** True for client requests that change metadata that brokers publish to clients. */
   readonly changesMetadata?: boolean;
 }
 

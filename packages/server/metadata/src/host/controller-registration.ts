@@ -30,7 +30,7 @@ export class ControllerRegistrar {
   #isRegistered = false;
   #isSupported = false;
   #isPending = false;
-  /** The active controller, wherever it is; undefined before the start and after the end. */
+  /** The active controller, on this node or another one; undefined before `start` and after `stop`. */
   #controller: Pick<ControllerApi, 'registerController'> | undefined;
   #failures = 0;
   #retry: Timer | null = null;

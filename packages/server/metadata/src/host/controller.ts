@@ -1,8 +1,7 @@
 /**
- * The controller: deciders turn requests into records, and the responses wait until these are committed.
+ * The controller: deciders turn requests into records, and the responses wait until those records are committed.
  *
- * Deciders run immediately on the newest image, in the order of the requests. Their records are replayed before they are committed, so a response may
- * depend on uncommitted records of earlier requests and waits for them too. Only the active controller decides (`claim` … `renounce`).
+ * Deciders run immediately on the newest image, in the order of the requests. Their records are replayed before they are committed. So a response may depend on uncommitted records of earlier requests, and waits for those records too. Only the active controller decides (`claim` … `renounce`).
  * Shape: host. Source: org.apache.kafka.controller.QuorumController.
  */
 import { type Clock, KafkaError, type Logger, type Random, StateError } from '@skarab/base';
@@ -98,11 +97,11 @@ export class Controller implements ControllerApi {
     return this.#epoch !== null;
   }
 
-  /** Becomes the active controller of `epoch`; everything before it has been replayed. */
+  /** Becomes the active controller of `epoch`. All records of earlier epochs must have been replayed. */
   claim(epoch: number): void {
     const { clock, logger, bootstrap, nodeId } = this.#options;
     this.#epoch = epoch;
-    // On the first activation after a start, the session of this node's own broker has ended, because it ran in the previous process.
+    // On the first activation after a start, the session of this node's own broker counts as ended, because that broker ran in the node's previous process.
     this.#state.activate(clock.monotonicMs(), this.#isStarting ? nodeId : null);
     this.#isStarting = false;
     const decision = activationRecords(this.#state, bootstrap, this.#deciders.configuration.staticMinIsr);
@@ -128,7 +127,7 @@ export class Controller implements ControllerApi {
     this.#pending.completeUpTo(offset);
   }
 
-  /** Unfenced brokers without a heartbeat since this controller became active, or suspected to have ended; null while it is not active. */
+  /** The unfenced brokers that have sent no heartbeat since this controller became active, or that are suspected to have ended; null while this controller is not active. */
   get unconfirmedBrokers(): readonly BrokerIdAndEpoch[] | null {
     return this.isActive ? this.#state.heartbeats.unconfirmed : null;
   }
@@ -302,7 +301,7 @@ export class Controller implements ControllerApi {
   }
 
   /**
-   * Makes a decision as soon as the previous one is written, writes its records, and resolves with the response once they are committed.
+   * Makes a decision as soon as the records of the previous decision are written. Then writes the new records, and resolves with the response once they are committed.
    * Walk: create-topics 8 — appends the records to the metadata log and responds once they are committed.
    */
   #write<T>(makeDecision: () => Decision<T>, onAppended?: (response: T, lastOffset: number) => void): Promise<T> {
@@ -316,7 +315,7 @@ export class Controller implements ControllerApi {
       const { records, atomic, response } = decision;
       if (records.length === 0) {
         onAppended?.(response, this.#options.raft.logEndOffset - 1);
-        // The response may still depend on uncommitted records.
+        // Even without records of its own, the response may depend on uncommitted records of earlier requests.
         return this.#whenCommitted(this.#pending.highestOffset, response);
       }
       const respond = (lastOffset: number): Promise<T> => {

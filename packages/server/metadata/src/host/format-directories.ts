@@ -43,7 +43,7 @@ interface FormatEnvironment {
 const SALT_BYTES = 32;
 
 /**
- * Formats all unformatted directories and prints the output of Kafka's tool.
+ * Formats all unformatted directories and prints the same output as JVM Kafka's storage tool.
  * Errors: rejects with a `KafkaError` that has Kafka's message; directories that were already formatted remain so.
  */
 export async function formatDirectories(

@@ -72,7 +72,7 @@ export interface MetadataNodeOptions {
   readonly isController?: boolean;
   /** The advertised controller listeners with their bound ports; voters use the first one. Empty for a broker. */
   readonly endpoints: readonly RegisteredEndpoint[];
-  /** Name of the controller listener that voters use; default is the first of `endpoints`. Needed if that is empty. */
+  /** The name of the controller listener that voters use. The default is the first of `endpoints`, so the name is required if `endpoints` is empty. */
   readonly controllerListener?: string;
   /** `controller.quorum.voters`; empty for a dynamic quorum. */
   readonly staticVoters: readonly StaticVoter[];
@@ -138,7 +138,7 @@ export class MetadataNode implements RaftListener {
   readonly #publishers: Publishers;
   readonly #snapshots: SnapshotGenerator;
   readonly #registrar: ControllerRegistrar;
-  /** Publishers and snapshots start once the whole log is loaded. */
+  /** True once the whole metadata log is loaded. Publishers and snapshots start only then. */
   #isLoaded = false;
   /** The published image includes everything before this offset. */
   #publishedOffset = 0;
@@ -194,7 +194,7 @@ export class MetadataNode implements RaftListener {
     return this.#publishers.image;
   }
 
-  /** Resolves with the first published image that includes everything before `offset`, but not before the bootstrap records. */
+  /** Resolves with the first published image that includes everything before `offset`. It does not resolve until the bootstrap records have been applied. */
   committedImage(offset: number): Promise<MetadataImage> {
     return new Promise((resolve) => {
       this.#waiting.push({ offset, resolve });
@@ -280,8 +280,8 @@ export class MetadataNode implements RaftListener {
   }
 
   /**
-   * Loads the log and joins the quorum. Resolves once everything committed is applied and the leader is known. Errors: `CorruptDataError`,
-   * `StateError`, `StorageError`. A controller registers itself with `activeController`, by default its own.
+   * Loads the log and joins the quorum. Resolves once everything committed is applied and the leader is known. A controller node registers itself through `activeController`, which defaults to the node's own controller.
+   * Errors: `CorruptDataError`, `StateError`, `StorageError`.
    */
   async start(activeController: Pick<ControllerApi, 'registerController'> = this.#controller): Promise<void> {
     if (this.#options.isController !== false) this.#registrar.start(activeController);
@@ -289,7 +289,7 @@ export class MetadataNode implements RaftListener {
     if (this.#fault !== null) throw this.#fault;
   }
 
-  /** Stops the node; pending records are committed first if a quorum is possible. Errors: rejects with `StorageError`, but the node has stopped. */
+  /** Stops the node. Pending records are committed first if a quorum is possible. Errors: rejects with `StorageError`, in which case the node has stopped nevertheless. */
   async close(isQuorumPossible?: () => Promise<boolean>): Promise<void> {
     this.#registrar.stop();
     await this.#snapshots.stop();
@@ -301,7 +301,7 @@ export class MetadataNode implements RaftListener {
     }
   }
 
-  // The `RaftListener` implementation starts here. This is the first offset that has not been applied.
+  // The first offset that has not been applied. This getter and the following methods implement `RaftListener`.
 
   get nextOffset(): number {
     return this.#state.stableImage.provenance.lastContainedOffset + 1;
@@ -366,7 +366,7 @@ export class MetadataNode implements RaftListener {
 
   #resolveWaiting(): void {
     const { image } = this;
-    // Before the bootstrap records the image is empty.
+    // The image is empty until the bootstrap records have been applied.
     if (image.features.metadataVersion === null) return;
     this.#waiting = this.#waiting.filter(({ offset, resolve }) => {
       const isReached = offset <= this.#publishedOffset;
@@ -389,7 +389,7 @@ export class MetadataNode implements RaftListener {
     else this.#snapshots.onProgress(update.image, update.sizeInBytes);
   }
 
-  /** Runs an action; an error is fatal, because a node must not decide or serve with metadata that differs from the other nodes'. */
+  /** Runs an action, and treats any error as fatal. After an error, this node's metadata may differ from that of the other nodes, and a node must not decide or serve with such metadata. */
   #guard(action: () => void): void {
     if (this.#fault !== null) return;
     try {

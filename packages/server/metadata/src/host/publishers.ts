@@ -1,5 +1,5 @@
 /**
- * Passes committed metadata to publishers. The first update of a publisher contains everything; it follows as soon as the bootstrap records exist.
+ * Passes committed metadata to publishers. A publisher's first update contains all metadata, and is sent as soon as the bootstrap records exist.
  *
  * Source: org.apache.kafka.image.loader.MetadataLoader.
  */
@@ -59,7 +59,7 @@ export class Publishers {
   }
 
   #initialize(): void {
-    // Before the bootstrap records the image is empty.
+    // The image is empty until the bootstrap records have been applied, so there is nothing to publish yet.
     if (this.#image.features.metadataVersion === null) return;
     for (const publisher of this.#uninitialized.splice(0)) {
       this.#publishers.push(publisher);
@@ -79,7 +79,7 @@ export class Publishers {
     return delta;
   }
 
-  /** Calls a publisher. Publishers must not throw, but an error must not affect the others. */
+  /** Calls a publisher. Publishers must not throw, but if one does, its error must not affect the other publishers. */
   #call(publisher: MetadataPublisher, action: () => void): void {
     try {
       action();

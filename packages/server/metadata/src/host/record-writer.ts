@@ -1,9 +1,7 @@
 /**
- * Writes the records of decisions to the metadata log. Each batch is replayed before it is written, because the log must not contain records that
- * cannot be replayed.
+ * Writes the records of decisions to the metadata log. Each batch is replayed before it is written, because the log must not contain records that cannot be replayed.
  *
- * Thousands of records are written over several event-loop turns. The controller makes no other decision until then, so each decision sees all
- * earlier records. Source: org.apache.kafka.controller.QuorumController (appendRecords).
+ * A decision with thousands of records is written over several event-loop turns. The controller makes no other decision until that write has finished, so each decision sees all earlier records. Source: org.apache.kafka.controller.QuorumController (appendRecords).
  */
 import { type Clock, type Logger, nextTurn, StateError } from '@skarab/base';
 import type { ControllerState } from '../core/controller/controller-state.ts';
@@ -32,7 +30,7 @@ export class RecordWriter {
     this.#deps = deps;
   }
 
-  /** Resolves after the current write that takes several turns. Null if there is none, so that the next decision may be made. */
+  /** A promise that resolves when the current multi-turn write has finished. Null if no such write is running, so that the next decision may be made. */
   get busy(): Promise<void> | null {
     return this.#longWrite;
   }
@@ -76,10 +74,7 @@ export class RecordWriter {
     }).lastOffset;
   }
 
-  /**
-   * Writes records that need not be one batch; returns the offset of the last one. Errors: as `append`, thrown or rejected. After a loss of
-   * leadership some records may be missing; the next active controller decides about them.
-   */
+  /** Writes records that need not be in one batch, and returns the offset of the last record. Errors: as `append`, thrown or rejected. If the leadership is lost during the write, some records may be missing, and the next active controller decides about them again. */
   appendAll(epoch: number, records: readonly MetadataRecord[]): number | Promise<number> {
     if (records.length <= MAX_RECORDS_PER_TURN) return this.append(epoch, records);
     return this.#hold(this.#appendInTurns(epoch, records));

@@ -41,7 +41,7 @@ export class SnapshotGenerator {
     this.#lastMs = clock.monotonicMs();
   }
 
-  /** Restarts both limits, because a snapshot was loaded. */
+  /** Resets the byte count and the time since the last snapshot, because a snapshot was loaded. */
   onSnapshotLoaded(): void {
     this.#reset();
   }

@@ -1,8 +1,7 @@
 /**
  * Authorizes by the ACLs in the metadata log.
  *
- * A denying ACL takes precedence over allowing ones. A resource without any ACL follows the configured default; a resource with ACLs, none of
- * which allows the operation, is denied. Source: org.apache.kafka.metadata.authorizer.StandardAuthorizer, StandardAuthorizerData; KIP-801, KIP-679.
+ * An ACL that denies an operation takes precedence over ACLs that allow it. A resource without any ACL follows the configured default. If a resource has ACLs but none of them allows the operation, the operation is denied. Source: org.apache.kafka.metadata.authorizer.StandardAuthorizer, StandardAuthorizerData; KIP-801, KIP-679.
  */
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import { type Action, type Authorizer, aclNames, canonicalAddress, formatPrincipal } from '@skarab/security';
@@ -14,7 +13,7 @@ const { OPERATIONS, RESOURCE_TYPES } = aclNames;
 interface StandardAuthorizerOptions {
   /** The current ACLs; undefined until they are loaded. Until then only super users are authorized, and other requests fail. */
   readonly acls: () => AclsImage | undefined;
-  /** `super.users`, as `User:alice`. */
+  /** The principals in `super.users`, each in the form `User:alice`. */
   readonly superUsers: ReadonlySet<string>;
   /** `allow.everyone.if.no.acl.found`. */
   readonly allowsWithoutAcl: boolean;
@@ -26,7 +25,7 @@ const LITERAL = 3;
 const ANY_USER = 'User:*';
 const NO_RESOURCE = 'hardcode';
 
-/** Operations that are implied by the permission for another one. */
+/** For each operation that can be implied, the other operations whose permission implies it. */
 const IMPLYING: Readonly<Record<string, readonly string[]>> = {
   DESCRIBE: ['READ', 'WRITE', 'DELETE', 'ALTER'],
   DESCRIBE_CONFIGS: ['ALTER_CONFIGS'],
@@ -44,7 +43,7 @@ export class StandardAuthorizer implements Authorizer {
     const { superUsers, allowsWithoutAcl } = this.#options;
     if (superUsers.has(formatPrincipal(action.principal))) return true;
     const index = this.#currentIndex();
-    // Fail with an error that is not a denial: a JVM node shuts down if its raft client gets CLUSTER_AUTHORIZATION_FAILED.
+    // Fail with an error other than an authorization failure, because a JVM node shuts down if its raft client gets CLUSTER_AUTHORIZATION_FAILED.
     if (index === undefined) throw new ApiError(ErrorCode.UNKNOWN_SERVER_ERROR, 'the ACLs are not loaded yet');
     let isMentioned = false;
     let isAllowed = false;

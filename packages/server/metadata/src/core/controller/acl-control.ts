@@ -38,7 +38,7 @@ const MATCH = 2;
 const LITERAL = 3;
 const PREFIXED = 4;
 
-/** Creates ACLs; existing ones succeed without a record. */
+/** Creates ACLs. Creating an ACL that already exists succeeds without writing a record. */
 export function createAcls(
   state: ControllerState,
   random: Random,

@@ -16,7 +16,7 @@ import { type Decision, decide, decideAtomically } from './decision.ts';
 
 const MIN_IN_SYNC_REPLICAS = 'min.insync.replicas';
 
-/** Returns the records to write; the response is Kafka's log message. Errors: `StateError` for an open transaction that cannot be aborted. */
+/** Returns the records to write. The decision's response is the message that JVM Kafka logs on activation. Errors: `StateError` for an open transaction that cannot be aborted. */
 export function activationRecords(
   state: ControllerState,
   bootstrap: BootstrapMetadata,
@@ -42,7 +42,7 @@ function bootstrapRecords(bootstrap: BootstrapMetadata, isOpen: boolean, default
   const message =
     `Performing controller activation. The metadata log appears to be empty. Appending ${records.length} bootstrap record(s) ` +
     `at metadata.version ${metadataVersionName(metadataVersion)} from bootstrap source '${source}'.`;
-  // Eligible leader replicas require a cluster-wide min.insync.replicas instead of one per properties file.
+  // Eligible leader replicas require a cluster-wide min.insync.replicas, instead of a separate value in each node's properties file.
   const isElr = bootstrapLevel(records, ELR_VERSION_FEATURE) > 0;
   const cluster = { type: ConfigResourceType.BROKER, name: '' } as const;
   const all = isElr ? [...records, configRecord(cluster, MIN_IN_SYNC_REPLICAS, defaultMinIsr)] : records;

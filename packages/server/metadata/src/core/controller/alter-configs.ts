@@ -87,7 +87,7 @@ export class AlterConfigs {
       const count = counts.get(requestKey(request)) ?? 0;
       if (count === 0) continue;
       if (count > 1) {
-        // A repeated resource gets a single response.
+        // A resource that the request names several times gets a single response.
         counts.set(requestKey(request), 0);
         responses.push(responseOf(request, failure(ErrorCode.INVALID_REQUEST, 'Duplicate resource.')));
         continue;

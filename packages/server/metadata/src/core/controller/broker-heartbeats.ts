@@ -1,6 +1,5 @@
 /**
- * Soft state of the active controller about brokers: last contact, applied metadata offset, and controlled shutdown. It is lost with leadership
- * and restored by the next heartbeats.
+ * The active controller's soft state about brokers: last contact, applied metadata offset, and controlled shutdown. This state is lost when the controller loses the leadership, and the next controller rebuilds it from the next heartbeats.
  *
  * Source: org.apache.kafka.controller.BrokerHeartbeatManager, BrokerHeartbeatTracker.
  */
@@ -15,7 +14,7 @@ interface HeartbeatState {
   fenced: boolean;
   /** The last metadata offset that the broker reported. */
   metadataOffset: number;
-  /** Offset that all active brokers must have applied before this one may stop; -1 if it is not shutting down. */
+  /** The metadata offset that all active brokers must have applied before this broker may stop; -1 if this broker is not shutting down. */
   controlledShutdownOffset: number;
 }
 
@@ -25,10 +24,10 @@ export interface BrokerIdAndEpoch {
 }
 
 interface Session extends BrokerIdAndEpoch {
-  /** The time of the first heartbeat. Undefined for sessions that were assumed at activation. */
+  /** The time of the first heartbeat. Undefined for a session that the controller started without a heartbeat when it became active. */
   readonly firstContactMs?: number;
   lastContactMs: number;
-  /** Whether this controller has received a heartbeat. False for sessions assumed at activation, and for suspected ones until the next heartbeat. */
+  /** Whether this controller has received a heartbeat in this session. False for a session that the controller started without a heartbeat when it became active. Also false after the broker has been suspected, until its next heartbeat. */
   isConfirmed: boolean;
 }
 
@@ -60,7 +59,7 @@ export class BrokerHeartbeats {
     this.#sessions.set(`${broker.id}:${broker.epoch}`, { ...broker, lastContactMs: nowMs, isConfirmed: false });
   }
 
-  /** Suspects that the incarnation has ended. Its session continues, but another process with its log directories may replace it. */
+  /** Notes that the incarnation's process may have ended. Its session continues, but a new process that has the same log directories may now replace it. */
   suspect(broker: BrokerIdAndEpoch): void {
     const session = this.#sessions.get(`${broker.id}:${broker.epoch}`);
     if (session !== undefined) session.isConfirmed = false;
@@ -120,7 +119,7 @@ export class BrokerHeartbeats {
     else this.touch(id, fenced, broker.fenced === fenced ? -1 : broker.metadataOffset);
   }
 
-  /** Records what a broker reported. Fencing ends a controlled shutdown; the next heartbeat then lets the broker stop immediately. */
+  /** Records the state that a broker has reported. Fencing ends a controlled shutdown, and the broker's next heartbeat then lets it stop immediately. */
   touch(id: number, fenced: boolean, metadataOffset: number): void {
     const broker = this.#get(id);
     broker.fenced = fenced;

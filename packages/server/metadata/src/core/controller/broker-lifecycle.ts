@@ -1,7 +1,7 @@
 /**
  * Decides on broker heartbeats and unregistration, and their effects on partitions: fencing, controlled shutdown, offline and cordoned directories.
  *
- * Unlike other deciders it also updates the soft state of heartbeats.
+ * Unlike other deciders, this decider also changes state directly: it updates the soft state in `BrokerHeartbeats`.
  * Source: org.apache.kafka.controller.ReplicationControlManager (processBrokerHeartbeat, handleBroker…); KIP-631, KIP-858, KIP-966, KIP-1066.
  */
 import type { Uuid } from '@skarab/base';
@@ -32,7 +32,7 @@ import type { ControllerState } from './controller-state.ts';
 import { type Decision, decide, reject } from './decision.ts';
 import type { Leadership } from './leadership.ts';
 
-/** The response to a heartbeat, and whether the broker is in controlled shutdown, for which the host must then set an offset. */
+/** The response to a heartbeat, and whether the broker is in controlled shutdown. If it is, the host must set the broker's controlled shutdown offset. */
 interface HeartbeatResult {
   readonly response: BrokerHeartbeatResponse;
   readonly inControlledShutdown: boolean;
@@ -78,7 +78,7 @@ export class BrokerLifecycle {
     });
   }
 
-  /** Fences one broker with an expired session. The response is true if there may be more. */
+  /** Fences one broker with an expired session. The decision's response is true if more sessions may have expired. */
   fenceOneStaleBroker(nowMs: number): Decision<boolean> {
     const expired = this.#state.heartbeats.takeExpired(nowMs);
     if (expired === undefined) return decide([], false);
@@ -106,7 +106,7 @@ export class BrokerLifecycle {
     return decide(records, newUnregisterBrokerResponse({ errorMessage: '' }));
   }
 
-  /** Returns the records that remove a previous incarnation from its partitions. After an unclean shutdown it may have lost data. */
+  /** Returns the records that remove a broker's previous incarnation from its partitions. After an unclean shutdown, that incarnation may have lost data. */
   shutdownRecords(brokerId: number, isCleanShutdown: boolean): MetadataRecord[] {
     const { index, elrEnabled } = this.#state;
     if (!elrEnabled || isCleanShutdown) {

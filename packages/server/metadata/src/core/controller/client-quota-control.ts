@@ -53,7 +53,7 @@ export function alterClientQuotas(
   request: AlterClientQuotasRequest,
 ): Decision<AlterClientQuotasResponse> {
   const records: MetadataRecord[] = [];
-  // Each entity gets one result. A repeated entity gets an error, although its first entry takes effect.
+  // Each entity gets one result. An entity that the request names several times gets an error, although its first entry takes effect.
   const outcomes = new Map<string, { readonly entity: QuotaEntity; readonly error: ErrorValue }>();
   for (const entry of request.entries) {
     const entity = quotaEntityOf(entry.entity);

@@ -45,7 +45,7 @@ type BrokerShutdownRecords = (brokerId: number, isCleanShutdown: boolean) => rea
 
 interface RegistrationContext {
   readonly requestVersion: number;
-  /** Offset of the next record; it becomes the epoch of a new incarnation. */
+  /** The offset of the next metadata record. It becomes the broker epoch of a new incarnation. */
   readonly nextWriteOffset: number;
   readonly nowMs: number;
   readonly finalizedLevels: ReadonlyMap<string, number>;
@@ -86,7 +86,7 @@ export class ClusterControl {
     }
     const record = this.#registrationRecord(request, epoch, isSameIncarnation ? existing : undefined);
     this.#state.heartbeats.register(request.brokerId, record.data.fenced);
-    // The registration comes last. If only the earlier batches survive a failover, the broker registers again.
+    // The registration record comes last. If only the earlier batches survive a controller failover, the broker registers again.
     return decide([...records, record], newBrokerRegistrationResponse({ brokerEpoch: BigInt(epoch) }));
   }
 
@@ -133,7 +133,7 @@ export class ClusterControl {
     return broker !== undefined && hasOnlineDirectory(broker, directory);
   }
 
-  /** Returns the directory of a new replica: the broker's only directory, or unassigned so that the broker chooses one. */
+  /** Returns the directory of a new replica. That is the broker's directory if it has only one. Otherwise it is the unassigned directory ID, so that the broker chooses a directory. */
   defaultDirectory(brokerId: number): Uuid {
     if (!isDirectoryAssignmentSupported(this.#state.metadataVersion)) return MIGRATING_DIRECTORY;
     const broker = this.#state.image.cluster.brokers.get(brokerId);
@@ -180,11 +180,7 @@ export class ClusterControl {
     return null;
   }
 
-  /**
-   * Whether the previous process of the broker must have ended. This is the case if the new process has all of its log directories, which a running
-   * process keeps locked, unless this controller has received a heartbeat from the previous process and has not suspected it since. A restarted
-   * broker therefore need not wait until its old session has expired.
-   */
+  /** Whether the broker's previous process must have ended, so that a restarted broker need not wait until its old session has expired. A running process keeps its log directories locked, so the previous process has ended if the new process has all of those directories. This conclusion is not drawn while the previous process is confirmed, that is, while this controller has received a heartbeat from it and has not suspected it since. */
   #isSuccessor({ logDirs }: BrokerRegistrationRequest, existing: BrokerRegistration): boolean {
     const { directories } = existing;
     const hasAllDirectories = directories.length > 0 && directories.every((directory) => logDirs.includes(directory));

@@ -7,7 +7,7 @@ import type { ConfigResourceType } from '@skarab/config';
 import type { ConfigResource } from '../image/configurations-image.ts';
 import type { ErrorValue } from './decision.ts';
 
-/** Configurations by level, highest precedence first. A level may also set a synonym. The definition's default has the lowest precedence. */
+/** Configurations by level, highest precedence first. A level may also set a configuration through a synonym. The default in the configuration's definition has the lowest precedence. */
 export interface ConfigLayers {
   readonly topic: ReadonlyMap<string, string>;
   /** Dynamic configurations of this node. */
@@ -44,6 +44,6 @@ export interface ConfigSchema {
   defaultValue(type: ConfigResourceType, name: string): string | null;
   /** Returns the effective value of one topic configuration. Errors: asserts that it is defined. */
   effectiveTopicConfig(name: string, layers: ConfigLayers): EffectiveConfig;
-  /** Returns all effective topic configurations; internal ones only if the topic sets them. */
+  /** Returns all effective topic configurations. Internal configurations are included only if the topic sets them. */
   effectiveTopicConfigs(layers: ConfigLayers): readonly EffectiveConfig[];
 }

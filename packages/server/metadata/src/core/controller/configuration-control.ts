@@ -1,8 +1,7 @@
 /**
  * Decides on changes of configurations, and computes the effective configurations of topics.
  *
- * A resource changes completely or not at all. With eligible leader replicas enabled, min.insync.replicas can only be set for topics and the
- * whole cluster, not for single brokers, and changing it clears the eligible replicas.
+ * A resource changes completely or not at all. With eligible leader replicas enabled, min.insync.replicas can only be set for topics and for the whole cluster, not for single brokers. Changing min.insync.replicas then clears the eligible leader replicas.
  * Source: org.apache.kafka.controller.ConfigurationControlManager; KIP-226, KIP-339, KIP-966, KIP-1066.
  */
 import { getOrInsert } from '@skarab/base';
@@ -58,7 +57,7 @@ type EffectiveByTopic = Map<ReadonlyMap<string, string>, Map<string, EffectiveCo
 export class ConfigurationControl {
   readonly #state: ControllerState;
   readonly #options: ConfigurationOptions;
-  /** Cached effective configurations of one image, by the topic's own configurations, which are the same empty map for most topics. */
+  /** The cached effective topic configurations of one image. The cache key is the topic's map of its own configurations, which is the same empty map for most topics. */
   #effective: { readonly configs: ConfigurationsImage | null; readonly byTopic: EffectiveByTopic } = {
     configs: null,
     byTopic: new Map(),
@@ -234,7 +233,7 @@ export class ConfigurationControl {
     return null;
   }
 
-  /** Validates the list of cordoned directories. Only the broker knows its paths, so requests that bypass it may remove directories but not add any. */
+  /** Validates a broker's list of cordoned directories. Only the broker knows its directory paths. So a request that was not forwarded by the broker may remove directories from the list, but not add any. */
   #reasonNotCordonable(value: string | null, current: string | undefined, forwarded: boolean): ErrorValue | null {
     if (!isCordonedLogDirsSupported(this.#state.metadataVersion)) {
       return invalid(
@@ -261,7 +260,7 @@ export class ConfigurationControl {
   }
 }
 
-/** Whether a change needs a record. Broker configurations are written even if unchanged, because that makes the broker reload the files that they refer to. */
+/** Whether a change needs a record. Broker configurations are written even if they are unchanged, because the record makes the broker reload the files that the configurations refer to. */
 function needsRecord(resource: ConfigResource, before: string | null, value: string | null): boolean {
   return before !== value || resource.type === ConfigResourceType.BROKER;
 }

@@ -66,7 +66,7 @@ export class ControllerState {
     return this.#registrationOffsets.get(brokerId);
   }
 
-  /** Becomes the active controller and starts sessions for all unfenced brokers; that of `endedBrokerId` has already expired. */
+  /** Becomes the active controller and starts sessions for all unfenced brokers. The session of `endedBrokerId` starts as already expired. */
   activate(nowMs: number, endedBrokerId: number | null = null): void {
     const heartbeats = new BrokerHeartbeats(this.#sessionTimeoutMs);
     for (const broker of this.image.cluster.brokers.values()) {
@@ -99,7 +99,7 @@ export class ControllerState {
     return update;
   }
 
-  /** Returns the steps up to the committed `offset`, which may now be published. */
+  /** Returns the image updates up to the committed `offset`, which may now be published. */
   commitTo(offset: number): readonly MetadataUpdate[] {
     return this.#metadata.commitTo(offset);
   }
@@ -112,7 +112,7 @@ export class ControllerState {
     }
   }
 
-  /** Updates the soft state of a broker after its records. */
+  /** Updates a broker's soft state after a record about that broker has been applied. */
   #followBroker(record: MetadataRecord, before: MetadataImage, offset: number): void {
     const heartbeats = this.#heartbeats;
     if (record.type === 'RegisterBrokerRecord') {

@@ -31,7 +31,7 @@ interface DeciderOptions {
   readonly random: Random;
 }
 
-/** Deciders with dependencies; the others are functions. */
+/** The deciders that have dependencies. The other deciders are plain functions. */
 export class Deciders {
   readonly cluster: ClusterControl;
   readonly lifecycle: BrokerLifecycle;

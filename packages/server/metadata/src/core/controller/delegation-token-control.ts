@@ -1,8 +1,7 @@
 /**
  * Decides on CreateDelegationToken, RenewDelegationToken and ExpireDelegationToken, and removes expired tokens.
  *
- * Clients identify a token by its HMAC, which is computed by a port and not stored, so a lookup compares the HMACs of all tokens. Errors are
- * always in the response. Source: org.apache.kafka.controller.DelegationTokenControlManager,
+ * Clients identify a token by its HMAC. The HMAC is not stored but computed by a port, so a lookup computes and compares the HMACs of all tokens. Errors are always returned in the response. Source: org.apache.kafka.controller.DelegationTokenControlManager,
  * org.apache.kafka.security.DelegationTokenManager; KIP-48, KIP-373, KIP-900.
  */
 import { crypto, type Random, randomUuid } from '@skarab/base';
@@ -31,7 +30,7 @@ export type TokenHmac = (tokenId: string) => Uint8Array;
 
 /** The configurations `delegation.token.*`. */
 export interface DelegationTokenSettings {
-  /** Uses `delegation.token.secret.key`; null without a key, which disables delegation tokens. */
+  /** Computes HMACs with `delegation.token.secret.key`. Null if no key is configured, which disables delegation tokens. */
   readonly hmac: TokenHmac | null;
   /** `delegation.token.max.lifetime.ms`. */
   readonly maxLifetimeMs: number;
@@ -133,7 +132,7 @@ export class DelegationTokenControl {
     return decideAtomically([record], newExpireDelegationTokenResponse({ expiryTimestampMs }));
   }
 
-  /** Removes expired tokens. The response is true if there may be more. */
+  /** Removes expired tokens. The decision's response is true if more tokens may have expired. */
   sweep(nowMs: number): Decision<boolean> {
     const now = BigInt(nowMs);
     const records: MetadataRecord[] = [];

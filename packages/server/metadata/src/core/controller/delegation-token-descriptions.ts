@@ -33,7 +33,7 @@ export function describeDelegationTokens(
     .map((token) => describe(token, hmac(token.tokenId), requestVersion));
 }
 
-/** Whether the principal may see the token. The requester of a token for another owner can see it, but cannot renew it. Source: TokenInformation.ownerOrRenewer. */
+/** Whether the principal may see the token. A principal that has requested a token for another owner can see the token, but cannot renew it. Source: TokenInformation.ownerOrRenewer. */
 function isConcerned(token: DelegationToken, principal: Principal): boolean {
   return isOwnerOrRenewer(token, principal) || token.requester === formatPrincipal(principal);
 }

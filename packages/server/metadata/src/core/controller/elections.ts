@@ -23,7 +23,7 @@ import type { Leadership } from './leadership.ts';
 /** Protocol numbers of the election types in ElectLeaders. */
 export const ElectionType = { PREFERRED: 0, UNCLEAN: 1 } as const;
 
-/** Maximum number of elections per periodic run; the next run continues. */
+/** The maximum number of elections per periodic run. The next run handles the remaining partitions. */
 const MAX_ELECTIONS = 1000;
 /** For this long after a broker's restart, stale DNS caches may keep clients and followers from reaching it. */
 const NEWCOMER_MS = 60_000;
@@ -49,17 +49,14 @@ export class Elections {
     const records: MetadataRecord[] = [];
     const replicaElectionResults = [...(topicPartitions ?? this.#all())].map(({ topic, partitions }) => {
       const results = partitions.map((id) => electionResult(id, this.#elect(topic, id, electionType, records)));
-      // A request for all partitions omits those without an election.
+      // The response to a request for all partitions omits the partitions that needed no election.
       const hasElection = (r: { errorCode: number }): boolean => r.errorCode !== ErrorCode.ELECTION_NOT_NEEDED;
       return { topic, partitionResult: topicPartitions === null ? results.filter(hasElection) : results };
     });
     return decide(records, newElectLeadersResponse({ replicaElectionResults }));
   }
 
-  /**
-   * Moves leadership back to preferred leaders. A broker that has just joined waits for the next run, which is `periodMs` later. The response is true
-   * if partitions remain.
-   */
+  /** Moves leadership back to the preferred leaders. A broker that has just joined gets its leaderships only in the next run, which is `periodMs` later. The decision's response is true if more partitions remain. */
   balanceLeaders(nowMs: number, periodMs: number): Decision<boolean> {
     const newcomers = this.#state.heartbeats.joinedAfter(nowMs - Math.min(periodMs, NEWCOMER_MS));
     return this.#electSome(this.#state.index.imbalanced, (topic, partition) => {
@@ -68,7 +65,7 @@ export class Elections {
     });
   }
 
-  /** Elects leaders for leaderless partitions of topics that allow unclean elections. The response is true if partitions remain. */
+  /** Elects leaders for leaderless partitions of topics that allow unclean elections. The decision's response is true if more partitions remain. */
   electUncleanly(): Decision<boolean> {
     return this.#electSome(this.#state.index.led.get(NO_LEADER), (topic, partition) => {
       if (!this.#configuration.isUncleanElectionEnabled(topic.name)) return null;

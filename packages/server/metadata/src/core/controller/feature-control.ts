@@ -186,7 +186,7 @@ export class FeatureControl {
         : invalidUpdate(update, "Can't downgrade the version of this feature.");
     }
     const error = this.#kraftVersion.upgrade(update.level, validateOnly);
-    // A NoOpRecord after the raft layer's own records gives the response an offset to wait for.
+    // Write a NoOpRecord after the raft layer's own records, so that the response has an offset whose commit it can wait for.
     return error === null ? { records: [{ type: 'NoOpRecord', version: 0, data: newNoOpRecord() }] } : { error };
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Decides on AlterPartition: a leader proposes a new ISR.
+ * Decides on AlterPartition, with which a leader proposes a new ISR.
  *
- * A leader with newer epochs than the controller's has contacted a stale controller; a leader with older ones has been replaced or has stale state.
+ * If the request has newer epochs than the controller, the leader has contacted a stale controller. If it has older epochs, the leader has been replaced or has stale state.
  * Source: org.apache.kafka.controller.ReplicationControlManager (alterPartition); KIP-497, KIP-704, KIP-841, KIP-903.
  */
 import {
@@ -33,7 +33,7 @@ import { minLeaderEpochOf } from './min-leader-epoch.ts';
 const BROKER_EPOCHS_VERSION = 3;
 /** The broker epoch of a proposed ISR member whose epoch must not be checked. */
 const NO_BROKER_EPOCH = -1n;
-/** The maximum number of leader epochs skipped per request, because each takes a record. A leader that needs more asks again. */
+/** The maximum number of leader epochs that one request may skip, because each skipped epoch takes a record. A leader that needs to skip more epochs asks again. */
 const MAX_SKIPPED_EPOCHS = 100;
 
 /** Decider of AlterPartition. */
@@ -90,7 +90,7 @@ export class IsrChanges {
     if (record?.type !== 'PartitionChangeRecord') return succeeded(proposal, partition);
     records.push(record);
     const { leader } = record.data;
-    // A completed reassignment may change the leader. The old leader gets an error, although its ISR was applied.
+    // The ISR change may have completed a reassignment that changes the leader. The old leader then gets an error, although its proposed ISR was applied.
     if (leader !== brokerId && leader !== NO_LEADER_CHANGE) return failed(proposal, ErrorCode.NEW_LEADER_ELECTED);
     return succeeded(proposal, mergePartitionChange(partition, record.data));
   }
@@ -110,7 +110,7 @@ export class IsrChanges {
     if (!isValidIsr(partition.replicas, isr) || !isr.includes(brokerId)) return ErrorCode.INVALID_REQUEST;
     const { leaderRecoveryState } = proposal;
     if (leaderRecoveryState === LeaderRecoveryState.RECOVERING) {
-      // During the recovery from an unclean election the leader is the only member of the ISR, and a completed recovery is final.
+      // While a partition recovers from an unclean election, the leader must be the only member of the ISR. A partition that has completed its recovery cannot return to recovering.
       if (isr.length > 1 || partition.leaderRecoveryState === LeaderRecoveryState.RECOVERED) {
         return ErrorCode.INVALID_REQUEST;
       }

@@ -13,13 +13,13 @@ import type { ConfigurationControl } from './configuration-control.ts';
 import type { ControllerState } from './controller-state.ts';
 import { buildPartitionChange, type PartitionChangeContext, type PartitionTargets } from './partition-change.ts';
 
-/** A broker whose state changes with the records of the same decision, so that the image doesn't show it yet. */
+/** A broker whose state is changed by the records of the current decision. The image doesn't show the new state yet. */
 interface BrokerTransition {
   /** Broker that leaves its ISRs and must not lead. */
   readonly leaving?: number;
   /** Broker that may lead from now on. */
   readonly joining?: number;
-  /** Broker that leaves its ISRs and ELRs, because it may have lost data. */
+  /** A broker that is removed from its ISRs and ELRs, because it may have lost data. */
   readonly uncleanlyStopped?: number;
 }
 

@@ -1,15 +1,14 @@
 /**
  * Skarab's addition to AlterPartition: a tagged field with which a leader asks for a leader epoch of at least some value.
  *
- * A controller that was restored from a backup has forgotten epochs whose records are in remote storage. JVM controllers
- * ignore the field.
+ * The field is needed when a controller was restored from a backup, and has forgotten leader epochs whose records are in remote storage. JVM controllers ignore the field.
  */
 import { Buffer } from 'node:buffer';
 import type { AlterPartitionRequestPartitionData } from '@skarab/protocol';
 
 type Tagged = Pick<AlterPartitionRequestPartitionData, 'unknownTaggedFields'>;
 
-/** Far above the tags that Kafka assigns, which count from 0 in each structure. */
+/** The tag of the field. It is far above the tags that Kafka assigns, which count from 0 in each structure. */
 const TAG = 0x534b;
 
 export function withMinLeaderEpoch(epoch: number): Tagged {

@@ -25,7 +25,7 @@ import {
 import { containsAll, sameReplicas, without } from '../replicas.ts';
 import { tryCompleteReassignment } from './reassignment.ts';
 
-/** `preferred`: the first replica if it is in the ISR. `online`: any replica in the ISR. `unclean`: any active replica if no other can lead. */
+/** The kind of a leader election. `preferred` elects the first replica if it is in the ISR. `online` elects any replica in the ISR. `unclean` elects any active replica if no in-sync replica can lead. */
 type Election = 'preferred' | 'online' | 'unclean';
 
 /** Target state of the partition; absent lists remain unchanged. */
@@ -138,7 +138,7 @@ class PartitionChange {
     this.#adding = [];
   }
 
-  /** While the ISR is smaller than `minIsr`, replicas that leave it remain eligible, unless they may have lost data. */
+  /** Updates the eligible leader replicas. While the ISR is smaller than `minIsr`, replicas that leave the ISR remain eligible, unless they may have lost data. */
   #populateElr(): void {
     if (this.#isr.length >= this.#context.minIsr) {
       this.#elr = [];
@@ -188,7 +188,7 @@ class PartitionChange {
     return eligible && this.#context.isAcceptableLeader(id);
   }
 
-  /** Returns the last known leader if ISR and ELR are empty and it is active again. */
+  /** Returns the last known leader if the ISR and the ELR are empty and that broker is active again. */
   #lastKnownLeader(): number | undefined {
     if (!this.#context.elrEnabled || this.#elr.length > 0 || this.#isr.length > 0) return undefined;
     const [last, ...more] = this.#partition.lastKnownElr;
@@ -196,7 +196,7 @@ class PartitionChange {
     return this.#context.isAcceptableLeader(last) ? last : undefined;
   }
 
-  /** Adds the leader to the record, which increments the leader epoch even for the same leader. */
+  /** If replicas are removed from the partition, adds the current leader to the change record. A record that contains a leader increments the leader epoch, even if the leader stays the same. */
   #bumpEpochWhenReplicasLeave(): void {
     if (this.#record.leader !== NO_LEADER_CHANGE) return;
     if (!containsAll(this.#replicas, this.#partition.replicas)) this.#record.leader = this.#partition.leader;
@@ -216,11 +216,11 @@ class PartitionChange {
 
   #recordIsr(): void {
     if (this.#record.isr !== null || sameReplicas(this.#isr, this.#partition.isr)) return;
-    // Only with eligible leader replicas may the ISR become empty.
+    // The ISR may become empty only if eligible leader replicas are enabled.
     if (this.#isr.length > 0 || this.#context.elrEnabled) this.#record.isr = [...this.#isr];
   }
 
-  /** While the partition has no leader, lastKnownElr contains its last one. */
+  /** While the partition has no leader, `lastKnownElr` contains its last leader. */
   #recordLastKnownLeader(): void {
     const { leader, lastKnownElr } = this.#partition;
     if (this.#record.leader === NO_LEADER && lastKnownElr.length === 0) this.#record.lastKnownElr = [leader];

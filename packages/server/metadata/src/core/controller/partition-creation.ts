@@ -79,7 +79,7 @@ export class PartitionCreation {
         'assignment(s) were specified.';
       return { error: failure(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message) };
     }
-    // Check the limit before the placement. Kafka checks it only afterwards, and then responds with UNKNOWN_SERVER_ERROR.
+    // Check the partition limit before placing the replicas. JVM Kafka checks the limit only afterwards, and then responds with UNKNOWN_SERVER_ERROR.
     if (additional > room) {
       const message = 'Excessively large number of partitions per request.';
       return { error: failure(ErrorCode.POLICY_VIOLATION, message) };

@@ -42,7 +42,7 @@ export class PartitionPlanner {
     return { plan };
   }
 
-  /** Plans a partition with a manual assignment; `replicationFactor` is that of the topic's other partitions, null for the first. */
+  /** Plans a partition with a manual assignment. `replicationFactor` is that of the topic's other partitions, or null for the topic's first partition. */
   assign(
     partitionId: number,
     replicas: readonly number[],
@@ -60,7 +60,7 @@ export class PartitionPlanner {
     };
   }
 
-  /** Returns an error unless `replicas` are distinct registered brokers, and as many as `replicationFactor`. */
+  /** Returns an error unless `replicas` are distinct registered brokers and their number equals `replicationFactor`. */
   reasonInvalidAssignment(replicas: readonly number[], replicationFactor: number | null): ErrorValue | null {
     if (replicas.length === 0) {
       return invalidAssignment('The manual partition assignment includes an empty replica list.');

@@ -1,6 +1,4 @@
-/**
- * A compact set of partitions: one bit per partition, grouped by topic. There can be many sets with tens of thousands of partitions.
- */
+/** A compact set of partitions: one bit per partition, grouped by topic. It must be compact, because the controller can have many sets with tens of thousands of partitions each. */
 import { getOrInsert, type Uuid } from '@skarab/base';
 import type { TopicIdPartition } from '../image/topics-image.ts';
 
@@ -57,7 +55,7 @@ export class PartitionSets<K> {
 
 const BITS = 32;
 
-/** A set of small non-negative integers; its size depends on the largest. */
+/** A set of small non-negative integers. Its memory use depends on the largest element. */
 class Bits implements Iterable<number> {
   #words = new Uint32Array(1);
   #count = 0;

@@ -1,5 +1,5 @@
 /**
- * Request data besides the body. Authorization is up to the caller, which passes predicates.
+ * The data of a controller request besides its body. The controller has no authorizer, so the caller passes predicates that authorize.
  *
  * Source: org.apache.kafka.controller.ControllerRequestContext.
  */
@@ -7,7 +7,7 @@ import type { Principal } from '@skarab/security';
 import type { ConfigResource } from '../image/configurations-image.ts';
 import type { ErrorValue } from './decision.ts';
 
-/** Origin of a request, for an active controller in another process, which authorizes the request again. */
+/** The client that sent a request. An active controller in another process needs it to authorize the request again. */
 export interface RequestOrigin {
   readonly principal: Principal;
   /** IP address as a string. */
@@ -20,10 +20,7 @@ export interface ControllerRequestContext {
   readonly requestVersion: number;
   /** Absent for requests that a node sends on its own behalf. */
   readonly origin?: RequestOrigin;
-  /**
-   * Charges created or deleted partitions to the client's quota (KIP-599). Returns null, or the milliseconds that the client must wait; the topic is
-   * then rejected.
-   */
+  /** Charges created or deleted partitions to the client's quota (KIP-599). Returns null if the quota allows them. Otherwise returns the milliseconds that the client must wait, and the topic is rejected. */
   readonly chargePartitionMutations?: (partitionCount: number) => number | null;
 }
 
@@ -49,7 +46,7 @@ export interface DeleteTopicsAccess {
 export interface AlterConfigsAccess {
   /** Returns an error unless the resource may be altered. */
   readonly reasonForbidden: (resource: ConfigResource) => ErrorValue | null;
-  /** Whether a broker has validated the request, so that its paths can be trusted. */
+  /** Whether a broker has validated and forwarded the request, so that the directory paths in it can be trusted. */
   readonly forwarded: boolean;
 }
 

@@ -91,7 +91,7 @@ function reasonInvalid({ name, mechanism, iterations, saltedPassword }: ScramCre
   if (error !== null) return error;
   if (iterations < MIN_ITERATIONS) return failure(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too few iterations');
   if (iterations > MAX_ITERATIONS) return failure(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too many iterations');
-  // Java's cryptography rejects empty keys.
+  // An empty salted password fails as it does in JVM Kafka, where Java's cryptography rejects empty keys.
   return saltedPassword.length === 0 ? failure(ErrorCode.UNKNOWN_SERVER_ERROR) : null;
 }
 

@@ -117,7 +117,7 @@ export class TopicCreation {
     const options = this.#state.writerOptions;
     const records = [
       topicRecord(topic.name, topicId),
-      // Configurations precede partitions, so that a partition never exists without them.
+      // The configuration records precede the partition records, so that a partition never exists without its topic's configurations.
       ...configs.plan,
       ...partitions.plan.map((partition, index) =>
         partitionToRecord(topicId, index, { ...partition, leaderEpoch }, options),

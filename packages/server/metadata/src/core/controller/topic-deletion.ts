@@ -1,7 +1,7 @@
 /**
- * Decides on DeleteTopics: topics by name or ID, each at most once per request.
+ * Decides on DeleteTopics. A request names topics by name or by ID, and may name each topic at most once.
  *
- * Topics that the client may not describe are treated like missing ones. The results are shuffled, so that their order reveals nothing.
+ * Topics that the client may not describe are treated like missing topics. The results are shuffled, so that their order does not reveal which topics exist.
  * Source: kafka.server.ControllerApis, org.apache.kafka.controller.ReplicationControlManager (deleteTopics); KIP-516, KIP-599.
  */
 import { type Random, type Uuid, ZERO_UUID } from '@skarab/base';
@@ -68,7 +68,7 @@ export class TopicDeletion {
     return decideAtomically(records, newDeleteTopicsResponse({ responses: results }));
   }
 
-  /** Returns the topics to delete; adds a result for every other requested one. */
+  /** Returns the topics to delete, and adds a result for every other requested topic. */
   #resolve(
     request: DeleteTopicsRequest,
     access: DeleteTopicsAccess,

@@ -1,7 +1,7 @@
 /**
  * The extension of CreateTopics with which `skarab rebuild-tiered` restores a topic from remote storage.
  *
- * It sets the topic ID, because the object keys contain the former ID. It also sets the leader epoch, because clients ignore a leader whose epoch is below that of a record.
+ * The extension sets the topic ID, because the object keys in remote storage contain the topic's former ID. It also sets the leader epoch, because clients ignore a leader whose epoch is below the epoch of a record that they have read.
  */
 import type { Uuid } from '@skarab/base';
 import { RESTORE_LEADER_EPOCH, RESTORE_TOPIC_ID } from '@skarab/config';
@@ -13,7 +13,7 @@ import type { Planned } from './partition-planner.ts';
 import type { CreateTopicsAccess } from './request-context.ts';
 
 interface Restoration {
-  /** The request without the entries of the extension. */
+  /** The requested topic, without the entries that belong to the restore extension. */
   readonly topic: CreatableTopic;
   /** The ID of the topic to restore; undefined for an ordinary new topic. */
   readonly topicId: Uuid | undefined;

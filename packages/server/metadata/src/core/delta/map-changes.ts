@@ -16,7 +16,7 @@ export function applyChanges<K, V>(before: ReadonlyMap<K, V>, changes: Changes<K
   return after;
 }
 
-/** Removes all keys of `before` without a change, as a snapshot contains every remaining key. */
+/** Marks every key of `before` that has no change as removed. Used after replaying a snapshot, which contains every key that still exists. */
 export function removeUnmentioned<K, V>(before: Iterable<K>, changes: Changes<K, V>): void {
   for (const key of before) if (!changes.has(key)) changes.set(key, null);
 }

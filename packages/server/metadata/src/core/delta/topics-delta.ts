@@ -1,7 +1,7 @@
 /**
  * Topics created, changed and deleted since an image.
  *
- * A topic that is created and deleted within one delta has no effect; one that is deleted and recreated appears as both.
+ * A topic that is created and then deleted within one delta does not appear in it. A topic that is deleted and then recreated appears as both deleted and created.
  * Source: org.apache.kafka.image.TopicsDelta.
  */
 import { CorruptDataError, type Uuid } from '@skarab/base';

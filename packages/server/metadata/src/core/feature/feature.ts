@@ -89,7 +89,7 @@ export function validateFeatureLevel(feature: Feature, wanted: number, finalized
   }
 }
 
-/** Returns the feature ranges of this software, for registrations and ApiVersions. */
+/** Returns the feature level ranges that this software supports, for registrations and ApiVersions. */
 export function supportedFeatureRanges(unstableEnabled = false): ReadonlyMap<string, VersionRange> {
   const ranges = new Map<string, VersionRange>();
   ranges.set(METADATA_VERSION_FEATURE, {

@@ -9,7 +9,7 @@ import { KafkaError } from '@skarab/base';
 /** Name of the feature that finalizes the metadata version. */
 export const METADATA_VERSION_FEATURE = 'metadata.version';
 
-/** A level with its release and internal version; `changedMetadata` if it changed the schema of any record. */
+/** A metadata version level with its release and internal version. `changedMetadata` is true if the level changed the schema of any record. */
 interface Row {
   readonly level: number;
   readonly release: string;
@@ -113,7 +113,7 @@ const atLeast =
 
 /** SCRAM credentials in the metadata log (KIP-900). */
 export const isScramSupported = atLeast(11);
-/** Removing a replica from the ISR doesn't increment the leader epoch. */
+/** Whether removing a replica from the ISR leaves the leader epoch unchanged. */
 export const isIsrShrinkWithoutEpochBump = atLeast(12);
 /** Metadata transactions (KIP-868). */
 export const isMetadataTransactionSupported = atLeast(13);

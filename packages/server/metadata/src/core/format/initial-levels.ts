@@ -68,7 +68,7 @@ function stable(level: number, isUnstableEnabled: boolean): number {
   throw new StateError(`${METADATA_VERSION_FEATURE} ${metadataVersionName(level)} is not yet stable.`);
 }
 
-/** `kraft.version` follows from the kind of quorum; a specified level must agree with it. */
+/** Returns the level of `kraft.version`, which depends on whether the quorum is static or dynamic. A level that the request specifies must agree with that. */
 function kraftLevel({ featureLevels, hasDynamicQuorum }: LevelRequest): number {
   const level = featureLevels.get(KRAFT_VERSION_FEATURE);
   if (level === undefined) return hasDynamicQuorum ? 1 : 0;

@@ -2,7 +2,7 @@
 import { sharedHosts, sharesHost } from '@skarab/config';
 import type { MetadataImage } from '../image/metadata-image.ts';
 
-/** Returns the hosts that several brokers share, as a number for each such broker ID. See `sharedHosts`. */
+/** Returns a host number for each broker that shares its host with another broker, by broker ID. See `sharedHosts`. */
 export function hostsOf({ cluster }: MetadataImage): ReadonlyMap<number, number> {
   return sharedHosts(
     cluster.brokers.values().map(({ id, rack, listeners }) => {
@@ -12,7 +12,7 @@ export function hostsOf({ cluster }: MetadataImage): ReadonlyMap<number, number>
   );
 }
 
-/** Returns the names of the partitions that have several replicas on one host. Without shared hosts, it reads no partition. */
+/** Returns the names of the partitions that have several replicas on one host. If no brokers share a host, the partitions are not scanned. */
 export function partitionsOnOneHost(image: MetadataImage): string[] {
   const hosts = hostsOf(image);
   const names: string[] = [];

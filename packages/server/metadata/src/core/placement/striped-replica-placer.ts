@@ -58,11 +58,7 @@ function withHostsAsRacks(brokers: readonly UsableBroker[]): readonly UsableBrok
   return brokers.map((broker) => ({ ...broker, rack: String(broker.host ?? broker.id) }));
 }
 
-/**
- * Moves a replica that shares its host with an earlier one to a host without a replica, if there is one. This happens
- * when a partition has more replicas than there are racks. It prefers unfenced brokers, then the same rack, then the
- * broker with the fewest of these replicas.
- */
+/** If a replica shares its host with an earlier replica of the same partition, moves it to a host that has no replica of that partition, if there is such a host. Replicas can share a host when a partition has more replicas than there are racks. For the new broker, unfenced brokers are preferred, then brokers in the same rack, then the broker with the fewest replicas in `assignments`. */
 function spreadOverHosts(assignments: readonly number[][], brokers: readonly UsableBroker[]): void {
   if (brokers.every(({ host }) => host === undefined)) return;
   const byId = new Map(brokers.map((broker) => [broker.id, { ...broker, host: broker.host ?? broker.id, load: 0 }]));
@@ -87,7 +83,7 @@ function spreadOverHosts(assignments: readonly number[][], brokers: readonly Usa
 
 const reject = (reason: string): Placement => ({ ok: false, reason });
 
-/** Brokers in round-robin order. In each epoch the start advances by one and every broker is returned once. */
+/** Brokers in round-robin order. Each round is called an epoch. In each epoch, the start of the list advances by one and every broker is returned once. */
 class BrokerList {
   readonly #brokers: number[] = [];
   #index = 0;
@@ -166,7 +162,7 @@ class RackList {
 
   /** Returns the replicas of the next partition; requires an unfenced broker and at least `replicationFactor` brokers. */
   place(replicationFactor: number): number[] {
-    // Reshuffle after a full round, except with a single unfenced broker: its epoch must keep growing, because only a new epoch restarts its list.
+    // Reshuffle after a full round of partitions, which also resets the epoch. With a single unfenced broker, the epoch must keep growing instead, because a broker list restarts only in a new epoch.
     if (this.#epoch === this.unfencedCount && this.unfencedCount > 1) {
       this.#shuffle();
       this.#epoch = 0;

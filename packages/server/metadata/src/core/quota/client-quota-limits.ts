@@ -1,8 +1,7 @@
 /**
- * Finds the quota that applies to a client, and the clients that share it.
+ * Finds the quota that applies to a client, and the clients that share that quota.
  *
- * The most specific of eight kinds of entities applies, from user plus client ID down to the default client ID. Quotas of entities with a user are
- * separate for each user, those of entities with a client ID for each client ID, including default entities.
+ * There are eight kinds of quota entities, from user plus client ID down to the default client ID, and the most specific matching entity applies. If the entity has a user part, each user has a separate quota. If it has a client ID part, each client ID has a separate quota. This also holds for default entities.
  * Source: org.apache.kafka.server.quota.ClientQuotaManager; KIP-55.
  */
 import { type ClientQuotasImage, QuotaEntityType } from '../image/client-quotas-image.ts';
@@ -16,7 +15,7 @@ export interface QuotaClient {
 
 interface ClientQuotaLimit {
   readonly limit: number;
-  /** Key of the quota's usage; equal for all clients that share it. */
+  /** The key under which the quota's usage is tracked. It is equal for all clients that share the quota. */
   readonly sharedBy: string;
 }
 

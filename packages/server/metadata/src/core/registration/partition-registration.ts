@@ -10,7 +10,7 @@ import { MIGRATING_DIRECTORY } from '../directory-id.ts';
 import { isDirectoryAssignmentSupported, partitionRecordVersion } from '../feature/metadata-version.ts';
 import type { MetadataRecord } from '../record/metadata-record.ts';
 
-/** Leader of a partition without one. */
+/** The leader ID of a partition that has no leader. */
 export const NO_LEADER = -1;
 /** In a PartitionChangeRecord: leader and leader epoch remain unchanged. */
 export const NO_LEADER_CHANGE = -2;
@@ -103,7 +103,7 @@ export function partitionFromRecord(record: PartitionRecord): PartitionRegistrat
   };
 }
 
-/** Applies a change. It always increments the partition epoch, and the leader epoch if the record contains a leader. */
+/** Applies a change record. The partition epoch is always incremented, and the leader epoch is incremented if the record contains a leader. */
 export function mergePartitionChange(
   partition: PartitionRegistration,
   change: PartitionChangeRecord,
