@@ -12,7 +12,7 @@ export interface RaftLog {
   readonly startOffset: number;
   /** Offset of the next batch, including staged ones. */
   readonly endOffset: number;
-  /** Epoch of the last batch, or a later one that began at the end of the log; 0 for a log that never had an epoch. */
+  /** The epoch of the last batch, or a later epoch that began at the end of the log; 0 for a log that never had an epoch. */
   readonly lastEpoch: number;
   /**
    * Stages one batch; all batches of an event-loop turn are written together. The batch must already contain its base offset and epoch.
@@ -21,9 +21,9 @@ export interface RaftLog {
   append(batch: Uint8Array, epoch: number): void;
   /** Stages whole batches fetched from the leader of `epoch`; none may have a later epoch. Errors: as `append`. */
   appendFetched(batches: Uint8Array, epoch: number): void;
-  /** Writes the staged batches and calls back when they are durable. `endOffset` is the log's end at the call, even if the log is truncated since. */
+  /** Writes the staged batches and calls back when they are durable. The callback's `endOffset` is the log end offset at the time of the `flush` call, even if the log has been truncated since. */
   flush(onFlushed: (error: StorageError | null, endOffset: number) => void): void;
-  /** Returns whole batches, starting with the one that contains `offset`: about `maxBytes`, at least one batch, none at the end of the log. */
+  /** Returns about `maxBytes` of whole batches, starting with the batch that contains `offset`. Returns at least one batch, unless `offset` is the end of the log. */
   read(offset: number, maxBytes: number): Uint8Array;
   updateHighWatermark(offset: number): void;
   /** A new epoch begins at `startOffset`. */

@@ -40,7 +40,7 @@ export class Connections {
     this.#random = random;
   }
 
-  /** Returns when the node accepts the next request: at most `nowMs` if it is ready. */
+  /** Returns the time at which the node accepts the next request. If the node is ready now, that time is at most `nowMs`. */
   readyAtMs({ nodeId }: NodeAddress, nowMs: number): number {
     return this.#states.get(nodeId)?.untilMs ?? nowMs;
   }

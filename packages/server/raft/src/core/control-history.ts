@@ -1,7 +1,7 @@
 /**
  * The voters and the `kraft.version` by offset, built from the control records of the snapshot and the log.
  *
- * The newest entry applies even before it is committed; truncating the log removes it. Source: org.apache.kafka.raft.internals
+ * The newest entry applies even before its record is committed. If the log is truncated before that record, the entry is removed. Source: org.apache.kafka.raft.internals
  * (KRaftControlRecordStateMachine, VoterSetHistory, TreeMapLogHistory); KIP-853.
  */
 import type { ControlMessage } from './control-message.ts';
@@ -32,7 +32,7 @@ class OffsetHistory<T> {
     this.#entries = this.#entries.filter((entry) => entry.offset < offset);
   }
 
-  /** Drops all entries before `offset` except the last one, which still applies there. */
+  /** Drops all entries before `offset` except the last one, because that entry still applies at `offset`. */
   truncateBefore(offset: number): void {
     const keep = this.#entries.findLast((entry) => entry.offset <= offset);
     this.#entries = this.#entries.filter((entry) => entry.offset > offset || entry === keep);
@@ -57,7 +57,7 @@ export class ControlHistory {
     return this.#voters.last?.value ?? this.#staticVoters;
   }
 
-  /** The voters before the newest set. */
+  /** The voter set that was in force before the newest voter set. */
   get previousVoters(): VoterSet {
     const { votersOffset } = this;
     return (votersOffset === null ? undefined : this.#voters.at(votersOffset - 1)) ?? this.#staticVoters;

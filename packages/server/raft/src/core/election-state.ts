@@ -1,8 +1,7 @@
 /**
  * The persistent election state of a replica, and its encoding as the single JSON line of `quorum-state`.
  *
- * Shape: version 0 for `kraft.version` 0; version 1, with the voted directory and without voters, from `kraft.version` 1 on. The key order is
- * Kafka's, so the files are byte-identical. Source: org.apache.kafka.raft.ElectionState, FileQuorumStateStore, QuorumStateData.
+ * Shape: format version 0 is used with `kraft.version` 0. Format version 1, which has the voted directory and no voters, is used from `kraft.version` 1 on. The keys are in the same order as in JVM Kafka, so the files are byte-identical. Source: org.apache.kafka.raft.ElectionState, FileQuorumStateStore, QuorumStateData.
  */
 import { CorruptDataError, isUuid, ZERO_UUID } from '@skarab/base';
 import type { ReplicaKey } from './replica-key.ts';
@@ -19,7 +18,7 @@ export interface ElectionState {
 
 const NONE = -1;
 
-/** Encodes the file's content; only version 0 contains `voterIds`. */
+/** Encodes the content of `quorum-state`. Only format version 0 contains `voterIds`. */
 export function encodeElectionState(state: ElectionState, kraftVersion: number, voterIds: readonly number[]): string {
   const leaderId = state.leaderId ?? NONE;
   const votedId = state.votedKey?.id ?? NONE;

@@ -8,7 +8,7 @@ export class EpochElection {
   readonly #voters: ReadonlyMap<number, ReplicaKey>;
   readonly #votes = new Map<number, boolean>();
 
-  /** The candidate votes for itself. */
+  /** Starts an election in which the local candidate has already voted for itself. */
   constructor(voters: VoterSet, localId: number) {
     this.#voters = new Map([...voters].map(({ key }) => [key.id, key]));
     this.record(localId, true);

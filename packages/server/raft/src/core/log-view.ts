@@ -1,7 +1,7 @@
 /**
- * The log and snapshots of a replica as the core sees them: offsets and epochs, no content.
+ * The log and snapshots of a replica as the core sees them: offsets and epochs, but no content.
  *
- * Replicas find the point where their logs diverge by comparing one log's last epoch and end offset with the other's end of that epoch.
+ * To find the point where two logs diverge, a replica compares the last epoch and end offset of one log with the offset at which that epoch ends in the other log.
  * Source: org.apache.kafka.raft.RaftLog (validateOffsetAndEpoch, truncateToEndOffset), KafkaRaftLog (endOffsetForEpoch); KIP-595, KIP-630.
  */
 import { BOOTSTRAP_SNAPSHOT_ID, compareOffsetAndEpoch, type OffsetAndEpoch } from './offset-and-epoch.ts';
@@ -23,9 +23,9 @@ export interface LogView {
 /** Whether another replica can append this log's batches to its own, or what it has to do first. */
 type Validity =
   | { readonly kind: 'valid' }
-  /** The other log must be truncated: the logs match at most up to `end`. */
+  /** The other replica's log must be truncated, because the two logs match at most up to `end`. */
   | { readonly kind: 'diverging'; readonly end: OffsetAndEpoch }
-  /** The other log ends before this one starts, so it needs a snapshot. */
+  /** The other replica's log ends before this log starts, so the other replica needs a snapshot. */
   | { readonly kind: 'snapshot'; readonly id: OffsetAndEpoch };
 
 const VALID: Validity = { kind: 'valid' };
@@ -33,7 +33,7 @@ const VALID: Validity = { kind: 'valid' };
 /** Compares the end of another replica's log with this log; `epoch` is the epoch of the record before `offset`. */
 export function validateEnd(log: LogView, offset: number, epoch: number): Validity {
   const { earliestSnapshot, latestSnapshot, startOffset } = log;
-  // An empty replica gets the newest snapshot instead of the whole log, unless that is the bootstrap snapshot, which is local to each replica.
+  // An empty replica gets the newest snapshot instead of the whole log. The bootstrap snapshot is never sent, because each replica has its own.
   if (offset === 0 && latestSnapshot !== null && compareOffsetAndEpoch(latestSnapshot, BOOTSTRAP_SNAPSHOT_ID) !== 0) {
     return { kind: 'snapshot', id: latestSnapshot };
   }

@@ -1,5 +1,5 @@
 /**
- * A log position as offset and epoch; it identifies the snapshot of everything before it.
+ * A log position as offset and epoch. A position also identifies the snapshot that contains all records before it.
  *
  * Source: org.apache.kafka.server.common.OffsetAndEpoch, org.apache.kafka.snapshot.Snapshots.
  */

@@ -7,7 +7,7 @@ import type { ReplicaKey } from './replica-key.ts';
 import type { VoterEndpoint } from './voter-set.ts';
 
 interface PendingChange {
-  /** Token of the request; null once it has a response. */
+  /** The token of the request that started the change; null once the request has received its response. */
   token: number | null;
   /** When the request times out; the change itself may still be committed. */
   readonly deadlineMs: number;
@@ -15,7 +15,7 @@ interface PendingChange {
   lastOffset: number | null;
 }
 
-/** A voter addition: the leader requests the voter's supported versions first, then writes the new voter set. */
+/** A voter addition. The leader first asks the new voter for its supported versions, and then writes the new voter set. */
 export interface PendingAddition extends PendingChange {
   readonly kind: 'add';
   readonly voterKey: ReplicaKey;

@@ -7,7 +7,7 @@ export interface QuorumConfig {
   readonly electionTimeoutMs: number;
   /** `election.backoff.max.ms`: maximum delay before a voter that is not a preferred successor starts an election. */
   readonly electionBackoffMaxMs: number;
-  /** `fetch.timeout.ms`: a voter without a successful fetch for this long starts an election; a leader resigns after 1.5 times as long. */
+  /** `fetch.timeout.ms`: a voter starts an election if it has had no successful fetch for this long. A leader resigns if a majority has not fetched for 1.5 times as long. */
   readonly fetchTimeoutMs: number;
   /** `request.timeout.ms`. */
   readonly requestTimeoutMs: number;

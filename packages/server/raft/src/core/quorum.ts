@@ -1,6 +1,5 @@
 /**
- * A replica of the quorum: its role, the transitions between roles, and the effects it emits. The rules of each API and role are in `rpc` and
- * `polling`; they change the replica only through these methods.
+ * A replica of the quorum: its role, the transitions between roles, and the effects that it emits. The rules of each API and role are in the directories `rpc` and `polling`. Those rules change the replica only through the methods of this class.
  *
  * Source: org.apache.kafka.raft.QuorumState, KafkaRaftClient (transitionTo…, onBecome…).
  */
@@ -33,7 +32,7 @@ export interface ReplicaOptions {
   /** Null disables the check of cluster IDs. */
   readonly clusterId: string | null;
   readonly config: QuorumConfig;
-  /** False for replicas that never vote; they may fetch before their log is flushed. */
+  /** False for replicas that never vote. Such replicas may fetch before their log is flushed. */
   readonly canBecomeVoter: boolean;
   /** The nodes that are asked for the current leader. */
   readonly bootstrapServers: readonly NodeAddress[];
@@ -56,10 +55,9 @@ export class Quorum {
   /** Offset up to which the log is known to be committed; null until known. */
   highWatermark: number | null = null;
   /**
-   * True from a start without committed records, such as on a new disk, until the replica has caught up with a leader.
+   * True if the replica has started without records that it had committed, for example on a new disk. It stays true until the replica has caught up with a leader.
    *
-   * Suppose that voters 1 and 2 have committed a record while 3 was down, and that 1 then loses its disk. If it voted for 3,
-   * that record would be rolled back on all nodes. So it takes no part in elections in the meantime.
+   * Suppose that voters 1 and 2 have committed a record while voter 3 was down, and that voter 1 then loses its disk. If voter 1 voted for voter 3, that record would be rolled back on all nodes. So a replica takes no part in elections until it has caught up.
    */
   hasLostRecords = false;
   /** When a graceful shutdown must be complete; null if none was requested. */
@@ -98,10 +96,7 @@ export class Quorum {
     return this.history.voters.has(this.local.key);
   }
 
-  /**
-   * Whether this replica may start an election: if it is a voter, or was one before an uncommitted record that may be truncated. It may be
-   * the only replica with that record, and then no replica with a shorter log can win an election either.
-   */
+  /** Whether this replica may start an election. It may if it is a voter. It also may if it was a voter until an uncommitted record removed it, because that record may still be truncated. This replica may be the only one that has the record, and then no replica with a shorter log could win an election. */
   get mayStartElection(): boolean {
     if (this.hasLostRecords) return false;
     if (this.isVoter) return true;
@@ -114,18 +109,15 @@ export class Quorum {
     return this.history.voters.isOnlyVoter(this.local.key);
   }
 
-  /**
-   * Whether this replica may fetch from the end of its log. The fetch offset tells the leader what this replica has on disk, so a voter must
-   * first flush its log; the end of the flush triggers the next poll. Replicas that never vote are exempt.
-   */
+  /** Whether this replica may fetch from the end of its log. The fetch offset tells the leader what this replica has on disk, so a voter must first flush its log. The end of the flush triggers the next poll. Replicas that never vote may fetch without flushing. */
   get mayFetch(): boolean {
     return !this.options.canBecomeVoter || this.durableOffset >= this.log.endOffset;
   }
 
-  /** Whether another replica's log, with this last epoch and end offset, is at least as up to date as this one. After `hasLostRecords`, it must also have the lost records. */
+  /** Whether another replica's log, with this last epoch and end offset, is at least as up to date as the local log. While `hasLostRecords` is true, the other log must also be known to have the records that this replica has lost. */
   isUpToDate(lastEpoch: number, endOffset: number): boolean {
     const { log } = this;
-    // In a quorum of two, both voters have acknowledged every committed record. So the other log is complete, unless it is empty too.
+    // This replica cannot tell whether the other log has the lost records, except in a quorum of two. There, both voters have acknowledged every committed record, so the other log is complete unless it is empty too.
     if (this.hasLostRecords && (this.history.voters.size !== 2 || endOffset === 0)) return false;
     return lastEpoch > log.lastEpoch || (lastEpoch === log.lastEpoch && endOffset >= log.endOffset);
   }
@@ -134,7 +126,7 @@ export class Quorum {
     return epoch < this.epoch;
   }
 
-  /** Validates the sender of a request that candidates and leaders send. */
+  /** Validates the sender and the epoch of a request that only candidates and leaders send. */
   voterRequestError(replicaId: number, epoch: number): ErrorCode {
     if (this.isStaleEpoch(epoch)) return ErrorCode.FENCED_LEADER_EPOCH;
     // Without this check a single message could exhaust the 32-bit epochs and make further elections impossible.
@@ -171,7 +163,7 @@ export class Quorum {
     this.#effects.push(effect);
   }
 
-  /** Returns the effects emitted in this step; a leader change is the last one. */
+  /** Returns the effects emitted in this step. If the leader has changed, that effect comes last. */
   takeEffects(): readonly RaftEffect[] {
     this.#reportLeader();
     const effects = this.#effects;
@@ -206,7 +198,7 @@ export class Quorum {
     this.#storeElection();
   }
 
-  /** Joins `epoch` without a leader, or returns to that state from a pre-vote in the same epoch. */
+  /** Joins `epoch` as an unattached replica, or becomes unattached again after a pre-vote in the same epoch. */
   becomeUnattached(epoch: number, leaderId: number | null = null): void {
     const role = this.#role;
     const isSame = epoch === role.epoch;
@@ -217,7 +209,7 @@ export class Quorum {
     this.#enter(new UnattachedRole(epoch, leaderId, isSame ? role.votedKey : null, this.#unattachedDeadlineMs()));
   }
 
-  /** Votes for another replica and restarts the election timeout to give its election time. */
+  /** Votes for another replica, and restarts the election timeout so that the candidate has time to win. */
   vote(candidate: ReplicaKey): void {
     const role = this.#role;
     const deadlineMs = this.#electionDeadlineMs();
@@ -307,7 +299,7 @@ export class Quorum {
     this.emit({ kind: 'appendControl', epoch, messages: this.#startOfEpochMessages(role) });
   }
 
-  /** The first batch of an epoch: the leader, and the voters if the log doesn't contain them yet or they are outdated. */
+  /** Returns the control messages of the first batch of an epoch: the leader change, and the voter set if the log doesn't contain it yet or contains an outdated one. */
   #startOfEpochMessages({ grantingVoterIds }: LeaderRole): ControlMessage[] {
     const { voters, votersOffset, kraftVersion } = this.history;
     const leaderId = this.local.key.id;
@@ -319,7 +311,7 @@ export class Quorum {
     return messages;
   }
 
-  /** Changes the role. The election state is stored before any later effect, so nothing is sent before it is durable. */
+  /** Changes the role. The election state is stored before any later effect, so no message is sent before that state is durable. */
   #enter(role: Role, isRemembered = true): void {
     const before = this.#role;
     this.#role = role;
@@ -353,7 +345,7 @@ export class Quorum {
   #reportLeader(): void {
     const role = this.#role;
     const epochStartOffset = role.kind === 'leader' ? role.epochStartOffset : this.log.endOffset;
-    // A resigned leader cannot be followed.
+    // Report no leader for the resigned role, because other nodes cannot follow a resigned leader.
     const leaderId = role.kind === 'resigned' ? null : role.leaderId;
     this.#changeLeader(leaderId, role.epoch, epochStartOffset);
   }

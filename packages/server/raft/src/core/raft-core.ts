@@ -62,7 +62,7 @@ export class RaftCore {
     return (role.kind === 'leader' ? role.requestedKraftVersion : null) ?? history.kraftVersion;
   }
 
-  /** Returns when the next `tick` is due: after the pending effects if that time has passed. */
+  /** Returns when the next `tick` is due. If that time has already passed, the tick is due as soon as the pending effects have been executed. */
   nextDeadlineMs(): number {
     return this.#deadlineMs;
   }
@@ -138,7 +138,7 @@ export class RaftCore {
     quorum.durableOffset = quorum.log.endOffset;
     quorum.begin(election);
     if (!quorum.isOnlyVoter) return;
-    // The only voter needs no other votes. After a restart as candidate it may win the same epoch, as it voted for itself.
+    // The only voter needs no other votes. If it restarts as a candidate, it may win the same epoch, because it has already voted for itself in that epoch.
     if (quorum.role.kind === 'candidate') quorum.maybeWin();
     else quorum.becomeProspective();
   }

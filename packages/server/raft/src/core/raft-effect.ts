@@ -20,11 +20,11 @@ export type RaftEffect =
   | { readonly kind: 'appendControl'; readonly epoch: number; readonly messages: readonly ControlMessage[] }
   /** Start a new epoch in the log at `startOffset`. */
   | { readonly kind: 'beginEpoch'; readonly epoch: number; readonly startOffset: number }
-  /** Append batches from the leader of `epoch`; they continue the log and have no later epoch. Then report `appended`. */
+  /** Append batches from the leader of `epoch`, then report `appended`. The batches continue the log, and none has an epoch later than `epoch`. */
   | { readonly kind: 'appendFetched'; readonly epoch: number; readonly records: Uint8Array }
   /** Remove all records from `offset` on; they are not in the leader's log. */
   | { readonly kind: 'truncate'; readonly offset: number }
-  /** The leader's log diverges at `offset`, which is below `committedOffset`. It belongs to a different cluster history, so this node must stop. */
+  /** The leader's log diverges at `offset`, which is below `committedOffset`. The leader's log belongs to a different cluster history, so this node must stop. */
   | { readonly kind: 'reportOtherHistory'; readonly offset: number; readonly committedOffset: number }
   /** A replica that had lost committed records has all of them again. */
   | { readonly kind: 'reportCaughtUp' }

@@ -1,7 +1,7 @@
 /**
- * Inputs of the raft core, processed one at a time: the effects of each are executed before the next one.
+ * Inputs of the raft core, processed one at a time: the effects of each input are executed before the next input.
  *
- * `appended` and `flushed` are the exceptions: they report the result of an effect.
+ * `appended` and `flushed` are exceptions to this rule, because they report the result of an effect.
  */
 import type { ElectionState } from './election-state.ts';
 import type { OffsetAndEpoch } from './offset-and-epoch.ts';
@@ -26,7 +26,7 @@ export type RaftInput =
       readonly context: RequestContext;
       readonly request: RaftRequest;
     }
-  /** The response to a sent request, or a substitute with the `failure` that prevented one (see `RaftTransport`). */
+  /** The response to a request that this replica has sent. If the request failed, the response is a substitute, and `failure` says why (see `RaftTransport`). */
   | {
       readonly kind: 'response';
       readonly requestId: number;

@@ -20,7 +20,7 @@ export function isSameReplica(a: ReplicaKey, b: ReplicaKey): boolean {
   return a.id === b.id && a.directoryId === b.directoryId;
 }
 
-/** Whether `known` identifies `replica`; without a directory it matches any replica of its node. */
+/** Whether `known` identifies `replica`. If `known` has no directory ID, it matches any replica with the same node ID. */
 export function matchesReplica(known: ReplicaKey, replica: ReplicaKey): boolean {
   return known.id === replica.id && (known.directoryId === null || known.directoryId === replica.directoryId);
 }

@@ -15,7 +15,7 @@ export const MAX_BATCH_SIZE_BYTES = 8 * 1024 * 1024;
 export interface SnapshotHeader {
   readonly lastContainedLogTimestampMs: number;
   readonly kraftVersion: number;
-  /** Only written with `kraft.version` 1 and above. */
+  /** The voters. They are written only with `kraft.version` 1 and above. */
   readonly voters: VoterSet | null;
 }
 

@@ -1,7 +1,7 @@
 /**
  * Changes the voters one at a time by writing the new voter set to the log.
  *
- * The new set applies as soon as it is in the leader's log. The request gets its response when a majority of the new set has committed it.
+ * The new set applies as soon as it is in the leader's log. The request gets its response when a majority of the new set has replicated the voters record.
  * Source: org.apache.kafka.raft.internals.AddVoterHandler, RemoveVoterHandler, LeaderState; KIP-853.
  */
 import {
@@ -67,7 +67,7 @@ export function onVotersCommitted(quorum: Quorum, role: LeaderRole): void {
   if (!quorum.isVoter && (quorum.history.votersOffset ?? -1) < highWatermark) role.isResignRequested = true;
 }
 
-/** Times out a pending change, whose voters may still be committed. Returns the deadline of the remaining change. */
+/** Times out the pending voter change if its deadline has passed. Its voters record may still be committed afterwards. Returns the deadline of the change that is still pending, or Infinity if there is none. */
 export function expireVoterChange(quorum: Quorum, role: LeaderRole): number {
   if (role.pendingChange !== null && role.pendingChange.deadlineMs <= quorum.nowMs) {
     completeVoterChange(quorum, role, ErrorCode.REQUEST_TIMED_OUT, null);
@@ -92,7 +92,7 @@ export function completeVoterChange(
   if (change !== null) respondToVoterChange(quorum, change, errorCode, message);
 }
 
-/** Responds to the request, if that hasn't happened yet; the change itself may continue. */
+/** Responds to the request of a voter change, unless the request already has its response. The change itself may continue. */
 export function respondToVoterChange(
   quorum: Quorum,
   change: PendingVoterChange,

@@ -1,9 +1,9 @@
 /**
  * `committed-offset`: an offset up to which the metadata log was committed and durable. JVM Kafka ignores the file.
  *
- * A replica does not know the high watermark after a start. Without this file, it could not distinguish corruption from an append that a crash interrupted, or a reformatted quorum from a normal divergence. It would then apply old configurations, such as a retention that has long been extended.
+ * A replica does not know the high watermark after a start. Without this file, the replica could not distinguish corruption from an append that a crash interrupted, or a reformatted quorum from a normal divergence. After losing committed records unnoticed, the node would apply old configurations, such as a retention time that has long been extended.
  *
- * The file is overwritten in place after each commit, and never synced: committed records stay committed, so an old value is still true. Shape: the offset twice, so that a torn write is recognized; or `unknown` after the whole log was lost.
+ * The file is overwritten in place after each commit. It is never synced, because committed records stay committed, so an old value is still true. Shape: the offset twice, so that a torn write is recognized; or `unknown` after the whole log was lost.
  */
 import { Buffer } from 'node:buffer';
 import { StateError } from '@skarab/base';
@@ -15,7 +15,7 @@ const DIGITS = 15;
 const pathIn = (directory: string): string => `${directory}/committed-offset`;
 
 /**
- * Records that the metadata log in `directory` replaces one that was lost, so that its voter first catches up.
+ * Records that the metadata log in `directory` replaces a log that was lost, so that the voter catches up before it takes part in elections.
  *
  * @throws StorageError
  */

@@ -1,9 +1,9 @@
 /**
- * Feeds the raft core: one input at a time, followed by its effects, and a tick when its deadline has passed.
+ * Feeds the raft core: one input at a time, followed by its effects, and a tick when the core's deadline has passed.
  *
  *     submit ─▶ [inbox] ─▶ core.step ─▶ [effects] ─▶ execute ─▶ next input …
  *
- * An effect that waits for the disk delays all later effects and inputs, so the core never sees a log that lacks the effects it has emitted.
+ * An effect that waits for the disk delays all later effects and inputs. So when the core handles an input, the log always reflects all effects that the core has emitted.
  * Inputs that result from an effect (`appended`) are processed immediately.
  */
 import { assert, type Clock, type Timer } from '@skarab/base';
@@ -42,7 +42,7 @@ export class CoreRunner {
     this.#epochStartMs = clock.nowMs() - clock.monotonicMs();
   }
 
-  /** The core's clock: wall-clock time at the start, but monotonic. */
+  /** The core's clock. It starts at the wall-clock time, but then advances monotonically. */
   nowMs(): number {
     return Math.floor(this.#epochStartMs + this.#clock.monotonicMs());
   }
@@ -135,7 +135,7 @@ export class CoreRunner {
     this.#onError(error instanceof Error ? error : new Error(String(error)));
   }
 
-  /** Arms the timer for the next deadline. A timer that fires early is harmless, so only an earlier deadline replaces it. */
+  /** Arms the timer for the next deadline. A timer that fires too early is harmless, so an armed timer is replaced only if the new deadline is earlier. */
   #armTimer(): void {
     if (!this.#isStarted || this.#isWaiting || this.#isStopped) return;
     const nowMs = this.nowMs();

@@ -134,7 +134,7 @@ export class EffectExecutor {
     const { leader } = leaderNotifier;
     const isActive = leader.leaderId === this.#options.nodeId && leader.epoch === epoch;
     if (!isActive || delivery.nextOffset !== baseOffset) return;
-    // The listener of an active leader receives control batches immediately, so that its next own batch follows without a gap.
+    // On the leader, the listener receives control batches immediately, so that the next batch that the listener appends follows without a gap in the offsets.
     const lastOffset = baseOffset + messages.length - 1;
     delivery.deliverControl({
       baseOffset,

@@ -20,10 +20,7 @@ export class ElectionFile {
     this.#path = `${directory}/${QUORUM_STATE_FILE}`;
   }
 
-  /**
-   * Reads the election state; null if the node has none. A corrupt file is an error, because the node could otherwise vote twice in an epoch. It is
-   * ignored if `canForget`, for the only voter and for nodes that never vote. Errors: `CorruptDataError`, `StorageError`.
-   */
+  /** Reads the election state; returns null if the node has none. A corrupt file is an error, because the node could otherwise vote twice in an epoch. If `canForget` is true, a corrupt file is ignored instead. That is safe for the only voter and for nodes that never vote. Errors: `CorruptDataError`, `StorageError`. */
   read(canForget: boolean, logger: Logger): ElectionState | null {
     const bytes = this.#storage.readFile(this.#path);
     if (bytes === null) return null;

@@ -1,5 +1,5 @@
 /**
- * Flushes the log once for all appends of an event-loop turn (or of `append.linger.ms`). Appends during a flush share the next one.
+ * Flushes the log once for all appends of an event-loop turn (or of `append.linger.ms`). Appends that arrive during a flush share the next flush.
  *
  *     append append ─soon▶ flush ═══════▶ done     append append append (during the flush) ──▶ flush ═══▶ done
  */
@@ -14,7 +14,7 @@ export class FlushBatcher {
   #isFlushing = false;
   #lingerTimer: Timer | null = null;
   #isFlushPending = false;
-  /** Lowest offset of a truncation during the current flush, which doesn't cover batches appended after it. */
+  /** The lowest offset to which the log was truncated during the current flush. The flush doesn't cover the batches that were appended after the truncation. */
   #truncatedOffset = Number.POSITIVE_INFINITY;
 
   constructor(log: RaftLog, clock: Clock, onFlushed: (error: StorageError | null, endOffset: number) => void) {
@@ -23,7 +23,7 @@ export class FlushBatcher {
     this.#onFlushed = onFlushed;
   }
 
-  /** Schedules a flush for the end of this event-loop turn, or within `lingerMs` unless an earlier one is scheduled. */
+  /** Schedules a flush for the end of this event-loop turn, or within `lingerMs` if that is given. A flush that is already scheduled for an earlier time stays. */
   schedule(lingerMs = 0): void {
     if (lingerMs > 0) {
       if (this.#lingerTimer !== null || this.#isScheduled) return;

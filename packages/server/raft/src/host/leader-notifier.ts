@@ -1,5 +1,5 @@
 /**
- * Notifies the listener of leader changes: immediately for another leader, and for this node once everything committed before its epoch is delivered.
+ * Notifies the listener of leader changes. If another node becomes the leader, the listener is notified immediately. If this node becomes the leader, the listener is notified once everything committed before the new epoch has been delivered.
  *
  * Source: KafkaRaftClient.ListenerContext (maybeFireLeaderChange).
  */
@@ -46,7 +46,7 @@ export class LeaderNotifier {
     const wasLocal = this.#leader.leaderId === this.#nodeId;
     this.#leader = leader;
     this.#listener.handleLeaderChange(leader);
-    // A former leader has dropped its uncommitted records, so they must be delivered to it if they are committed after all.
+    // When this node stops leading, the listener drops its uncommitted records. Those records must be delivered to the listener again if they are committed after all.
     if (wasLocal && !isLocal) this.#delivery.skipTo(this.#listener.nextOffset);
     if (leader.leaderId !== null) this.#known.resolve();
   }

@@ -22,15 +22,15 @@ export interface SnapshotContents {
   readonly batches: Iterable<CommittedBatch>;
 }
 
-/** Called in log order; must not throw. Large snapshots and batches yield to the event loop, and the next call waits for them. */
+/** The state machine's methods are called in log order and must not throw. The handlers of large snapshots and batches yield to the event loop, and the next call waits until they have finished. */
 export interface RaftListener {
   /** Replaces the state by a snapshot. */
   handleSnapshot(snapshot: SnapshotContents): Steps<void>;
-  /** Applies the next committed batches. A leader's own batches are not delivered to it; its control batches are, before they are committed. */
+  /** Applies the next committed batches. While this node leads, the batches that the listener has appended itself are not delivered to it. Control batches are delivered, even before they are committed. */
   handleBatches(batches: readonly CommittedBatch[]): Steps<void>;
   /** Everything before `offset` is committed and has been delivered, or appended by the listener itself. */
   handleHighWatermark(offset: number): void;
-  /** The leader changed. If this node leads, everything committed before has been delivered. */
+  /** Called when the leader has changed. If this node is the new leader, everything committed before its epoch has already been delivered. */
   handleLeaderChange(leader: LeaderAndEpoch): void;
   /** The first offset that the listener lacks; read when this node stops leading. */
   readonly nextOffset: number;

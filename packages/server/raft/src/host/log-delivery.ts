@@ -1,7 +1,7 @@
 /**
- * Delivers committed batches to the listener in chunks; starts with a snapshot if the log doesn't go back far enough.
+ * Delivers committed batches to the listener in chunks. Starts with a snapshot if the log doesn't go back far enough.
  *
- * `nextOffset` also advances with the listener's own appends while it leads. Source: KafkaRaftClient (updateListenersProgress).
+ * While this node leads, `nextOffset` also advances with the listener's own appends. Source: KafkaRaftClient (updateListenersProgress).
  */
 import { finishNow, type Logger, type Steps } from '@skarab/base';
 import { iterateBatches } from '@skarab/records';
@@ -33,7 +33,7 @@ export class LogDelivery {
     return this.#nextOffset;
   }
 
-  /** Delivers the newest snapshot, if any. The formatting snapshot has no records. */
+  /** Delivers the newest snapshot, if there is one. The bootstrap snapshot, which formatting writes, has no records. */
   *deliverSnapshot(): Steps<void> {
     const id = this.#snapshots.latest;
     if (id === null || compareOffsetAndEpoch(id, BOOTSTRAP_SNAPSHOT_ID) === 0) return;

@@ -1,7 +1,7 @@
 /**
  * Counts records, and measures commits and elections, for metrics.
  *
- * One commit is measured at a time: the batch that was appended first after the last measured commit. Source: KafkaRaftMetrics.
+ * Only one commit is measured at a time: the commit of the first batch that was appended after the previous measurement ended. Source: KafkaRaftMetrics.
  */
 import { ApiKey } from '@skarab/protocol';
 import { Summary } from '@skarab/telemetry';
@@ -19,7 +19,7 @@ export class QuorumStatistics {
   #commit: { readonly endOffset: number; readonly records: number; readonly startMs: number } | null = null;
   #electionStartMs: number | null = null;
 
-  /** Times are monotonic. */
+  /** Called after the leader has appended records. `nowMs` is monotonic time. */
   onAppended(endOffset: number, records: number, nowMs: number): void {
     this.recordsAppended += records;
     this.#commit ??= { endOffset, records, startMs: nowMs };
@@ -41,7 +41,7 @@ export class QuorumStatistics {
   }
 
   #onLeaderChanged(leaderId: number | null, nowMs: number): void {
-    // A former leader does not learn about the commits of its appends.
+    // Abandon the current commit measurement, because a former leader does not learn when its appends are committed.
     this.#commit = null;
     if (leaderId === null || this.#electionStartMs === null) return;
     this.electionMs.observe(nowMs - this.#electionStartMs);

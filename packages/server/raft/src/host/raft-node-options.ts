@@ -15,7 +15,7 @@ export interface RaftNodeOptions {
   readonly directoryId: Uuid;
   /** Advertised controller listeners of this node; replicas use the first one. Empty for a broker. */
   readonly endpoints: readonly VoterEndpoint[];
-  /** Name of the controller listener that replicas use; default is the first of `endpoints`. Needed if that is empty. */
+  /** The name of the controller listener that replicas use. The default is the first of `endpoints`, so the name is required if `endpoints` is empty. */
   readonly listenerName?: string;
   /** Voters of `controller.quorum.voters`; empty for a dynamic quorum. */
   readonly staticVoters: VoterSet;

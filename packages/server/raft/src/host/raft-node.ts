@@ -281,9 +281,9 @@ export class RaftNode {
       voters: this.#history.votersAt(lastOffset) ?? null,
     };
     return new SnapshotBuilder(this.#snapshots.create(id), id, header, clock, () => {
-      // Delete the snapshot if one from the leader has replaced the log in the meantime.
+      // Delete the new snapshot if a snapshot from the leader has replaced the log while this one was being written.
       if (id.offset < log.startOffset) this.#snapshots.remove(id);
-      // Drop the history only up to the snapshot's last offset, because a later record may still be truncated.
+      // Drop the voter history only up to the snapshot's last offset, because a later voters record may still be truncated.
       this.#history.truncateBefore(lastOffset);
     });
   }
@@ -303,11 +303,7 @@ export class RaftNode {
     return describeQuorum(this.#core.role, this.#options.nodeId, request, this.#runner.nowMs());
   }
 
-  /**
-   * Stops the node. A leader first waits until its appends are committed, and then hands over; each step takes at most `shutdownTimeoutMs` if there
-   * are other voters. It doesn't wait for the commit if `isQuorumPossible` resolves to false; the next leader decides about the appends. After a
-   * failure of the log it stops immediately.
-   */
+  /** Stops the node. A leader first waits until its appends are committed, and then hands over the leadership. If there are other voters, each of these two steps takes at most `shutdownTimeoutMs`. The leader doesn't wait for the commit if `isQuorumPossible` resolves to false, and the next leader then decides about the appends. If the log has failed, the node stops immediately. */
   async close(isQuorumPossible: () => Promise<boolean> = async () => true): Promise<void> {
     this.#cleanupTimer?.cancel();
     const { log, shutdownTimeoutMs = SHUTDOWN_TIMEOUT_MS } = this.#options;
@@ -338,7 +334,7 @@ export class RaftNode {
     return done;
   }
 
-  /** Called before an effect is executed. Errors: `StateError` if it would remove committed records. */
+  /** Called before an effect is executed. Errors: `StateError` if the effect would remove committed records. */
   #protectCommitted(effect: RaftEffect): void {
     switch (effect.kind) {
       case 'truncate':

@@ -79,8 +79,8 @@ export class ReplicaLog implements LogView {
   }
 
   /**
-   * Appends whole batches from the leader of `epoch`, up to the first one of a later epoch. They must have valid checksums and continue the log.
-   * Returns whether there were any. Errors: `CorruptDataError`; nothing is appended then.
+   * Appends whole batches from the leader of `epoch`, and stops before the first batch of a later epoch. The batches must have valid checksums and continue the log.
+   * Returns whether any batch was appended. Errors: `CorruptDataError`; nothing is appended then.
    */
   appendFetched(records: Uint8Array, epoch: number): boolean {
     let size = 0;

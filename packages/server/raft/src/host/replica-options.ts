@@ -8,7 +8,7 @@ import type { NodeAddress } from '../core/raft-messages.ts';
 import { SUPPORTED_KRAFT_VERSIONS, type VoterSet } from '../core/voter-set.ts';
 import type { RaftNodeOptions } from './raft-node-options.ts';
 
-/** Bootstrap servers get descending IDs from here. */
+/** The ID of the first bootstrap server. Further bootstrap servers get descending IDs. */
 const FIRST_BOOTSTRAP_ID = -2;
 
 export function replicaOptions(options: RaftNodeOptions): ReplicaOptions {

@@ -1,8 +1,7 @@
 /**
  * The snapshot files in the directory of the metadata log.
  *
- * A snapshot is written under a temporary name and renamed once it is durable. Before deletion it is renamed again. After a crash a file with
- * the final name is therefore always complete. Source: org.apache.kafka.snapshot.FileRawSnapshotWriter, Snapshots, KafkaRaftLog.
+ * A snapshot is written under a temporary name and renamed once it is durable. It is renamed again before it is deleted. So after a crash, a file with a snapshot's final name is always complete. Source: org.apache.kafka.snapshot.FileRawSnapshotWriter, Snapshots, KafkaRaftLog.
  */
 import { CorruptDataError, type Random } from '@skarab/base';
 import { iterateBatches, type RecordBatch } from '@skarab/records';
@@ -22,7 +21,7 @@ import {
 /** Bytes read at a time. */
 const READ_SIZE = 1024 * 1024;
 
-/** The remedy in error messages. A voter that has lost committed records or its vote must not rejoin under the same replica key, because the quorum relies on both. */
+/** The remedy that error messages suggest. A voter that has lost committed records or its vote must not rejoin under the same replica key, because the quorum relies on each voter to keep its records and its vote. */
 const REFORMAT = 'reformat this node; a voter must first be removed from the quorum, and added back afterwards';
 
 export interface SnapshotFileWriter {
@@ -46,7 +45,7 @@ export class SnapshotFiles {
     this.#random = random;
   }
 
-  /** Lists the finished snapshots; deletes unfinished ones and those before the log. Errors: `CorruptDataError` if one is missing. */
+  /** Lists the finished snapshots, and deletes unfinished snapshots and those that end before the log starts. Errors: `CorruptDataError` if the snapshot that must precede the log is missing. */
   recover(logStartOffset: number): void {
     this.#ids = [];
     const obsolete: string[] = [];
@@ -107,7 +106,7 @@ export class SnapshotFiles {
     throw corruptFile(path, new CorruptDataError('missing snapshot header'));
   }
 
-  /** Returns the batches of a snapshot, read in chunks, in the form in which those of the log are delivered. Errors: `CorruptDataError`. */
+  /** Returns the batches of a snapshot, read in chunks, in the same form in which the log's batches are delivered. Errors: `CorruptDataError`. */
   batches(id: OffsetAndEpoch): Generator<CommittedBatch> {
     return withFileContext(this.#path(id), this.#read(id).map(committedBatch));
   }

@@ -1,7 +1,7 @@
 /**
- * Retention of snapshots: deletes the oldest ones, and the log before the next one, by age and total size.
+ * Retention of snapshots by age and total size. Deletes the oldest snapshots, and the part of the log before the first remaining snapshot.
  *
- * The newest snapshot always remains, so nothing is deleted before there are two.
+ * The newest snapshot always remains, so nothing is deleted until there are two snapshots.
  * Source: kafka-raft KafkaRaftLog (cleanSnapshotsRetentionSize, cleanSnapshotsRetentionMs); KIP-630.
  */
 import type { OffsetAndEpoch } from '../core/offset-and-epoch.ts';

@@ -48,7 +48,7 @@ export class MemoryRaftLog implements RaftLog {
   #epochs: EpochStart[] = [];
   #batches: StoredBatch[] = [];
   #durableEndOffset = 0;
-  /** The durable batches before a truncation, which itself is only durable after the next flush; null without a truncation. */
+  /** The batches that were durable before a truncation. They are kept because the truncation itself is durable only after the next flush. Null if there was no such truncation. */
   #durableBeforeTruncation: readonly StoredBatch[] | null = null;
   #flushes: PendingFlush[] = [];
 

@@ -1,7 +1,7 @@
 /**
  * Timed actions of a replica, by role.
  *
- * Every function here performs what is due and returns the time of the next poll. Polling earlier is harmless, and any input triggers it.
+ * Every polling function performs what is due and returns the time of the next poll. Polling earlier is harmless, and every input triggers a poll.
  * Source: KafkaRaftClient (pollCurrentState).
  */
 import type { Quorum } from '../quorum.ts';

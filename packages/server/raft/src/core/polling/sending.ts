@@ -12,7 +12,7 @@ export function sendWhenReady(quorum: Quorum, destination: NodeAddress, build: (
   return connections.readyAtMs(destination, nowMs);
 }
 
-/** Fetches from any bootstrap server: its response names the leader, or it is the leader. Returns when the next attempt is possible. */
+/** Looks for the leader by fetching from any bootstrap server, which either is the leader or names the leader in its response. Returns when the next attempt is possible. */
 export function findLeader(quorum: Quorum): number {
   const { connections, nowMs } = quorum;
   if (!quorum.mayFetch) return Number.POSITIVE_INFINITY;

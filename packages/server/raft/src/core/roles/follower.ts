@@ -16,7 +16,7 @@ export interface FetchingSnapshot {
   readonly position: number;
 }
 
-/** Consecutive refused connections after which the leader's process counts as ended. A single one may come from a restarting proxy. */
+/** After this many consecutive refused connections, the leader's process counts as ended. A single refused connection may come from a restarting proxy. */
 const REFUSALS_UNTIL_GONE = 2;
 
 export class FollowerRole implements RoleBase {
@@ -31,7 +31,7 @@ export class FollowerRole implements RoleBase {
   /** With `kraft.version` 0: whether the leader has received this voter's endpoints and versions. */
   hasUpdatedLeader = false;
   fetchingSnapshot: FetchingSnapshot | null = null;
-  /** High watermark of the leader, as far as this log is known to match the leader's. */
+  /** The leader's high watermark, limited to the part of the local log that is known to match the leader's log. */
   leaderHighWatermark: number | null = null;
   /** Consecutive refused connections to the leader. */
   #refusals = 0;
@@ -79,7 +79,7 @@ export class FollowerRole implements RoleBase {
     this.#leaderGoneAtMs = Number.POSITIVE_INFINITY;
   }
 
-  /** True after a refused connection. Fetches then ask the leader to respond without waiting, so that its return is noticed immediately. */
+  /** True after the leader has refused a connection. Fetches then ask the leader to respond without waiting, so that the follower notices immediately when the leader is back. */
   get isLeaderSuspect(): boolean {
     return this.#refusals > 0;
   }
@@ -89,7 +89,7 @@ export class FollowerRole implements RoleBase {
     this.updateVotersAtMs = nowMs + this.#fetchTimeoutMs;
   }
 
-  /** Denies pre-votes while the leader is reachable. Grants them if no fetch has succeeded yet or the leader's process has ended. */
+  /** A follower denies pre-votes while its leader is reachable. It grants a pre-vote only if no fetch has succeeded yet or the leader's process has ended. */
   canGrantVote(_replica: ReplicaKey, isUpToDate: boolean, isPreVote: boolean): boolean {
     return isPreVote && (!this.#hasFetched || this.#refusals >= REFUSALS_UNTIL_GONE) && isUpToDate;
   }

@@ -1,11 +1,9 @@
 /**
  * Leader: tracks the progress of every replica and derives the high watermark from it.
  *
- * Suppose that the three voters have flushed this leader's log up to the offsets 12, 9 and 7. A majority has everything below 9, so 9 would be the high watermark. But if this leader's epoch starts at offset 10, the high watermark does not move yet: the third voter may have other records of a later epoch than those at 7 and 8, win an election, and overwrite them. Once a second voter has offset 10, that is impossible.
+ * Suppose that the three voters have flushed this leader's log up to the offsets 12, 9 and 7. A majority has everything below 9, so 9 would be the high watermark. But if this leader's epoch starts at offset 10, the high watermark does not move yet. The third voter may have different records at offsets 7 and 8, from a later epoch than this leader's records there. It could then win an election and overwrite this leader's records. Once a second voter has the record at offset 10, the third voter can no longer win.
  *
- * The leader's own log counts only up to its flushed offset: a record is committed once a majority of the voters has it on disk. The high
- * watermark doesn't advance until it covers a record of this epoch; otherwise a later leader could lose records that seemed committed. A leader
- * resigns when a majority stops fetching (check-quorum).
+ * The leader's own log counts only up to its flushed offset: a record is committed once a majority of the voters has it on disk. The high watermark doesn't advance until it covers a record of this epoch; otherwise a later leader could lose records that seemed committed. A leader resigns when a majority stops fetching (check-quorum).
  * Source: org.apache.kafka.raft.LeaderState; Raft §5.4.2.
  */
 import { assert } from '@skarab/base';
@@ -41,7 +39,7 @@ export class LeaderRole implements RoleBase {
   readonly grantingVoterIds: readonly number[];
   readonly leaderId: number;
   readonly leaderEndpoints: readonly VoterEndpoint[];
-  /** With `kraft.version` 0: the voters as updated by UpdateRaftVoter in this epoch, as the log cannot contain them. */
+  /** With `kraft.version` 0, the log cannot contain voter updates. So this in-memory set holds the voters as UpdateRaftVoter has updated them in this epoch. */
   volatileVoters: VoterSet;
   /** The voter that is being added or removed. */
   pendingChange: PendingVoterChange | null = null;
@@ -82,7 +80,7 @@ export class LeaderRole implements RoleBase {
     return this.#highWatermark;
   }
 
-  /** The high watermark must exceed this offset before it advances. */
+  /** The high watermark advances only to offsets above this one, so that it always covers a record of this leader's epoch. */
   get commitFloor(): number {
     return this.epochStartOffset;
   }
@@ -91,7 +89,7 @@ export class LeaderRole implements RoleBase {
     return this.#voters.values();
   }
 
-  /** When this leader resigns unless a majority fetches; never for a single voter. */
+  /** The time at which this leader resigns unless a majority of the voters fetches before then. A single voter never resigns for this reason. */
   get checkQuorumDeadlineMs(): number {
     return this.#voters.size === 1 ? Number.POSITIVE_INFINITY : this.#checkQuorumDeadlineMs;
   }

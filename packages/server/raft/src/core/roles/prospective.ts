@@ -1,5 +1,5 @@
 /**
- * Prospective candidate: requests pre-votes, to avoid a new epoch if it couldn't win the election.
+ * Prospective candidate: requests pre-votes, so that it does not start a new epoch for an election that it could not win.
  *
  * Source: org.apache.kafka.raft.ProspectiveState; KIP-996.
  */

@@ -8,7 +8,7 @@ export interface RoleBase {
   /** The leader of this epoch, possibly this replica; null if unknown. */
   readonly leaderId: number | null;
   readonly leaderEndpoints: readonly VoterEndpoint[];
-  /** The replica that this one voted for in this epoch, where that must survive a restart. */
+  /** The replica that this replica voted for in this epoch, if the vote must survive a restart; otherwise null. */
   readonly votedKey: ReplicaKey | null;
   /** Whether to grant `replica` a vote; `isUpToDate` tells whether its log is at least as long as the local one. */
   canGrantVote(replica: ReplicaKey, isUpToDate: boolean, isPreVote: boolean): boolean;

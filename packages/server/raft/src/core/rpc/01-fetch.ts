@@ -1,8 +1,7 @@
 /**
- * Fetch: replicas fetch the log from the leader; their fetch offset tells it what they have on disk.
+ * Fetch: replicas fetch the log from the leader. A replica's fetch offset tells the leader what the replica has on disk.
  *
- * The leader compares the end of the replica's log with its own before it counts the replica or sends records. If they differ, the response tells
- * the replica where to truncate or which snapshot to fetch. A fetch without anything to return is parked. Source: KafkaRaftClient
+ * The leader compares the end of the replica's log with its own log before it counts the replica's progress or sends records. If the logs differ, the response tells the replica where to truncate or which snapshot to fetch. A fetch without anything to return is parked. Source: KafkaRaftClient
  * (handleFetchRequest, tryCompleteFetchRequest, handleFetchResponse); KIP-595, KIP-630, KIP-853; the replica's high watermark: KIP-1166.
  */
 import { METADATA_TOPIC_ID, toBytes, ZERO_UUID } from '@skarab/base';
@@ -189,12 +188,12 @@ function truncate(quorum: Quorum, end: { readonly epoch: number; readonly offset
 }
 
 /**
- * Returns whether truncating to `offset` keeps all records that are committed here.
+ * Returns whether truncating to `offset` keeps all records that this replica knows to be committed.
  *
- * If not, the quorum has been reformatted or restored from a backup, and the node must stop. Waiting would not help: once the leader's log has grown beyond this one in the same epoch, nothing would show the difference any more.
+ * If it does not, the quorum has been reformatted or restored from a backup, and the node must stop. Waiting would not help: once the leader's log has grown beyond the local log in the same epoch, nothing would show any more that the two logs differ.
  */
 function keepsCommitted(quorum: Quorum, offset: number): boolean {
-  // Everything before the start of the log is in a snapshot.
+  // Everything before the start of the log is in a snapshot, and is therefore committed.
   const committedOffset = Math.max(quorum.highWatermark ?? 0, quorum.log.startOffset);
   if (offset < committedOffset) quorum.emit({ kind: 'reportOtherHistory', offset, committedOffset });
   return offset >= committedOffset;

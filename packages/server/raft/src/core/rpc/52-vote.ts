@@ -30,7 +30,7 @@ export function handleVoteRequest(quorum: Quorum, request: VoteRequest, context:
   if (partition === null) return newVoteResponse({ errorCode: ErrorCode.INVALID_REQUEST });
   const { replicaId, replicaEpoch, lastOffsetEpoch, preVote } = partition;
   const respond = (errorCode: ErrorCode, voteGranted = false) => voteResponse(quorum, context, errorCode, voteGranted);
-  // The epoch of a candidate is new, so its log cannot contain it yet. A pre-vote names the current epoch, which the log may contain.
+  // A candidate's epoch is new, so the candidate's log cannot contain that epoch yet. A pre-vote names the current epoch, which the sender's log may already contain.
   const isPossible = preVote ? lastOffsetEpoch <= replicaEpoch : lastOffsetEpoch < replicaEpoch;
   const lastOffset = Number(partition.lastOffset);
   if (lastOffset < 0 || lastOffsetEpoch < 0 || !isPossible) return respond(ErrorCode.INVALID_REQUEST);

@@ -94,10 +94,7 @@ function candidatesOf(partition: EndQuorumEpochRequestPartitionData): ReplicaKey
   );
 }
 
-/**
- * Returns the delay before this replica starts an election: none for the first candidate, then doubling with each position. Replicas missing from the
- * list wait longest; with an empty list none waits.
- */
+/** Returns the delay before this replica starts an election. The first preferred successor does not wait, and the delay doubles with each further position in the list. Replicas that are missing from the list wait longest. If the list is empty, no replica waits. */
 function electionBackoffMs({ local, options }: Quorum, candidates: readonly ReplicaKey[]): number {
   const { electionBackoffMaxMs } = options.config;
   const position = candidates.findIndex((candidate) => matchesReplica(candidate, local.key));

@@ -63,7 +63,7 @@ export function handleFetchSnapshotRequest(
   if (error !== ErrorCode.NONE || role.kind !== 'leader') return fail(error);
   const id = { offset: Number(requested.snapshotId.endOffset), epoch: requested.snapshotId.epoch };
   const size = log.snapshotSizeInBytes(id);
-  // The bootstrap snapshot is never served: it is local to each replica, and the first leader writes its content to the log.
+  // The bootstrap snapshot is never served. Each replica has its own, and the first leader writes the content of its bootstrap snapshot to the log.
   if (size === null || compareOffsetAndEpoch(id, BOOTSTRAP_SNAPSHOT_ID) === 0)
     return fail(ErrorCode.SNAPSHOT_NOT_FOUND);
   const position = Number(requested.position);
@@ -94,7 +94,7 @@ export function handleFetchSnapshotResponse(quorum: Quorum, response: FetchSnaps
     errorCode === ErrorCode.SNAPSHOT_NOT_FOUND || data.snapshotId.endOffset < 0n || data.snapshotId.epoch < 0;
   if (errorCode !== ErrorCode.NONE && !isGone) return 'backOff';
   if (isGone || !isExpected(role.fetchingSnapshot, data)) {
-    // The leader has a newer snapshot; the next fetch names it.
+    // The leader has a newer snapshot. Abandon this snapshot, and the response to the next fetch will name the newer one.
     role.fetchingSnapshot = null;
     quorum.emit({ kind: 'abortSnapshot' });
   } else {

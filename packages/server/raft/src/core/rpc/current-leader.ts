@@ -11,7 +11,7 @@ import type { Quorum } from '../quorum.ts';
 import type { RequestContext } from '../raft-messages.ts';
 import type { VoterEndpoint } from '../voter-set.ts';
 
-/** Result of a response: `retry` allows the next request to its node immediately, `backOff` after `retry.backoff.ms`. */
+/** The result of handling a response. `retry` allows the next request to the same node immediately, and `backOff` allows it only after `retry.backoff.ms`. */
 export type Outcome = 'retry' | 'backOff';
 
 /** The leader as named by a message. */
@@ -19,7 +19,7 @@ export interface CurrentLeader {
   /** -1 if the epoch has no known leader. */
   readonly leaderId: number;
   readonly epoch: number;
-  /** Empty if the message doesn't contain them. */
+  /** The leader's endpoints; empty if the message doesn't contain them. */
   readonly endpoints: readonly VoterEndpoint[];
 }
 
@@ -33,7 +33,7 @@ export function handleCommonResponse(quorum: Quorum, errorCode: ErrorCode, leade
   const isUnknown = leaderId === null || (leaderEndpoints.length === 0 && leaderId !== quorum.local.key.id);
   if (leader.leaderId >= 0 && isUnknown) {
     if (!followIfNewer(quorum, leader)) return 'backOff';
-    // An observer may discover the leader and receive records in the same response.
+    // An observer may discover the leader and receive records in the same response, so the API must still handle the rest of a successful response.
     return errorCode === ErrorCode.NONE ? null : 'retry';
   }
   switch (errorCode) {
@@ -48,10 +48,7 @@ export function handleCommonResponse(quorum: Quorum, errorCode: ErrorCode, leade
   }
 }
 
-/**
- * Joins the epoch of a message if it is higher, and follows its leader if none was known. Returns whether the role changed. A message that
- * contradicts this replica's knowledge has no effect; see `contradicts`.
- */
+/** Joins the epoch of a message if that epoch is higher than this replica's. Follows the leader that the message names if no leader was known. Returns whether the role changed. A message that contradicts this replica's knowledge has no effect; see `contradicts`. */
 export function followIfNewer(quorum: Quorum, leader: CurrentLeader): boolean {
   if (contradicts(quorum, leader)) return false;
   const { role, history } = quorum;
@@ -70,7 +67,7 @@ export function followIfNewer(quorum: Quorum, leader: CurrentLeader): boolean {
   return true;
 }
 
-/** Whether a message names an impossible leader: a second one for this epoch, or this replica although it doesn't lead that epoch. */
+/** Whether a message names an impossible leader: a second leader for the current epoch, or this replica although it doesn't lead that epoch. */
 export function contradicts({ role, local }: Quorum, { leaderId, epoch }: CurrentLeader): boolean {
   if (leaderId < 0) return false;
   if (leaderId === local.key.id) return role.kind !== 'leader' || epoch !== role.epoch;

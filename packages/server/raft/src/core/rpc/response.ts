@@ -16,10 +16,10 @@ import type { Outcome } from './current-leader.ts';
 
 /** Delay before the first follower starts an election after its leader's process has ended. */
 const LEADER_GONE_DELAY_MS = 50;
-/** Additional delay of each further follower, longer than an election takes, so that they don't split the votes. */
+/** The additional election delay of each further follower. It is longer than an election takes, so that the followers don't split the votes. */
 const ELECTION_STAGGER_MS = 70;
 
-/** Handles a response. If there is a `failure`, `response` only stands in for the missing one. */
+/** Handles a response. If `failure` is set, the request got no real response, and `response` is only a substitute. */
 export function handleResponse(
   quorum: Quorum,
   { requestId, source, response, failure }: Extract<RaftInput, { kind: 'response' }>,
@@ -31,7 +31,7 @@ export function handleResponse(
   connections.onResponse(source, requestId, outcome === 'retry', nowMs);
 }
 
-/** Whether the node's process has ended or is about to. A refused connection proves that; a broken connection doesn't. */
+/** Whether the node's process has ended or is about to end. A refused connection proves this, but a broken connection doesn't. */
 function isAbsent({ message }: RaftResponse, failure: RequestFailure | null): boolean {
   if (failure !== null) return failure === 'refused';
   return 'errorCode' in message && message.errorCode === ErrorCode.BROKER_NOT_AVAILABLE;

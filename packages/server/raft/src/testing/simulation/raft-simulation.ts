@@ -257,7 +257,7 @@ class RaftSimulation {
     void node.stop().then(() => this.#restartWithin(300, node));
   }
 
-  /** Replaces the disk of one node, but only while all voters have their disks, so that a majority survives until the node votes again. */
+  /** Replaces the disk of one node, but only while no other voter has lost its disk. That way a majority of the voters keeps its data until the node is a voter again. */
   #replaceDisk(): void {
     const leader = this.#leaderOf();
     const node = this.#pick();

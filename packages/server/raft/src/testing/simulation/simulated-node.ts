@@ -59,7 +59,7 @@ export class SimulatedNode {
   #diskCount = 1;
   #log: SimulatedLog;
   #process: Process | null = null;
-  /** The highest epoch of the process; a restarted process may have forgotten a non-durable one. */
+  /** The highest epoch that the current process has seen. A restarted process may have forgotten an epoch that was not durable. */
   #epoch = 0;
 
   constructor(options: SimulatedNodeOptions) {
