@@ -30,7 +30,7 @@ export class ControllerServer {
   readonly #options: NodeEnvironment;
   readonly #framePool = openFramePool(FRAME_POOL_BYTES);
   readonly #listeners: NodeListeners;
-  /** This field and the next one are set by `open`. No connection is served before that. */
+  /** `open` sets `#image` and `#dispatcher`. No connection is served before `open` is called. */
   #image: () => MetadataImage = () => EMPTY_IMAGE;
   #dispatcher: Dispatcher | undefined;
 

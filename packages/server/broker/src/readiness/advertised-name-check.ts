@@ -50,7 +50,7 @@ export class AdvertisedNameCheck {
   readonly #options: AdvertisedNameCheckOptions;
   readonly #names: readonly string[];
   readonly #startedAtMs: number;
-  /** The resolution of each name when this node last became ready. The next field holds the resolution according to the latest lookup. */
+  /** The resolution of each name when this node last became ready. `#now` holds the resolution according to the latest lookup. */
   readonly #before: ReadonlyMap<string, string>;
   readonly #now = new Map<string, string>();
   #isLookingUp = false;

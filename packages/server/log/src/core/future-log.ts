@@ -39,7 +39,7 @@ export function isAhead({ state, isEmpty }: PartitionLog, { state: other }: Part
   return state.writtenEndOffset > other.writtenEndOffset && !(isEmpty && epoch === null);
 }
 
-/** True if `log` has, or has deliberately deleted, every record of `other`. That is the case if `other` is empty, or if the last record of `other` has the same leader epoch in both logs. Unknown epochs prove nothing. */
+/** True if `log` has, or has deliberately deleted, every record of `other`. That is the case if `other` is empty, or if `log` reaches the end of `other` and the last record of `other` has the same leader epoch in both logs. Unknown epochs prove nothing. */
 export function includes({ state }: PartitionLog, { state: other }: PartitionLog): boolean {
   const endOffset = other.writtenEndOffset;
   if (other.segments.sizeInBytes === 0 || other.logStartOffset >= endOffset) return true;

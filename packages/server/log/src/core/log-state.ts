@@ -41,7 +41,7 @@ interface LogStateOptions {
 /** A truncation below the high watermark whose records are quarantined first. See committed-truncation.ts. */
 export interface PreparedTruncation {
   readonly offset: number;
-  /** This field and the following ones record the state of the log when the copy to quarantine began. The log must still be in that state when it is truncated. */
+  /** `endOffset` and `truncationCount` record the state of the log when the copy to quarantine began. The log must still be in that state when it is truncated. */
   readonly endOffset: number;
   readonly truncationCount: number;
   readonly quarantine: { take(segments: readonly LogSegment[]): void };

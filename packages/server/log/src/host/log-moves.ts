@@ -38,7 +38,7 @@ interface LogMovesDependencies {
   readonly host: LogHost;
   readonly directories: LogDirectories;
   readonly partitionDirectories: PartitionDirectories;
-  /** The current logs of the partitions. The next field holds their future logs. */
+  /** The current logs of the partitions. `future` holds their future logs. */
   readonly current: LogTable;
   readonly future: LogTable;
   /** Returns null if compaction is disabled. */

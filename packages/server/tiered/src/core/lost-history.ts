@@ -57,7 +57,7 @@ export function lastEpochOf(segment: RemoteSegment): number {
   return epochAt(segment, segment.nextOffset - 1);
 }
 
-/** Returns whether the leader epoch index `history` continues the log. It does if it contains the log's last epoch, and all its later epochs start at or after the log end offset. */
+/** Returns whether the leader epoch index `history` continues the log. It does if its last epoch is at least the log's last epoch, and all epochs after the log's last epoch start at or after the log end offset. */
 export function continues({ epochEntries, logEndOffset }: Lineage, history: readonly EpochEntry[]): boolean {
   if (logEndOffset === 0) return true;
   const [own, last] = [epochEntries.at(-1), history.at(-1)];

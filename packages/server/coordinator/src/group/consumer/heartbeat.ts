@@ -104,7 +104,7 @@ function memberAfter(
   };
 }
 
-/** Builds the response. It includes the assignment if the assignment has changed, or if the request sets all its fields, which a member does when it does not know its assignment. */
+/** Builds the response. It includes the assignment if the member is joining, if the assignment has changed, or if the request sets all its fields, which a member does when it does not know its assignment. */
 function responseOf(
   request: ConsumerGroupHeartbeatRequest,
   before: ConsumerMember,

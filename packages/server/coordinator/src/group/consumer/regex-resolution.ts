@@ -16,7 +16,7 @@ import { compileTopicRegex, type TopicRegex } from './topic-regex.ts';
 
 /** The work budget of one slice, which takes about a millisecond. Matching one topic name costs 1, or more if the expression and the name are long. */
 const COST_PER_SLICE = 500;
-/** The cost of a match is the expression's length times the topic name's length, divided by this number. */
+/** A match costs 1, plus the expression's length times the topic name's length divided by this number. */
 const PRODUCT_PER_COST = 1024;
 /** How often topics with a pending authorization decision are checked again. */
 const DECISION_INTERVAL_MS = 100;

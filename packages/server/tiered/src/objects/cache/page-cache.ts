@@ -17,7 +17,7 @@ export class PageCache {
   readonly #maxSize: number;
   /** The cache statistics. Their size counts all buffers: cached, free and in use. */
   readonly #stats: CacheStats;
-  /** The pages that have been read. The next map holds the unread pages. Both maps are in eviction order. */
+  /** The pages that have been read. `#unread` holds the unread pages. Both maps are in eviction order. */
   readonly #read = new Map<string, Uint8Array>();
   readonly #unread = new Map<string, Uint8Array>();
   readonly #free: Uint8Array[] = [];
