@@ -43,7 +43,7 @@ export function lenient<Options extends object>(options: Options | null | undefi
 }
 
 function integerOf(name: string, given: unknown): number | undefined {
-  // kafkajs encodes anything that is not a number as 0, which for `acks: 'all'` would lose messages. Use the default instead.
+  // kafkajs encodes any value that is not a number as 0. For `acks: 'all'`, that would lose messages, so use the option's default instead.
   const value = given === '' ? Number.NaN : Math.round(Number(given));
   if (Number.isNaN(value) || (value === 0 && UNSET_IF_ZERO.has(name))) return undefined;
   return Math.min(Math.max(value, INTEGERS[name]!), MAX_INT);

@@ -98,7 +98,7 @@ export class JsonCodec {
   }
 }
 
-/** An ID is unique only within its context. */
+/** Returns the cache key of a registered schema. The ID alone is not enough, because an ID is unique only within its registry context. */
 function keyOf({ id, guid, subject }: RegisteredSchema): string {
   return `${id} ${guid ?? ''} ${contextPrefixOf(subject)}`;
 }

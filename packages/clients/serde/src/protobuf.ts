@@ -148,7 +148,7 @@ function readerOf(message: DescMessage): PayloadReader<Message> {
   };
   if (message.fields.some((field) => field.message !== undefined || field.scalar === ScalarType.BYTES)) return readCopy;
   return (bytes, at) => {
-    // Without nested messages, only a large payload can exceed the limit on the decoded size.
+    // In a message without nested messages, only a large payload can exceed the limit on the decoded size, so small payloads need no check.
     if (bytes.length > LARGE_SIZE) return readCopy(bytes, at);
     const found = fromBinary(message, new Uint8Array(bytes.buffer, bytes.byteOffset + at, bytes.length - at));
     return found.$unknown === undefined ? found : readCopy(bytes, at);

@@ -19,7 +19,7 @@ import { loadStartNode } from './node/load-on-demand.ts';
 
 enablePrivateCompileCache();
 process.on('uncaughtException', (error) => {
-  // A running node has its own listener (uncaught-errors.ts) and usually survives the error.
+  // Leave the error to the node's own listener (uncaught-errors.ts) if there is one. A running node usually survives the error.
   if (process.listenerCount('uncaughtException') > 1) return;
   reportFault(error, process.stderr);
   process.exit(1);
@@ -109,5 +109,5 @@ process.exitCode = await program({
   endRequested,
   onHangup: (listener) => process.on('SIGHUP', listener),
 });
-// A stopped node may leave open handles that would keep the process alive.
+// Exit explicitly, because a stopped node may leave open handles that would keep the process alive.
 process.exit();

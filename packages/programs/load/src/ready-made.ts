@@ -58,7 +58,7 @@ export function buildReadyBatch(size: number, timestamp: number): ReadyBatch {
   while (builder.uncompressedSizeInBytes + builder.sizeOf(full) <= size) builder.append(full);
   if (builder.recordCount === 0) {
     const overhead = builder.uncompressedSizeInBytes + builder.sizeOf(record(0));
-    // With a longer value, the lengths of the value and of the record can each take a second byte.
+    // Leave two bytes of room. With a longer value, the varint lengths of the value and of the record can each take a second byte.
     builder.append(record(Math.max(0, size - overhead - 2)));
   }
   return { bytes: builder.build(), recordCount: builder.recordCount };

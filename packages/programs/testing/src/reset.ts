@@ -59,7 +59,7 @@ export async function resetBrokers(brokers: LocalBrokers, initial: InitialState)
   } finally {
     for (const server of running) server.resume();
   }
-  // Wait again, because consumers may reset to the end of their partitions, and must do so before the next messages arrive.
+  // Wait for the groups again. Their consumers may reset to the end of the emptied partitions, and must do so before the next messages arrive.
   if (idle.size > 0) await idleGroups(brokers);
 }
 

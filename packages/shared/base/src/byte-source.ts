@@ -14,8 +14,8 @@ export interface FileRegion {
 export interface ByteSource {
   readonly byteLength: number;
   /**
-   * Reads bytes from `offset` of the source into `target`; returns how many, at least one.
-   * Returns a promise when the storage is slow, unless `canBlock`.
+   * Reads bytes from `offset` of the source into `target`, and returns the number of bytes read, which is at least one.
+   * If the storage is slow, it returns a promise, unless `canBlock` is true.
    */
   readInto(offset: number, target: Uint8Array, canBlock?: boolean): number | Promise<number>;
   /** Returns where the source starts, if it is in a file. The descriptor stays open until `release`. */
@@ -25,7 +25,7 @@ export interface ByteSource {
   release(): void;
 }
 
-/** Returns all bytes, and blocks the event loop while local storage reads them. Errors: those of the source. */
+/** Returns all bytes of the source, and blocks the event loop while local storage reads them. Errors: any error of the source. */
 export function toBytes(source: Uint8Array | ByteSource): Uint8Array {
   if (source instanceof Uint8Array) return source;
   const bytes = new Uint8Array(source.byteLength);
@@ -41,7 +41,7 @@ export function toBytes(source: Uint8Array | ByteSource): Uint8Array {
   }
 }
 
-/** Returns all bytes without blocking the event loop. Errors: rejects with those of the source. */
+/** Returns all bytes of the source without blocking the event loop. Errors: rejects with any error of the source. */
 export async function readBytes(source: Uint8Array | ByteSource): Promise<Uint8Array> {
   if (source instanceof Uint8Array) return source;
   const bytes = new Uint8Array(source.byteLength);

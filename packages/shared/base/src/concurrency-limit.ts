@@ -32,7 +32,7 @@ export class ConcurrencyLimit {
     return this.#waiting.length;
   }
 
-  /** Runs `work` once a slot is free. `signal` ends only the wait for the slot, with its reason. */
+  /** Runs `work` once a slot is free. If `signal` aborts while the call waits for a slot, the call rejects with the signal's reason. Running work is not aborted. */
   async run<Result>(work: () => Promise<Result>, signal?: AbortSignal): Promise<Result> {
     signal?.throwIfAborted();
     if (this.#running < this.#limit) this.#running++;

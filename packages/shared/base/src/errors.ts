@@ -46,8 +46,8 @@ export class TransportError extends KafkaError {
 }
 
 /**
- * An invalid configuration value. The message names the option, the value and the valid values. For rules about several options, `text` replaces the
- * message, and `option` is the first of them or ''.
+ * An invalid configuration value. The message names the option, the value and the valid values. For a rule about several options, `text` replaces the
+ * message, and `option` is the first of those options or ''.
  */
 export class ConfigError extends KafkaError {
   override readonly name = 'ConfigError';

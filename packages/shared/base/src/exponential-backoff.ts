@@ -15,7 +15,7 @@ const MULTIPLIER = 2;
 /** Fraction by which a delay may be shorter or longer. */
 const JITTER = 0.2;
 
-/** Returns the delay after `failures` failed attempts before this one, without jitter and at most `maxMs`. */
+/** Returns the delay before the next attempt, after `failures` failed attempts. The delay has no jitter, and is at most `maxMs`. */
 export function backoffMs({ initialMs, maxMs }: BackoffSettings, failures: number): number {
   return Math.min(initialMs * MULTIPLIER ** Math.min(failures, 64), maxMs);
 }
@@ -29,7 +29,7 @@ export class ExponentialBackoff {
     this.#random = random;
   }
 
-  /** Returns the delay after `failures` failed attempts before this one. */
+  /** Returns the delay before the next attempt, after `failures` failed attempts. */
   delayMs(failures: number): number {
     const { initialMs, maxMs } = this.#settings;
     if (initialMs <= 0) return 0;

@@ -17,7 +17,7 @@ export type LoggerLevel = (typeof LOGGER_LEVELS)[number];
 /** The logger whose level applies to all loggers without their own. */
 export const ROOT_LOGGER = 'root';
 
-/** The request logger starts with a level of its own, as in Kafka's distribution, so that `kafka=DEBUG` does not log every request. */
+/** The name of the request logger. It starts with a level of its own, as in JVM Kafka's distribution, so that `kafka=DEBUG` does not log every request. */
 const REQUEST_LOGGER = 'kafka.request.logger';
 
 /** For each of Skarab's loggers, the name of the corresponding Kafka logger. */
@@ -86,7 +86,7 @@ export class LogLevels {
     return level;
   }
 
-  /** Sets the level of a logger; undefined removes it, except for `root`. */
+  /** Sets the level of a logger. The level undefined makes the logger inherit its level again, except for `root`. */
   set(name: string, level: LoggerLevel | undefined): void {
     if (name === ROOT_LOGGER && level === undefined) return;
     this.#own.set(name, level);

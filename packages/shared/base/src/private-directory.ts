@@ -74,7 +74,7 @@ export function checkOwnership(path: string, { claim = false } = {}): void {
   }
 }
 
-/** Returns undefined for a missing or unreadable path. The code that uses the path reports that error, with more context. */
+/** Returns the status of a path, or undefined if the path is missing or unreadable. The code that uses the path reports that error, with more context. */
 function statOf(path: string): Stats | undefined {
   try {
     return lstatSync(path, { throwIfNoEntry: false });

@@ -21,12 +21,12 @@ export function reportSlowPath(path: SlowPath): void {
   for (const logger of loggers) log(logger, path);
 }
 
-/** Returns the reports of this thread so far. */
+/** Returns the slow paths that have been reported in this thread so far. */
 export function slowPaths(): SlowPath[] {
   return [...reported.values()];
 }
 
-/** Logs the earlier reports of this thread, and later ones until it is disposed of. */
+/** Logs the slow paths that were already reported in this thread, and those reported later, until the result is disposed of. */
 export function logSlowPaths(logger: Logger): Disposable {
   for (const path of reported.values()) log(logger, path);
   loggers.add(logger);

@@ -5,7 +5,7 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { crypto } from './node-crypto.ts';
 import type { Random } from './random.ts';
 
-/** Reads random bytes from `device`; from node:crypto if that fails. */
+/** Returns a generator that reads random bytes from the file `device`, and falls back on node:crypto if reading fails. */
 export function createRandom(device: string): Random {
   return {
     next: () => Math.random(),
@@ -16,7 +16,7 @@ export function createRandom(device: string): Random {
 
 export const systemRandom: Random = createRandom('/dev/urandom');
 
-/** Returns undefined if the device cannot be read or has too few bytes. */
+/** Reads `length` bytes from a device. Returns undefined if the device cannot be read or has too few bytes. */
 function read(device: string, length: number): Uint8Array | undefined {
   const bytes = new Uint8Array(length);
   try {

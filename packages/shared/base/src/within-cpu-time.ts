@@ -1,7 +1,7 @@
 /**
  * Stops a synchronous computation that takes too long.
  *
- * For libraries that cannot pause: V8 interrupts the computation from outside. Its objects may be left in an invalid state and must not be reused.
+ * Use it for libraries that cannot pause. V8 interrupts the computation from outside, so the computation's objects may be left in an invalid state and must not be reused.
  */
 import type { Context, Script } from 'node:vm';
 

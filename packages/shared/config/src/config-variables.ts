@@ -44,7 +44,7 @@ export function replaceVariables(
   });
 }
 
-/** Calls `use` with the resolved properties. Errors: those of `resolveConfigVariables` and of `use`, but never with a message that quotes a provider's value. */
+/** Calls `use` with the resolved properties. Errors: those of `resolveConfigVariables` and of `use`. Their messages never quote a value that came from a provider, because it may be secret. */
 export function withResolvedVariables<Result>(
   properties: ReadonlyMap<string, string>,
   providerFor: ConfigProviderFactory,
@@ -65,7 +65,7 @@ export function withResolvedVariables<Result>(
   }
 }
 
-/** Returns whether a message quotes any part of a value. Parsers trim values, split them and change their case before they quote them. */
+/** Returns whether a message quotes any part of a value. Parts count too, because parsers trim values, split them and change their case before they quote them. */
 function quotes(message: string, value: string): boolean {
   const text = message.toLowerCase();
   const parts = value.toLowerCase().split(/[\s,:;="'/]+/);

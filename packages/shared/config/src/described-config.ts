@@ -91,7 +91,7 @@ export function describedConfig(
   };
 }
 
-/** Values of unknown type may also be secret. */
+/** Returns whether values of this type must be hidden. That includes values of an unknown type, which may be secret. */
 export function isSensitiveType(type: ConfigType | undefined): boolean {
   return type === undefined || type === 'PASSWORD';
 }

@@ -2,7 +2,7 @@
  * Limits the total memory for the request bodies that handlers read as a whole.
  *
  * One client may use all of the memory while no other client needs it. When the memory runs out, the server aborts an unfinished body of the client that uses
- * the most, but only in favour of a client or a body that needs much less.
+ * the most memory. It does so only to make room for a client or a body that needs much less.
  */
 import { HttpError } from './http-error.ts';
 

@@ -182,7 +182,7 @@ export class HttpPort {
     };
     socket
       .on('readable', onReadable)
-      // The error listener is never removed. After a TLS error, Node would otherwise go on reading, and keep all further bytes in memory.
+      // Never remove this error listener. Without it, Node would go on reading after a TLS error, and keep all further bytes in memory.
       .on('error', onEnd)
       .on('end', onEnd)
       .on('timeout', onEnd)

@@ -208,10 +208,10 @@ export class HttpServer {
     let isSent = false;
     this.#exchanges.add(exchange);
     outgoing.once('finish', () => {
-      // Over HTTP/2, `finish` is emitted even if the client has left.
+      // Check the stream too, because over HTTP/2, `finish` is emitted even if the client has left.
       isSent = !('stream' in outgoing) || (outgoing.stream.writableFinished && !outgoing.stream.aborted);
     });
-    // An error closes the connection, and the listener for `close` cleans up.
+    // Ignore errors. An error closes the connection, and the listener for `close` cleans up.
     outgoing.on('error', () => {});
     outgoing.once('close', () => {
       this.#exchanges.delete(exchange);
@@ -224,7 +224,7 @@ export class HttpServer {
     });
   }
 
-  /** Returns undefined if the handler of a `NodeRoute` responds. */
+  /** Computes the response to a request. Returns undefined if the request belongs to a `NodeRoute`, whose handler responds by itself. */
   async #respond(exchange: Exchange, outgoing: Outgoing): Promise<HttpResponse | undefined> {
     const { incoming, path } = exchange;
     const { method = '', headers } = incoming;

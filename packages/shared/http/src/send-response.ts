@@ -93,6 +93,6 @@ async function* inTurns(pieces: Iterable<string>, clock: Clock): AsyncGenerator<
 
 function compressed(pieces: AsyncIterable<string>): AsyncIterable<Uint8Array> {
   const { constants, createGzip } = process.getBuiltinModule('node:zlib');
-  // Errors reach the reader of the returned stream.
+  // The callback can ignore errors, because they also reach the reader of the returned stream.
   return pipeline(pieces, createGzip({ level: constants.Z_BEST_SPEED }), () => {});
 }

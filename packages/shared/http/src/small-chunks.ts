@@ -7,7 +7,7 @@ import type { Clock } from '@skarab/base';
 import { ByteCollector } from './byte-collector.ts';
 
 const SMALL_BYTES = 512;
-/** This many small chunks pass through unjoined, which covers most bodies entirely. */
+/** The first small chunks of a body, up to this number, are passed on without being joined. Most bodies have no more chunks than that. */
 const FREE_CHUNKS = 16;
 /** After this many small chunks in one turn, the connection yields to the event loop. */
 const CHUNKS_PER_TURN = 2048;

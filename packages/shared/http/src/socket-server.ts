@@ -66,7 +66,7 @@ export class SocketServer {
     const startMs = clock.monotonicMs();
     let status = SWITCHING_PROTOCOLS;
     this.#exchanges.add(exchange);
-    // An error closes the connection, and the listener for `close` cleans up.
+    // Ignore errors. An error closes the connection, and the listener for `close` cleans up.
     socket.on('error', () => {});
     socket.once('close', () => {
       this.#exchanges.delete(exchange);
@@ -96,7 +96,7 @@ export class SocketServer {
     const { headers } = incoming;
     guard.check(incoming);
     await exchange.admit(admission);
-    // A WebSocket has no preflight, and browsers open it with the credentials that they have stored.
+    // Refuse authenticated cross-origin WebSockets. A WebSocket has no CORS preflight, and browsers open it with the credentials that they have stored.
     if (exchange.caller !== ANONYMOUS_CALLER && guard.isCrossOrigin(headers) && !cors.allowsCredentials(headers.origin))
       throw new HttpError(403, 'a page needs its own entry in access.control.allow.origin to use credentials');
     exchange.watchCredentials(credentials, () => socket.destroy());

@@ -202,7 +202,7 @@ export class DirectoryStore implements ObjectStore {
     try {
       for (let path = directory; path !== this.#root; path = dirname(path)) await rmdir(path);
     } catch {
-      // The directory has other files, or is gone.
+      // Ignore the error: the directory has other files, or is already gone.
     }
   }
 

@@ -242,7 +242,7 @@ export class S3Store implements ObjectStore {
   ): Promise<{ Body: Buffer | Readable; ContentLength: number; ContentMD5: string }> {
     const size = parts.reduce((sum, part) => sum + part.length, 0);
     return {
-      // The SDK would hash one large buffer in a single turn of the event loop.
+      // Pass a large body in slices. The SDK would hash one large buffer in a single turn of the event loop.
       Body:
         size <= SLICE_BYTES
           ? Buffer.concat(parts)

@@ -177,7 +177,7 @@ function validateRecords(
   if (found === null || 'ok' in found) return found;
   if (found.isContiguous && source === target) return stamp(batch, found.maxTimestamp, options, source, false);
   if (bound !== undefined && records.length > ONE_TURN.compressedBytes) return null;
-  // Compression overwrites the scratch space that may hold the records.
+  // Decompress into a buffer of its own, because the compression overwrites the scratch space that would otherwise hold the records.
   const owned = decompress(source, batch.recordBytes, maxDecompressedBytes);
   const rebuild = found.isContiguous && batch.timestampType === 'CreateTime' ? recompress : reencode;
   const rebuilt = rebuild(batch, owned, target, options.compressionLevel);

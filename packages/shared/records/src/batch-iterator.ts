@@ -33,7 +33,7 @@ export function* iterateBatches(
       );
     }
     const batch = batchAt(bytes, position);
-    // No checksum covers the magic of a batch, so a damaged batch can look like an old message.
+    // Verify the CRC of an old message at once. No checksum covers the magic byte of a batch, so a damaged batch can look like an old message.
     if (magic < layout.MAGIC_V2) batch.ensureValid();
     yield batch;
     position += size;

@@ -31,7 +31,7 @@ function buildTable(): Int32Array {
 
 type NativeCrc = (input: Uint8Array, initialState?: number) => number;
 
-/** Returns the CRC of large inputs. The first call loads the native implementation, which programs that only see small batches never need. */
+/** Computes the CRC of a large input. The first call loads the native implementation, so programs that only see small batches never load it. */
 let crcOfMany: NativeCrc = (bytes, seed) => {
   crcOfMany = loadNative() ?? ((input, state) => crc32cByTable(input, 0, input.length, state));
   return crcOfMany(bytes, seed);

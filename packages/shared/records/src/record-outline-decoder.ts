@@ -110,7 +110,7 @@ export class RecordOutlineDecoder {
       this.#weight = 64;
     } else {
       if (this.#intBytes > MAX_LONG_BYTES) throw this.#corrupt('varlong is longer than 10 bytes');
-      // Only one bit of the tenth byte belongs to the number.
+      // In the tenth byte of a varint, only the lowest bit belongs to the number.
       this.#magnitude += (this.#intBytes === MAX_LONG_BYTES ? byte & 1 : byte & 0x7f) * this.#weight;
       this.#weight *= 128;
     }

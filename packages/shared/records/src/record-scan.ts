@@ -2,8 +2,8 @@
  * Fast check of the records of a batch, which skips over the fields and neither decodes nor allocates anything.
  *
  * The result is only "valid" or "check thoroughly". Anything unusual (inconsistent sizes, offsets that are not consecutive, a missing key, timestamps
- * that are weeks apart) is left to `checkRecords`, which can tell what is wrong. The scan takes about 15 ns per record. To achieve this, integers
- * are decoded inline: branches with a constant width allow the processor to execute ahead, unlike a function that returns the width (25 ns).
+ * that are weeks apart) is left to `checkRecords`, which can tell what is wrong. The scan takes about 15 ns per record, because integers
+ * are decoded inline. Each branch has a constant integer width, which allows the processor to execute ahead. With a function that returns the width, a record takes 25 ns.
  */
 /** The minimum size of a record body: attributes, four one-byte integers for deltas and sizes, and the header count. */
 const MIN_BODY_SIZE = 6;

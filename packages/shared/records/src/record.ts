@@ -135,7 +135,7 @@ export function writeRecord(
   timestampDelta: number,
 ): number {
   const { key, value, headers = noHeaders } = record;
-  // Guess how many bytes the length prefix takes. The guess is almost always right, so the record need not be moved.
+  // Guess how many bytes the record's length prefix takes. The guess is almost always right, and the record has to be moved only if it is wrong.
   const start = position + sizeOfVarint((key?.length ?? 0) + (value?.length ?? 0) + 8);
   let at = start;
   target[at++] = 0;

@@ -116,7 +116,7 @@ export class RecordCursor {
     for (let weight = 64, count = 1; byte > 0x7f; weight *= 128, count++) {
       if (count > 9) throw this.corrupt('varlong is longer than 10 bytes');
       byte = this.readByte();
-      // Only one bit of the tenth byte belongs to the number.
+      // In the tenth byte of a varint, only the lowest bit belongs to the number.
       magnitude += (count === 9 ? byte & 1 : byte & 0x7f) * weight;
     }
     return saturate((first & 1) === 0 ? magnitude : -magnitude - 1);

@@ -14,7 +14,7 @@ export class KeepAlive {
     this.#isBusy = isBusy;
   }
 
-  /** Call this when work has begun. Costs nothing while the client stays busy. */
+  /** Call this when the client has begun some work. Repeated calls cost nothing while the client stays busy. */
   start(): void {
     if (!this.#isNeeded || this.#interval !== undefined) return;
     this.#interval = realTimers.setInterval(() => {

@@ -94,7 +94,7 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   }
 
   /**
-   * The offset after the records, and after the markers and aborted records that follow them.
+   * The offset after the batch's records, and after the transaction markers and aborted records that follow them.
    * @internal
    */
   get nextOffset(): number {

@@ -250,7 +250,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
     limits?.signal?.throwIfAborted();
     for (const partition of partitions) partition.restart(timestamp);
     const starts = new Map(partitions.map((partition) => [partition, partition.start]));
-    // Schedule a step, so that the lookup continues even if this call fails.
+    // Schedule a step, so that the consumer keeps looking up the offset even if this call of `seek` fails.
     this.#supply.onChanged();
     await this.#supply.lookup.find(partitions, timestamp, limits, (partition, position) => {
       if (partition.start === starts.get(partition)) partition.seek(position);

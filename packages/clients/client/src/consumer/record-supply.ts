@@ -159,7 +159,7 @@ export class RecordSupply {
       const { readyCount } = this.assignment;
       const delivery = this.assignment.take(max);
       if (delivery === undefined) {
-        // A partition whose records were all skipped has room for the next fetch.
+        // If all records of a partition were skipped, the partition has room for the next fetch, so schedule a step.
         if (this.assignment.readyCount < readyCount) this.#loop.schedule();
         idleSinceMs ??= this.#context.clock.monotonicMs();
         await new Promise<void>((resolve) => this.#waiting.push(resolve));

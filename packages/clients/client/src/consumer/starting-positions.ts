@@ -78,7 +78,7 @@ export class StartingPositions {
       return lookup.find(partitions, from, {}, (partition, position) => {
         if (partition.start !== starts.get(partition)) return;
         partition.seek(position);
-        // After a restart, `earliest` would resolve to the same offset, but `latest` to a later one. So only positions other than `earliest` must be committed soon.
+        // After a restart, `earliest` would resolve to the same offset, but `latest` would resolve to a later offset and skip records. So only positions other than `earliest` must be committed soon.
         if (from !== EARLIEST) onReset();
         onFound();
       });

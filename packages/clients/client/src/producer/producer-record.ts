@@ -108,7 +108,7 @@ export function checkRecord(record: AnyRecord): void {
     throw invalid('headers must be a plain object, or an array of pairs [name, value]');
 }
 
-/** Compares with literals, which is faster than a search in `FIELDS`. */
+/** Returns whether a name is a field of a record. It compares with literals, which is faster than a search in `FIELDS`. */
 function isField(name: string): boolean {
   return (
     name === 'topic' ||

@@ -31,7 +31,7 @@ import { FailedWrites } from './write-error.ts';
 import { WriteFailures } from './write-failures.ts';
 
 interface Flush {
-  /** The flush ends once all waiting records up to `ticket`, and all batches up to `order`, have their outcome. */
+  /** A flush ends once all waiting records up to this `ticket`, and all batches up to `order`, have their outcome. */
   readonly ticket: number;
   order: number | undefined;
   readonly resolve: () => void;
@@ -304,7 +304,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     this.#transactions?.checkOpen();
     const { clock } = this.#context;
     this.#turn ??= { timestamp: clock.nowMs(), nowMs: clock.monotonicMs() };
-    // Schedule a step even if the record is rejected, because the step clears the cached time.
+    // Schedule a step even if the record is rejected, because the step clears the time that is cached for this turn of the event loop.
     this.#loop.schedule();
     return this.#turn;
   }

@@ -34,7 +34,7 @@ export interface Entry {
   /** The estimated size in bytes. It is not exact, because strings are not encoded yet. */
   readonly size: number;
   readonly timestamp: number;
-  /** Undefined if no caller waits for the outcome. */
+  /** Receives the record's outcome, or is undefined if no caller waits for the outcome. */
   readonly delivery: RecordDelivery | undefined;
   /** Set if the entry stands for a whole batch, which this function creates. Its key and value are then null. */
   readonly toBatch?: (options: BatchOptions, nowMs: number, order: number) => ProducerBatch;

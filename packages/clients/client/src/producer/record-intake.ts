@@ -352,7 +352,7 @@ export class RecordIntake {
       const serialized = { key: plainField(fields[0]), value: plainField(fields[1]) };
       const headers = withHeadersOf(fields[1], withHeadersOf(fields[0], entry.headers));
       const size = this.#checkedSize(topic, sizeOf(serialized.key, serialized.value, headers));
-      // The record may already have been rejected, and then takes no memory.
+      // Skip a record that has already been rejected, because it no longer takes any memory.
       if (waiting.error !== undefined) return;
       waiting.entry = { ...entry, ...serialized, headers, size };
       waiting.isSerialized = true;

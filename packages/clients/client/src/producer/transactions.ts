@@ -198,7 +198,7 @@ export class Transactions {
   }
 
   async #settleAndEnd(isCommit: boolean): Promise<void> {
-    // Records that arrive from now on are refused, because they could miss the end of the transaction.
+    // From now on, new records are refused, because they might not be written before the transaction ends.
     this.#state.beginEnd(isCommit);
     if (!isCommit) this.#flow.dropUnsent(new StateError('the transaction was aborted'));
     await this.#flow.settled();

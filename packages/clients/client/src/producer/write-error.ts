@@ -53,7 +53,7 @@ export class WriteError extends ClientError {
     this.#failures = failures;
   }
 
-  /** The failed batches, at most 100. This is a getter, because Node.js would print a property in full with an uncaught error. */
+  /** The failed batches, at most 100. This is a getter, because Node.js prints all properties of an uncaught error in full. */
   get failures(): readonly FailedWrites[] {
     return this.#failures;
   }

@@ -14,7 +14,7 @@ export class ShareIterator<Key, Value> extends LoopIterator<ShareRecord<Key, Val
   #record: ShareRecord<Key, Value> | undefined;
   #isReading = false;
 
-  /** `callers` is omitted for the iterator of `handleAll`, which does not read ahead and so is safe with any caller. */
+  /** `callers` is omitted for the iterator that `handleAll` uses. That iterator does not read ahead, so it need not check who is calling. */
   constructor(supply: ShareSupply, callers?: readonly string[]) {
     super(callers && STREAM_ADVICE, callers ?? []);
     this.#supply = supply;

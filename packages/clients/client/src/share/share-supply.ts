@@ -140,7 +140,7 @@ export class ShareSupply {
         if (this.#isStopped) return [];
         this.#throwError();
         if (this.#unread.length > 0) break;
-        // A request in flight may still bring records.
+        // Return no records only if no request is in flight, because such a request may still bring records.
         if (wanted === 0 && !this.#isFetching) return [];
         await new Promise<void>((resolve) => this.#waiting.push(resolve));
       }

@@ -41,7 +41,7 @@ export interface GroupDescription {
   state: ConsumerGroupState;
 }
 
-/** Newer brokers return this error for a group that does not exist. Older brokers describe such a group as `Dead`. */
+/** The error that newer brokers return for a group that does not exist. Older brokers describe such a group as `Dead` instead. */
 const NOT_FOUND = 'GROUP_ID_NOT_FOUND';
 
 export async function describeGroups(access: AdminAccess, groupIds: readonly string[]): Promise<GroupDescription[]> {

@@ -98,7 +98,7 @@ export function createConsumer(deps: ConsumerDependencies): Consumer {
       cluster.cancelConnects();
       const stopped = runs.stop();
       disconnecting = (runs.ending ?? stopped).then(() => {
-        // The application may have called `run` again meanwhile.
+        // Close the connections only if the application has not called `run` again meanwhile.
         if (!runs.isStarted) cluster.disconnect();
         emit('DISCONNECT');
       });

@@ -31,7 +31,7 @@ export class FirstOffsets {
     const early = fresh.filter(({ topic }) => subscriptions.startOf(topic) === true);
     const late = fresh.filter(({ topic }) => subscriptions.startOf(topic) === false);
     const unknown = late.filter((partition) => !this.#ends.has(nameOf(partition)));
-    // If a lookup times out, the client continues it in the background.
+    // Ignore failed lookups. If a lookup times out, the underlying client continues it in the background.
     await Promise.allSettled([
       client.seek('earliest', early, POSITION_LIMITS),
       client.seek('latest', unknown, POSITION_LIMITS),

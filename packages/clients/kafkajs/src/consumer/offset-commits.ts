@@ -50,7 +50,7 @@ export class OffsetCommits {
   uncommitted(): OffsetsByTopicPartition {
     const groups = Map.groupBy(this.#pending(), ({ topic }) => topic);
     const topics = [...groups].map(([topic, those]): TopicOffsets => {
-      // kafkajs returns these numbers as strings.
+      // Convert the numbers to strings, as kafkajs does.
       return {
         topic,
         partitions: those.map(({ partition, offset }) => ({

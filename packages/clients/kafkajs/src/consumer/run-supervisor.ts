@@ -34,7 +34,7 @@ export class RunSupervisor {
     return this.#order !== undefined;
   }
 
-  /** The current run, or undefined between runs. Once the next run has been requested, an ending run is visible only to its own handlers. */
+  /** The current run, or undefined between runs. Once the next run has been requested, a run that is ending is returned only to that run's own handlers. */
   get current(): GroupRun | undefined {
     return this.#isQueued && this.#run?.isCaller !== true ? undefined : this.#run;
   }

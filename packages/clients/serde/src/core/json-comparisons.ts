@@ -1,6 +1,6 @@
 /** The JSON Schema checks that compare values. They replace Ajv's own checks, which divide in binary floating point, and which call `valueOf` on objects although `valueOf` may be a property of the data. */
 
-/** Compares the decimal digits that JSON has, so 19.99 is a multiple of 0.01. */
+/** Returns whether `value` is a multiple of `factor`. It compares the decimal digits that JSON has, so 19.99 is a multiple of 0.01. */
 export function isMultiple(value: number, factor: number): boolean {
   if (factor <= 0 || !Number.isFinite(factor)) return true;
   if (Number.isSafeInteger(value) && Number.isSafeInteger(factor)) return value % factor === 0;

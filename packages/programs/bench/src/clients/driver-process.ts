@@ -14,7 +14,7 @@ function end(result: object): void {
 
 const fail = (error: unknown): void => end({ error: error instanceof Error ? error.message : String(error) });
 
-// Some libraries throw in callbacks, or stop without an error. Report both as failures.
+// Some libraries throw in callbacks, and some stop without an error. Report both cases as failures.
 process.once('uncaughtException', fail);
 process.once('beforeExit', () => fail('it has stopped'));
 setTimeout(fail, TIMEOUT_MS, 'timed out').unref();

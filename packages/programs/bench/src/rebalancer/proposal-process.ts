@@ -43,7 +43,7 @@ const operation: Operation =
 
 let longestStepMs = 0;
 
-/** Reading the CPU time is a system call, so it is read only after a millisecond has passed. */
+/** Times the steps of a task. Reading the CPU time is a system call, so the CPU time is read only after a millisecond has passed. */
 function* timed<Result>(work: Steps<Result>): Steps<Result> {
   let [wallMs, usage] = [performance.now(), process.threadCpuUsage()];
   for (;;) {

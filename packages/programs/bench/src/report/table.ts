@@ -11,7 +11,7 @@ import { OURS, type Report, type Run, type ScenarioInfo, summaryOf, type WarmupS
 /** Smaller differences count as equal. */
 const NOISE = 0.03;
 
-/** Returns the systems that Skarab is compared with: all others but the null broker. */
+/** Returns the systems that Skarab is compared with: all other systems except the null broker. */
 const rivalsOf = (systems: readonly string[]): string[] =>
   systems.includes(OURS) ? systems.filter((system) => system !== OURS && system !== 'null') : [];
 

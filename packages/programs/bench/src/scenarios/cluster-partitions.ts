@@ -9,7 +9,7 @@ import { Server } from '../systems/server.ts';
 import { appendToEach, type Clients } from '../wire/append-to-each.ts';
 import type { LifecycleScenario } from './scenario.ts';
 
-/** Two topics, because Kafka creates at most 9,999 partitions in one request. */
+/** The partitions are split over two topics, because JVM Kafka creates at most 9,999 partitions in one request. */
 const TOPICS = ['many-a', 'many-b'];
 const NODES = 3;
 const PARTITIONS_EACH = 5000;

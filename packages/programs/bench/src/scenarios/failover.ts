@@ -47,7 +47,7 @@ function failover(name: string, timeouts: string, properties: Readonly<Record<st
     set: 'full',
     needsStorage: true,
     run: async ({ system, workDirectory }) => {
-      // The program exits when its standard input closes, which happens at the latest when this process exits.
+      // The failover program exits when its standard input closes, which happens at the latest when this process exits.
       const args = failoverArgs(system.name, workDirectory, properties);
       const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'], timeout: TIMEOUT_MS });
       const line = await text(child.stdout);

@@ -87,7 +87,7 @@ const thousandPartitions: LifecycleScenario = {
         const killRestartMs = await timeUntilServed(server, MANY_PARTITIONS, POLL_MANY_MS, server.spawnedAtMs);
         return { createMs, cleanStopMs, cleanRestartMs, killRestartMs, ...(rssMiB !== undefined && { rssMiB }) };
       },
-      // Deleting thousands of files now would slow down file creation in the next run.
+      // Keep the directory for now. Deleting thousands of files would slow down file creation in the next run.
       { keepsDirectory: true },
     ),
 };

@@ -80,7 +80,7 @@ export function containerCommand(
         logger.warn({}, `without KAFKA_LOG_DIRS, the records are in ${config.logDirs}, and not in ${IMAGE_VOLUME}`);
       if (values.prepare !== undefined) writeFileSync(values.prepare, formatProperties(properties), { mode: 0o600 });
       const clusterId = env['CLUSTER_ID'] || IMAGE_CLUSTER_ID;
-      // The image's scripts set the default cluster ID, so that ID does not count as the user's choice.
+      // Do not check the cluster ID if it is the image's default. The image's scripts set that ID, so it does not count as the user's choice.
       checkVolume(config, clusterId === IMAGE_CLUSTER_ID ? undefined : clusterId);
       const format = formatArguments(values, config);
       if (format !== undefined)

@@ -153,7 +153,7 @@ function setListeners(values: NodeOptionValues, properties: Map<string, string>)
   const advertised =
     values['advertised-addr'] === undefined ? listen : parseAddress('advertised-addr', values['advertised-addr']);
   const controller = controllerAddress(values['controller-listener'], listen);
-  // Clients cannot connect to a wildcard address.
+  // Replace a wildcard in the advertised address, because clients cannot connect to a wildcard address.
   const reachable = isWildcard(advertised.host) ? { ...advertised, host: 'localhost' } : advertised;
   properties.set('process.roles', 'broker,controller');
   properties.set('listeners', `PLAINTEXT://${show(listen)},CONTROLLER://${show(controller)}`);

@@ -25,13 +25,13 @@ const NOT_CONFIGS: ReadonlySet<string> = new Set([
   'KAFKA_JMX_PORT',
 ]);
 
-/** The variables that name a file in the secrets directory, each with the configuration that is set to the file's path. */
+/** The variables that name a file in the secrets directory, each with the variable that is set to the file's path. */
 const SECRET_FILES = {
   KAFKA_SSL_KEYSTORE_FILENAME: 'KAFKA_SSL_KEYSTORE_LOCATION',
   KAFKA_SSL_TRUSTSTORE_FILENAME: 'KAFKA_SSL_TRUSTSTORE_LOCATION',
 } as const;
 
-/** The variables that name a file in the secrets directory, each with the configuration that is set to the file's content. */
+/** The variables that name a file in the secrets directory, each with the variable that is set to the file's content. */
 const SECRET_CONTENTS = {
   KAFKA_SSL_KEYSTORE_CREDENTIALS: 'KAFKA_SSL_KEYSTORE_PASSWORD',
   KAFKA_SSL_KEY_CREDENTIALS: 'KAFKA_SSL_KEY_PASSWORD',

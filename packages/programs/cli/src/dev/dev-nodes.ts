@@ -50,7 +50,7 @@ function devNodes(): DevNode[] {
       process.kill(Number(pid), 0);
       return [JSON.parse(readFileSync(join(directory, file), 'utf8')) as DevNode];
     } catch {
-      // The process has ended without removing its file.
+      // Ignore this file. Its process has ended without removing it.
       return [];
     }
   });

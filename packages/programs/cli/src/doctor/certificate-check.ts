@@ -49,7 +49,7 @@ export function checkCertificate({ host, port }: Address, tls: ClientTls, timeou
   });
 }
 
-/** `trustFault` and `nameFault` say why the certificate is not trusted, and why it does not fit the host. */
+/** Returns the findings about a certificate. `trustFault` says why the certificate is not trusted, and `nameFault` why it does not match the host name. */
 export function collectFindings(
   certificate: Pick<DetailedPeerCertificate, 'subject' | 'issuer' | 'subjectaltname' | 'valid_from' | 'valid_to'>,
   trustFault: string | undefined,

@@ -138,7 +138,7 @@ const RISKS: readonly Risk[] = [
 
 async function checkConfigs(connection: ClientConnection, { brokers }: MetadataResponse): Promise<Finding[]> {
   if (brokers.length === 0) return [];
-  // Ask about all brokers: a broker describes only itself, and we do not know which one this connection leads to.
+  // Request the configurations of all brokers. A broker describes only itself, and it is unknown which broker this connection leads to.
   const resources = brokers.map(({ nodeId }) => ({
     resourceType: BROKER_RESOURCE,
     resourceName: String(nodeId),

@@ -52,7 +52,7 @@ function directoriesOf({ logDirs, metadataLogDir, originals }: BrokerConfig): st
   return [...logDirs, metadataLogDir, ...ofTiering];
 }
 
-/** Returns a function that produces a message. It loads the code of the message writer at its first call. */
+/** Returns a function that resolves with the message writer. That function loads the writer at its first call. */
 function lazyWriter({ metadata, broker }: KafkaNode, nodeId: number): () => Promise<MessageWriter> {
   let writer: Promise<MessageWriter> | undefined;
   const load = async (): Promise<MessageWriter> => {

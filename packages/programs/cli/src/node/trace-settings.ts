@@ -52,7 +52,7 @@ function endpointOf(env: Environment): string | undefined {
   return own || (common ? `${common.replace(/\/$/, '')}/v1/traces` : undefined);
 }
 
-/** Empty variables count as unset. */
+/** Returns the value of an OpenTelemetry variable for traces. Empty variables count as unset. */
 function forTraces(env: Environment, name: string): string | undefined {
   return env[`${PREFIX}_TRACES_${name}`] || env[`${PREFIX}_${name}`] || undefined;
 }

@@ -1,7 +1,7 @@
 /**
  * Runs `skarab rebuild-tiered`: creates the topics, writes the metadata of their segments, and waits for the brokers.
  *
- * The leaders of the created topics accept no records until the metadata has every segment, so an interrupted run does no harm.
+ * The leaders of the created topics accept no records until the remote log metadata has every segment, so an interrupted run does no harm.
  */
 import { foregroundClock, StateError, sleep } from '@skarab/base';
 import type { ProgramContext } from '@skarab/command-line';
@@ -102,7 +102,7 @@ async function writeMetadata(
   if (segments.length === 0) return;
   const topic = REMOTE_LOG_METADATA_TOPIC;
   const partitionCount = (await admin.describeTopics(topic)).partitions.length;
-  // Duplicate records do no harm, but the two records of a segment must keep their order.
+  // Duplicate metadata records do no harm, but the two metadata records of a segment must keep their order.
   const producer = kafka.producer({ acks: 'all', idempotence: true });
   const send = (segment: RemoteSegment): Promise<unknown>[] =>
     [SegmentState.COPY_STARTED, SegmentState.COPY_FINISHED].map((state) => {

@@ -16,7 +16,7 @@ export function consumerProperties(args: ConsoleConsumerContext['args']): Map<st
   if (args.has('partition')) {
     if (group !== undefined) throw new UsageError('Options group and partition cannot be specified together.');
   } else properties.set('group.id', group ?? `console-consumer-${Math.floor(Math.random() * MAX_GENERATED_GROUP)}`);
-  // Offsets of a generated group would never be used again.
+  // Turn off automatic commits for a generated group, because its offsets would never be used again.
   if (group === undefined && !properties.has('enable.auto.commit')) properties.set('enable.auto.commit', 'false');
   properties.set('auto.offset.reset', offsetReset(args, properties.get('auto.offset.reset')));
   properties.set('bootstrap.servers', args.value('bootstrap-server')!);

@@ -4,7 +4,7 @@ import type { ToolArguments } from '../tool-arguments.ts';
 
 export type RenamedOption<Name extends string> = readonly [old: Name, current: Name];
 
-/** Returns the values under either name. */
+/** Returns the values of an option, whether it was given under its current name or its older name. */
 export function renamedValues<Name extends string>(
   args: ToolArguments<Name>,
   [old, current]: RenamedOption<Name>,

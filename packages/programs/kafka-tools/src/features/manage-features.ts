@@ -76,7 +76,7 @@ function requestedLevels({ args, stdout }: ToolContext): Map<string, number> {
       throw new StateError('Can not specify `release-version` with other feature flags.');
     const version = parseMetadataVersion(release, true);
     const features = PRODUCTION_FEATURES.map((feature) => [feature.name, defaultLevel(feature, version)] as const);
-    // Nothing can be upgraded to level 0.
+    // Leave out features at level 0, because no feature can be upgraded to level 0.
     const changes = features.filter(([, level]) => level > 0 || args.command === 'downgrade');
     return new Map([[METADATA_VERSION_FEATURE, version], ...changes]);
   }

@@ -90,7 +90,7 @@ const QUOTA_ENTITIES = {
   [QuotaEntityType.USER]: 'user',
 };
 
-/** Parentheses in names are escaped. */
+/** Returns the directory of client quotas. Parentheses in entity names are escaped. */
 const quotasNode = ({ entities }: ClientQuotasImage): MetadataNode =>
   list(
     entities,

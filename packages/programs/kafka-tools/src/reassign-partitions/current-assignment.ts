@@ -16,7 +16,7 @@ export async function partitionsOf(client: AdminClient, topics: readonly string[
   });
 }
 
-/** As `partitionsOf`. Errors: also `ApiError` for an unknown topic. */
+/** Like `partitionsOf`, but all topics must exist. Errors: `ApiError`, also for an unknown topic. */
 export async function partitionsOfExisting(
   client: AdminClient,
   topics: readonly string[],

@@ -23,7 +23,7 @@ const replicaFetchApi = withVersions(fetchApi, { max: 14 });
 const MAX_BYTES = 0x7fffffff;
 
 export interface VerifiedPartition extends TopicPartition {
-  /** All zeros if the brokers have no topic IDs. */
+  /** The topic's ID. It is all zeros if the brokers have no topic IDs. */
   readonly topicId: Uuid;
   readonly replicas: readonly number[];
   /** The next offset to compare. */

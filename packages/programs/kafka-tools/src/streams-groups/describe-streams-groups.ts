@@ -62,7 +62,7 @@ async function groupJson(
 }
 
 interface PartitionOffsets extends TopicPartition {
-  /** Undefined if the group has not committed an offset. */
+  /** The committed offset, or undefined if the group has not committed one. */
   readonly current: number | undefined;
   /** The leader epoch of the committed offset, or -1 if unknown. */
   readonly leaderEpoch: number;

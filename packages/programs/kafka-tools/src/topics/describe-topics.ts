@@ -105,7 +105,7 @@ async function partitionsOf(
   names: readonly string[],
   responsePartitionLimit: number = PARTITIONS_PER_RESPONSE,
 ): Promise<Topic[]> {
-  // A request without names returns all topics.
+  // Return early, because a request without names would return all topics.
   if (names.length === 0) return [];
   const topics = new Map<string, Topic>();
   let cursor: DescribeTopicPartitionsResponseCursor | null = null;

@@ -49,7 +49,7 @@ export async function produceNumbers({ args, stdout, endRequested }: VerifiableP
   return stop.exitCode;
 }
 
-/** The file overrides the options, as in Kafka's tool. */
+/** Returns the producer's properties. The configuration file overrides the options, as in JVM Kafka's tool. */
 function producerProperties(args: VerifiableProducerContext['args']): Map<string, string> {
   const own = [
     `bootstrap.servers=${args.value('bootstrap-server')}`,

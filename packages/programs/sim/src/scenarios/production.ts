@@ -18,7 +18,7 @@ interface Outage {
   readonly backup: Storage;
 }
 
-/** Changes a node's environment while the node is down. The fault may start the node temporarily; the scenario starts it afterwards. */
+/** Changes a node's environment while the node is down. The fault may start the node temporarily. Afterwards, the scenario starts the node again. */
 type Fault = (outage: Outage) => Promise<void>;
 
 const ROUNDS = 3;

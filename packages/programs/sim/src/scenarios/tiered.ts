@@ -45,7 +45,7 @@ const isReassigned = (simulation: Simulation, topic: string): boolean =>
 
 const reassign: Change = async ({ simulation, admin, workload }) => {
   const topic = pick(simulation, workload.options.topics);
-  // As in Kafka, a reassignment never ends if a second one removes the replica that it adds.
+  // Skip a topic that is being reassigned. As in JVM Kafka, a reassignment never ends if a second reassignment removes the replica that the first one adds.
   if (isReassigned(simulation, topic)) return;
   const ids = simulation.nodes.map(({ id }) => id);
   const draw = (): number => ids.splice(simulation.random.int(ids.length), 1)[0]!;

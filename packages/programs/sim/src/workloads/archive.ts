@@ -170,7 +170,7 @@ export class Archive extends WritingWorkload implements Workload {
   }
 }
 
-/** The numbers of each writer must rise, so that no record is there twice. */
+/** Checks that the sequence numbers of each writer rise, which proves that no record is there twice. */
 function checkOrder(records: readonly CommittedRecord[]): void {
   const last = new Map<string, number>();
   for (const { offset, value } of records) {

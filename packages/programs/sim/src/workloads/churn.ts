@@ -18,7 +18,7 @@ import { WritingWorkload } from './writing-workload.ts';
 
 /** `group.consumer.session.timeout.ms` of the brokers. */
 export const SESSION_TIMEOUT_MS = 6000;
-/** Time limit for the group to become stable. A member that has missed a response with a revocation must be fenced first. */
+/** The time limit for the group to become stable. It must allow for a member that has missed the response which revoked its partitions, and has to be fenced first. */
 const STABLE_MS = 60_000;
 const GROUP = 'churning';
 const PARTITIONS = 4;
@@ -28,7 +28,7 @@ const MAX_CHANGE_MS = 10_000;
 /** Share of members with the classic protocol. */
 const CLASSIC_SHARE = 0.3;
 /**
- * Each protocol has its own instance IDs, because a static member of the consumer protocol cannot replace a dead one before its session has
+ * The instance IDs of static members. Each protocol has its own IDs, because a static member of the consumer protocol cannot replace a dead member before the dead member's session has
  * expired.
  */
 const INSTANCE_IDS: readonly string[] = ['a', 'b', 'c'];

@@ -59,7 +59,7 @@ export class SimProcess {
     };
   }
 
-  /** The promises of a dead process still settle until the end of the turn, so code with external effects must check this first. */
+  /** Whether the process is alive. The promises of a dead process still settle until the end of the turn, so code with external effects must check this first. */
   get isAlive(): boolean {
     return this.#isAlive;
   }

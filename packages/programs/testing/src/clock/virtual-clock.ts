@@ -55,7 +55,7 @@ export class VirtualClock implements Clock {
   fireOverdue(): void {
     const nowMs = this.monotonicMs();
     for (const timer of [...this.#timers].sort((a, b) => a.deadlineMs - b.deadlineMs)) {
-      // An earlier timer may have cancelled it.
+      // Skip this timer if the callback of an earlier timer has cancelled it.
       if (!this.#timers.has(timer)) continue;
       timer.systemTimer.cancel();
       if (timer.deadlineMs <= nowMs) this.#fire(timer);

@@ -41,7 +41,7 @@ export function selectTopics<T extends object>(request: T, selector: TopicSelect
   const selectField = ([name, value]: [string, unknown]): [string, unknown] => {
     if (isFields(value)) return [name, count(selectTopics(value, selector))];
     if (!Array.isArray(value)) return [name, value];
-    // Fetch requests list the topics that a session no longer needs.
+    // Skip the forgotten topics of Fetch requests, which only list the topics that a fetch session no longer needs.
     const hasTopics = /topic/i.test(name) && name !== 'forgottenTopicsData';
     return [name, count(selectElements(value, hasTopics, selector))];
   };

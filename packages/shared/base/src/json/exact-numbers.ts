@@ -18,7 +18,7 @@ const INTEGER = /^-?\d+$/;
 /** Returns whether the text of a number has neither a fraction nor an exponent: `1`, but not `1.0`. */
 export const isIntegerLiteral = (digits: string): boolean => INTEGER.test(digits);
 
-/** Returns a bigint for the text of an integer, and the nearest double for that of any other number. */
+/** Converts the digits of a JSON number: to a bigint if it is an integer, and to the nearest double otherwise. */
 export const toBigintOrDouble = (digits: string): bigint | number =>
   INTEGER.test(digits) ? BigInt(digits) : Number(digits);
 

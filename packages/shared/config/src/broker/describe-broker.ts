@@ -47,7 +47,7 @@ export function describeClusterDefaults(broker: DynamicBrokerConfig, options: De
     .map(([name, value]) => describe(broker, name, value, false, options));
 }
 
-/** Returns all sources of a broker configuration's value in order of precedence, starting with the first that has the name itself. */
+/** Returns all sources of a broker configuration's value in order of precedence. The list starts with the first source that sets the configuration under its own name, not under a synonym. */
 export function brokerSynonymEntries(broker: DynamicBrokerConfig, name: string): DescribedSynonym[] {
   const names = brokerConfigSynonyms(name);
   const isSensitive = isSensitiveType(brokerConfigType(name));

@@ -44,7 +44,7 @@ export class DynamicBrokerConfig {
   #clusterConfigs: Configs = new Map();
   #brokerConfigs: Configs = new Map();
   #current: BrokerConfig;
-  /** The retention configurations that could not be applied. The key is `perBroker` for a layer that could not be read, or 'merged' if the combined layers are invalid. */
+  /** The names of the retention configurations that could not be applied. For a layer that could not be read, the key is that layer's `perBroker` flag. If the combined layers are invalid, the key is 'merged'. */
   readonly #unapplied = new Map<boolean | 'merged', readonly string[]>();
   readonly #providerFor: ConfigProviderFactory;
   /** Prefixes that cannot be set dynamically. Tiered storage reads its settings only at startup, so a client could otherwise break the next start, or redirect records to a store of its own. */
@@ -117,7 +117,7 @@ export class DynamicBrokerConfig {
     return catchConfigProblem(() => this.#tryLayer(configs, perBroker, check), invalidRequest);
   }
 
-  /** Returns a problem if one of `names`, which an update sets in the valid layer `configs`, is meant to restrict access but would have no effect. */
+  /** Returns a problem if one of `names` is meant to restrict access but would have no effect. `names` are the configurations that an update sets, and `configs` is the resulting layer, which must be valid. */
   validateRestrictions(configs: Configs, perBroker: boolean, names: readonly string[]): ConfigProblem | undefined {
     return catchConfigProblem(() =>
       this.#tryLayer(configs, perBroker, (next) => checkAlteredRestrictions(next, names, perBroker)),
@@ -135,7 +135,7 @@ export class DynamicBrokerConfig {
     });
   }
 
-  /** A readable layer is kept even if the resulting configuration is invalid, because a change of the other layer may make it valid. */
+  /** Replaces one dynamic layer. A readable layer is kept even if the resulting configuration is invalid, because a later change of the other dynamic layer may make it valid. */
   #replace(configs: Configs, perBroker: boolean): LayerUpdate {
     const replaced = perBroker ? this.#brokerConfigs : this.#clusterConfigs;
     const wasUnapplied = this.#unappliedNames;

@@ -1,4 +1,4 @@
-/** Finds authentication that is spelled correctly, but configured for a listener that does not use it. */
+/** Finds authentication settings that are spelled correctly, but configured for a listener that does not use them. */
 import type { ParsedBrokerConfig } from './parsed-broker-config.ts';
 
 const CLIENT_AUTH = 'ssl.client.auth';

@@ -111,7 +111,7 @@ export class Listeners {
     return entries === null ? undefined : parseEndpoints(entries, this.securityProtocols, false);
   }
 
-  /** For a controller listener that is not advertised explicitly: uses the address of the node's static voter instead of a wildcard. */
+  /** Returns the advertised endpoint of a controller listener that is not in `advertised.listeners`. A wildcard host is replaced by the address of this node in the static voters. */
   #advertisedFor(bound: Endpoint, isDefault: boolean): Endpoint {
     if (isDefault && (bound.host === null || bound.host === '0.0.0.0')) {
       const voters = parseQuorumVoters(this.#source.values.get('controller.quorum.voters'), true);

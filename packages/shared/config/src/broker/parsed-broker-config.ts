@@ -35,7 +35,7 @@ const hourMs = 3_600_000;
 const minuteMs = 60_000;
 
 export class ParsedBrokerConfig {
-  /** The configured strings, with two additions: either of node.id and broker.id sets both, and an object store URL enables tiered storage. */
+  /** The configured strings, with two additions. If only one of node.id and broker.id is set, the other gets the same value. If an object store URL is set, tiered storage is enabled. */
   readonly originals: ReadonlyMap<string, string>;
   readonly values: ConfigValues<BrokerConfigValues>;
   #listeners: Listeners | undefined;

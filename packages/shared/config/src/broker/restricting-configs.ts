@@ -53,7 +53,7 @@ const RESTRICTING = [
 ];
 /** These configurations restrict what clients may do only if they are false. Many files misspell them with the value true, which is harmless. */
 const RESTRICTING_IF_FALSE = ['auto.create.topics.enable', 'delete.topic.enable'];
-/** Common wrong names that are too different from the right name to be detected as typos. The last one comes from Confluent's HTTP services. */
+/** Common wrong names that are too different from the right name to be detected as typos. The last entry comes from Confluent's HTTP services. */
 const MISTAKEN: ReadonlyMap<string, string> = new Map([
   ['authorizer', AUTHORIZER],
   ['authorizer.class', AUTHORIZER],
@@ -147,7 +147,7 @@ function meantName(
   const mechanism = OF_WHOLE_LISTENER.test(meant) ? '' : given;
   const nameFor = (one: string): string =>
     `listener.name.${one}.${mechanism.toLowerCase().replace(/[._](?!$)/g, '-')}${meant}`;
-  // Files may configure listeners that only other nodes have, or that are added later.
+  // Only a listener name that is close to a known one counts as misspelled, because files may configure listeners that only other nodes have, or that are added later.
   const near = nearest(listener.toLowerCase(), listeners, 2);
   const isMeant = near !== undefined && !originals.has(nameFor(near));
   return nameFor(isMeant ? near : listener.toLowerCase());

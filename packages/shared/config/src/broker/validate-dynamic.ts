@@ -70,7 +70,7 @@ export function applicableConfigs(
   return { applied, ignored };
 }
 
-/** Drops cordoned log directories that are no longer in `logDirs`, and returns warnings. Such a stale entry would keep all other dynamic configurations from being applied. */
+/** Drops cordoned log directories that are no longer in `logDirs`, and returns a warning for each. A stale cordoned directory would keep all other dynamic configurations from being applied. */
 export function dropStaleCordons(configs: Map<string, string>, logDirs: readonly string[]): string[] {
   const name = 'cordoned.log.dirs';
   const paths = configs.get(name)?.split(',') ?? [];

@@ -19,7 +19,7 @@ const threadCounts = [
   'remote.log.manager.follower.thread.pool.size',
   'remote.log.reader.threads',
 ] as const;
-/** The overrides that can be changed for an open listener. All others require a new listener. */
+/** The listener overrides that can be changed while the listener is open. Changing any other override requires a new listener. */
 const changeableOfListener: ReadonlySet<string> = new Set([
   'max.connections',
   'max.connection.creation.rate',
@@ -99,7 +99,7 @@ function listenerFault(from: BrokerConfig, to: BrokerConfig): string | undefined
   return undefined;
 }
 
-/** Rejects connection limits with which no client could connect any more, not even to revert the change. */
+/** Rejects connection limits so low that no client could connect any more, not even to revert the change. */
 function connectionsFault(to: BrokerConfig): string | undefined {
   for (const { listener } of to.listeners.all) {
     const config = to.forListener(listener);

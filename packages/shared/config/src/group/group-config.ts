@@ -13,7 +13,7 @@ import { groupConfigDef } from '../resource-defs.ts';
 import { parseShareAutoOffsetReset, type ShareAutoOffsetReset } from '../share-auto-offset-reset.ts';
 import { groupBounds } from './group-bounds.ts';
 
-/** Has the settings for all group types, regardless of the type of the group. */
+/** The effective configuration of a group. It has the settings for all group types, whatever the type of the group. */
 export interface GroupConfig {
   readonly consumerSessionTimeoutMs: number;
   readonly consumerHeartbeatIntervalMs: number;

@@ -39,7 +39,7 @@ export function kafkaProviders(env: Environment): ConfigProviderFactory {
   };
 }
 
-/** Errors: ConfigError if the parameter is misspelled, because the provider would then read everything. */
+/** Returns the provider parameter that restricts what the provider may read. Errors: ConfigError if the parameter is misspelled, because the provider would then read everything. */
 function restriction(parameters: ReadonlyMap<string, string>, name: string): string | undefined {
   const wrong = [...parameters.keys()].find(
     (given) => misspelledName(given, [name]) !== undefined || (given !== name && /allow|white|deny/i.test(given)),

@@ -4,8 +4,8 @@ import { readFileSync, statSync } from 'node:fs';
 const MAX_SIZE = 16 << 20;
 
 /**
- * Reads a file whose path a setting names, such as a key store. Callers of an API can choose such paths, so it refuses what would block the event loop
- * or fill the memory: a pipe, a device, or more than 16 MiB. Errors: Error; Node's error if the file cannot be read.
+ * Reads a file whose path a setting names, such as a key store. Callers of an API can choose such paths, so this function refuses files that would block the event loop
+ * or fill the memory: a pipe, a device, or a file of more than 16 MiB. Errors: Error; Node's error if the file cannot be read.
  */
 export function readNamedFile(path: string): Buffer {
   const stats = statSync(path, { throwIfNoEntry: false });

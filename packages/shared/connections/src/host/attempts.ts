@@ -1,5 +1,5 @@
 /**
- * Retries an operation with exponential backoff: the first attempt starts immediately, and each one after a failure waits longer.
+ * Retries an operation with exponential backoff. The first attempt starts immediately, and the wait before each further attempt grows with the number of failures.
  *
  * Shape: host around `ExponentialBackoff`; the caller reports the outcome of each attempt.
  */

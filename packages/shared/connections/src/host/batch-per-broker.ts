@@ -6,7 +6,7 @@
 import { getOrInsert } from '@skarab/base';
 
 export interface BatchPerBrokerOptions<Item, Result> {
-  /** Items with equal keys never share a request, because its results could not be told apart. */
+  /** Returns the key of an item. Items with equal keys never share a request, because their results in the response could not be told apart. */
   readonly keyOf: (item: Item) => unknown;
   /** Sends one request and resolves with a result for each item, in order. A rejection rejects all items of the request. */
   readonly send: (brokerId: number, items: readonly Item[]) => Promise<readonly Result[]>;
@@ -40,7 +40,7 @@ export class BatchPerBroker<Item, Result> {
 
   async #run(brokerId: number): Promise<void> {
     this.#busy.add(brokerId);
-    // Items that are submitted synchronously one after the other share the first request.
+    // Wait for a microtask, so that items that are submitted by the same synchronous code share the first request.
     await Promise.resolve();
     for (let batch = this.#take(brokerId); batch.length > 0; batch = this.#take(brokerId)) {
       const items = batch.map(({ item }) => item);
@@ -54,7 +54,7 @@ export class BatchPerBroker<Item, Result> {
     this.#busy.delete(brokerId);
   }
 
-  /** Removes the items of the next request: the oldest ones, each key once. */
+  /** Removes the items for the next request from the queue: the oldest items, with at most one item for each key. */
   #take(brokerId: number): Pending<Item, Result>[] {
     const batch: Pending<Item, Result>[] = [];
     const rest: Pending<Item, Result>[] = [];

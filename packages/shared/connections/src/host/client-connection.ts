@@ -51,7 +51,7 @@ export interface ClientConnectionOptions {
   readonly onVersions?: (response: ApiVersionsResponse) => void;
   /** Called when the connection ends after `open` has resolved, unless `close` ended it. */
   readonly onLost?: () => void;
-  /** Called for each response, before its caller. See `ConnectionObserver`. */
+  /** Called for each response, before the caller of the request receives it. See `ConnectionObserver`. */
   readonly onResponse?: ((api: ApiInfo, latencyMs: number, sizeInBytes: number) => void) | undefined;
 }
 
@@ -60,7 +60,7 @@ interface Caller {
   readonly api: ApiInfo;
   readonly sentAtMs: number;
   readonly decode: (reader: Reader, version: number) => unknown;
-  /** Converts the response before its buffer is released; undefined if the caller keeps the response. */
+  /** Converts the response before its buffer is released. Undefined if the caller keeps the response itself, so that the buffer is not reused. */
   readonly use: ((response: unknown) => unknown) | undefined;
   readonly resolve: (response: unknown) => void;
   readonly reject: (error: unknown) => void;
@@ -204,7 +204,7 @@ export class ClientConnection {
     if (this.#failure !== undefined) throw this.#failure;
     const chunks = this.#encode(api, this.versionOf(api), this.#requests.nextCorrelationId(), request);
     await new Promise<void>((resolve) => this.#socket.write(chunks, resolve));
-    // A connection that fails drops what it has not written.
+    // Check for a failure again, because a connection that fails drops the bytes that it has not written yet.
     if (this.#failure !== undefined) throw this.#failure;
   }
 

@@ -62,7 +62,7 @@ const SEEN_MAX_AGE_MS = 10_000;
 
 const DEFAULTS: Omit<ClusterClientSettings, 'clientId'> = {
   dialer: tcpDialer,
-  // Producers keep fewer batches in flight, and must leave room for metadata requests.
+  // This limit is above the number of batches that producers keep in flight, which leaves room for their metadata requests.
   maxInFlight: 100,
   // The first bytes of an HTTP or TLS response would read as a larger size, so this limit detects a port that speaks another protocol.
   maxResponseBytes: 256 << 20,
@@ -95,7 +95,7 @@ export class ClusterClient {
    * Whether brokers may create the topics that metadata is requested for. Initially the setting; consumers change it with their subscription.
    */
   createsTopics: boolean;
-  /** How long after the last `useTopic` metadata requests include a topic. Default: forever. */
+  /** For how long after the last `useTopic` call a topic stays in metadata requests. Default: forever. */
   topicMaxIdleMs: number = Number.POSITIVE_INFINITY;
   /** The topics of metadata requests, and when they were last used. */
   readonly #topics = new Map<string, number>();
@@ -254,8 +254,8 @@ export class ClusterClient {
   }
 
   /**
-   * Requests metadata for the topics in use, unless that is in flight already. Waits first if the last requests have failed or found nothing new.
-   * Resolves with the error if there is one.
+   * Requests metadata for the topics in use, unless such a request is already in flight. It backs off first if the last requests have failed or found nothing new.
+   * Resolves with the request's error, if there is one.
    */
   refreshMetadata(): Promise<KafkaError | undefined> {
     this.#refreshing ??= this.#requestMetadata().finally(() => {
@@ -356,8 +356,8 @@ export class ClusterClient {
   }
 
   /**
-   * Returns the channels that may connect now, or else the one that may do so soonest. Brokers that `sendToAny` has not used come first, those with
-   * the fewest requests in flight before others. The bootstrap servers come last.
+   * Returns the channels that may connect now. If there are none, it returns the channel that may connect soonest. Brokers that `sendToAny` has not used come first, sorted by
+   * their number of requests in flight. The bootstrap servers come last.
    */
   #candidates(): NodeChannel[] {
     const { maxInFlight, random } = this.settings;

@@ -32,7 +32,7 @@ export function abandonWhenMoved(socket: Socket, host: string, clock: Clock, loo
   const checkLater = (): void => {
     timer = clock.after(CHECK_INTERVAL_MS, () => void check());
   };
-  // The checks begin after the socket's own lookup, so that a slow name server gets one lookup at a time.
+  // Begin the DNS checks only after the socket's own lookup, so that a slow name server gets one lookup at a time.
   socket.on('lookup', (error, address) => {
     if (error) return;
     if (tried.size === 0) checkLater();

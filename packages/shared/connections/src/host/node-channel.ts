@@ -45,7 +45,7 @@ export class NodeChannel {
   readonly #options: NodeChannelOptions;
   readonly #setupTimeout: ExponentialBackoff;
   readonly #attempts: Attempts;
-  /** Ends an attempt to connect, which would otherwise last until its timeout if nothing responds at the address. */
+  /** Aborts the current connection attempt. If nothing responds at the address, the attempt would otherwise last until its timeout. */
   #opening: AbortController | undefined;
   #connection: ClientConnection | undefined;
   #connecting: Promise<ClientConnection> | undefined;

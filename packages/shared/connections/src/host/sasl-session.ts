@@ -49,7 +49,7 @@ export class SaslSession {
   }
 
   /**
-   * After an error, the connection must be closed, because this authentication may still be running.
+   * Authenticates the connection. After an error, the connection must be closed, because this authentication may still be running.
    * Errors: TransportError AUTHENTICATION if the server rejects the credentials, TIMEOUT, or those of `send`.
    */
   authenticate(): Promise<void> {

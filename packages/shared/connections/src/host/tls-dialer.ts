@@ -9,7 +9,7 @@ import { abandonWhenMoved } from './moved-name.ts';
 import { onreadOption, wrapSocket } from './socket-channel.ts';
 
 export interface ClientTls {
-  /** Trusted certificates and, if the client has one, its own. */
+  /** The trusted certificates, and the client's own certificate if it has one. */
   readonly context: SecureContext;
   /** Whether the server's certificate must match the host name or address (`ssl.endpoint.identification.algorithm`). */
   readonly isHostVerified: boolean;

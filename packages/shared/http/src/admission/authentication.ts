@@ -64,7 +64,7 @@ export class Authentication {
     if (users !== undefined && /^basic$/i.test(scheme))
       return this.#passwordCaller(users, credentials, networkOf(address));
     if (tokens !== undefined && /^bearer$/i.test(scheme)) return this.#tokenCaller(tokens, credentials);
-    // A forwarded request failed verification, perhaps because secrets or clocks differ. Do not fall back on the certificate, which is the forwarding node's.
+    // A forwarded request failed verification, perhaps because the nodes' secrets or clocks differ. Do not fall back on the client certificate, because it identifies the forwarding node and not the caller.
     if (isOnBehalf(incoming)) throw this.#unauthorized();
     const caller = this.#certificateCaller(incoming);
     if (caller !== undefined) return caller;
@@ -73,8 +73,8 @@ export class Authentication {
   }
 
   /**
-   * Returns the headers that a forwarded request needs besides `authorization`, so that another node identifies the same caller. Returns undefined if that is
-   * impossible, because the other node would mistake this node's certificate for the caller's.
+   * Returns the headers that a forwarded request needs besides `authorization`, so that the receiving node identifies the same caller. Returns undefined if the request
+   * cannot be forwarded, because the receiving node would mistake this node's certificate for the caller's.
    */
   forwardingHeaders({ caller, method, url }: ForwardedRequest): Readonly<Record<string, string>> | undefined {
     const { nodes, certificates } = this.#options;
@@ -85,7 +85,7 @@ export class Authentication {
   async #passwordCaller(users: UserFile, credentials: string, network: string): Promise<Caller> {
     const basic = parseBasicCredentials(credentials);
     if (basic === undefined) throw this.#unauthorized();
-    // Take the snapshot for revocation first, because the user file may change during the check.
+    // Record the user's state for later revocation checks before the password check, because the user file may change during that check.
     const isRevoked = users.revocationOf(basic.username);
     this.#passwords ??= new PasswordAuthenticator(users, this.#options.clock);
     if (!(await this.#passwords.check(network, basic))) throw this.#unauthorized();
@@ -131,14 +131,14 @@ export class Authentication {
   }
 }
 
-/** Returns undefined if the credentials are malformed. */
+/** Parses the credentials of HTTP Basic authentication. Returns undefined if they are malformed. */
 function parseBasicCredentials(credentials: string): PasswordCredentials | undefined {
   const text = Buffer.from(credentials, 'base64').toString();
   const colon = text.indexOf(':');
   return colon < 1 ? undefined : { username: text.slice(0, colon), password: text.slice(colon + 1) };
 }
 
-/** Returns undefined for an invalid token. Errors: HttpError 403 if it lacks a scope. */
+/** Returns the caller that a bearer token identifies, or undefined for an invalid token. Errors: HttpError 403 if the token lacks a scope. */
 async function tokenCaller(check: BearerCheck, token: string): Promise<Caller | undefined> {
   const result = await new Promise<Checked>((resolve) => check(token, resolve));
   if ('user' in result) {

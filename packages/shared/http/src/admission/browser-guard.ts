@@ -10,7 +10,7 @@ const SIMPLE_TYPES = /^\s*(text\/plain|application\/x-www-form-urlencoded|multip
 const MAX_QUOTED_LENGTH = 100;
 
 interface BrowserGuardOptions {
-  /** Undefined if the Host header is not checked. */
+  /** The allowed values of the Host header, or undefined if the header is not checked. */
   readonly hosts: AllowedHosts | undefined;
   readonly cors: Cors;
   /** The origin of the server's own pages, if a proxy changes the Host header. */
@@ -57,7 +57,7 @@ export class BrowserGuard {
     const site = headers['sec-fetch-site'];
     if (site !== undefined) return site !== 'same-origin' && site !== 'none';
 
-    // Browsers send Sec-Fetch-Site only over TLS and to loopback. Old ones also submit forms without Origin.
+    // Fall back on Origin and Referer, because browsers send Sec-Fetch-Site only over TLS and to loopback. Old browsers also submit forms without Origin.
     const page = headers.origin ?? (method === 'POST' ? headers.referer : undefined);
     if (page === undefined) return false;
     const url = URL.parse(page);

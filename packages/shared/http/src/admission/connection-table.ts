@@ -1,7 +1,7 @@
 /**
  * Limits the connections of a port so that no client can lock others out.
  *
- * One network may use all connections while no other network needs any, because it may be a proxy. When the port is full, a new connection replaces one on which no request has been admitted yet, or else a connection of a network that has far more than the new client's network.
+ * One client network may use all connections while no other network needs any, because that network may be a proxy. When the port is full, a new connection replaces a connection on which no request has been admitted yet. If there is none, it replaces a connection of a network that has far more connections than the new client's network.
  */
 
 export interface Connection {

@@ -1,7 +1,7 @@
 /**
  * Checks passwords and throttles guessing, without mistaking a burst of valid requests, or many users behind one proxy, for an attack.
  *
- * The passwords from one network are checked one at a time, and not at all while the network is blocked for too many failures. A "familiar" user, who has authenticated from that network before, is exempt and has a separate count of failures. A response reveals whether a password is right only if a wrong password would have been counted.
+ * The passwords from one network are checked one at a time, and not at all while the network is blocked for too many failures. A "familiar" user, who has authenticated from that network before, is exempt from the block and has a separate count of failures. An attacker thus never gets a guess for free: a response reveals whether a password is right only if a wrong password would have been counted as a failure.
  */
 import { type Clock, ConcurrencyLimit } from '@skarab/base';
 import { HttpError } from '../http-error.ts';
@@ -58,7 +58,7 @@ export class PasswordAuthenticator {
     return checking.finally(() => this.#pending.delete(key));
   }
 
-  /** Runs the slow check, because the password may have changed. The attempt counts as failed until it succeeds, which limits concurrent guesses. */
+  /** Checks the password of a familiar user with the slow hash, because the password may have changed. The attempt counts as failed until it succeeds, which limits concurrent guesses. */
   async #checkFamiliar(network: string, source: string, credentials: PasswordCredentials): Promise<boolean> {
     const takeBack = this.#ofFamiliar.add(source, this.#clock.monotonicMs());
     const isRight = await this.#matches(network, credentials);

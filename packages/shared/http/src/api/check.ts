@@ -64,7 +64,7 @@ export function check<Value>(schema: Schema<Value>, value: unknown, refuse = bad
   throw refuse({ kind: kindOf(issue, path), path, reason, message: `${field || 'The request body'} ${reason}` });
 }
 
-/** Checks the declared parameters and ignores all others. A list gets all values of its parameter, and any other schema the first. Errors: as for `check`. */
+/** Checks the declared query parameters and ignores all others. A list schema gets all values of its parameter, and any other schema gets only the first value. Errors: as for `check`. */
 export function checkQuery<Entries extends v.ObjectEntries>(
   entries: Entries,
   query: URLSearchParams,
@@ -91,7 +91,7 @@ class UncheckedList {
 }
 
 /**
- * A list whose items are checked last, with yields to the event loop in between. It must be the body of a declared route or one of its own fields, and no
+ * The schema of a long list. Its items are checked after the rest of the body, with yields to the event loop in between. The list must be the body of a declared route or a top-level field of that body, and no
  * transform may read it.
  */
 export function longList<Item>(item: Schema<Item>, maxLength = Number.MAX_SAFE_INTEGER): Schema<Item[]> {

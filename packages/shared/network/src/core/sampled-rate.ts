@@ -44,7 +44,7 @@ export class SampledRate {
     return (this.#samples.reduce((sum, { total }) => sum + total, 0) * 1000) / this.#spanMs(nowMs);
   }
 
-  /** Returns how many milliseconds without further values bring the rate down to the limit; 0 if it is within the limit. */
+  /** Returns how many milliseconds must pass without further values until the rate is down to the limit. Returns 0 if the rate is within the limit. */
   excessMs(limitPerSecond: number, nowMs: number): number {
     const perSecond = this.perSecond(nowMs);
     if (perSecond <= limitPerSecond) return 0;

@@ -73,7 +73,7 @@ export class Listener implements ServerListener {
   readonly #counted: CountedListener;
   /** The connections that were accepted before `open` was called. */
   #early: Socket[] = [];
-  /** Accepted connections that are not served yet, in order. The first one waits for its delay (`#delayTimer`), then for a slot. */
+  /** Accepted connections that are not served yet, in order. The first one waits for the connection rate limit (`#delayTimer`), and then for a free connection slot. */
   #waiting: Socket[] = [];
   /** Whether `connectionDelayMs` has already counted the first waiting connection. */
   #isFirstCounted = false;

@@ -117,7 +117,7 @@ export class ResponseWriter {
         if (typeof sent === 'number') {
           offset += sent;
           this.#probe.onBytesOut(sent);
-          // Yield after a large piece. The socket may accept piece after piece without blocking, while other connections wait.
+          // Yield after a large piece. Otherwise, a socket that accepts piece after piece without blocking would keep the other connections waiting.
           if (sent >= LONG_PIECE_BYTES) await nextSendingTurn();
           else if (offset < total) await nextTurn();
           continue;

@@ -58,7 +58,7 @@ export function yieldCpu(): void {
   kernel?.sched_yield();
 }
 
-/** Checks the last byte only: pages are read ahead in order, so the earlier ones are almost always cached too. */
+/** Returns whether a range of a file is in the page cache. It checks the last byte only: pages are read ahead in order, so the earlier pages are almost always cached too. */
 function isCached({ preadv2, vectorPointer }: Kernel, fd: number, position: number, count: number): boolean {
   return preadv2(fd, vectorPointer, 1, BigInt(position + count - 1), RWF_NOWAIT) === 1n;
 }

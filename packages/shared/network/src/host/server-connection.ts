@@ -135,7 +135,7 @@ export class ServerConnection implements PeerConnection {
     return this.#requests.running > 0 || this.#requests.waiting > 0;
   }
 
-  /** Whether the connection has been idle since this time, other than waiting for a response. A client that does not read its responses counts as idle, because unread responses hold memory and the files of deleted logs. */
+  /** Whether the connection has been idle since this time. Waiting for a response does not count as being idle. A client that does not read its responses does count as idle, because unread responses hold memory and the files of deleted logs. */
   isUnusedSince(monotonicMs: number): boolean {
     return this.lastActiveMs < monotonicMs && (!this.#hasRequests || !this.#writer.isIdle || this.#hasEnded);
   }

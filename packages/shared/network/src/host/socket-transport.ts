@@ -23,7 +23,7 @@ const NOTHING = Buffer.alloc(0);
 export abstract class SocketTransport implements Transport {
   /** The accepted socket until `start`, then the one that carries frames. */
   protected socket: Socket;
-  /** Bytes received since the socket was last empty or has last waited. */
+  /** The bytes received since the socket was last empty, or since it last yielded to other connections. */
   #burstBytes = 0;
   #isPaused = false;
   readonly remoteAddress: string;

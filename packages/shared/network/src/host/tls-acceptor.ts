@@ -37,7 +37,7 @@ export class TlsAcceptor implements Acceptor {
   readonly principalOf: CertificatePrincipal;
   readonly #transports = new WeakMap<Socket, TlsTransport>();
   readonly #waiting = new Set<TlsTransport>();
-  /** Those of the waiting connections that have sent their ClientHello. */
+  /** The waiting connections that have sent their ClientHello. */
   readonly #ready = new Set<TlsTransport>();
   readonly #running = new Set<TlsTransport>();
   #server: Server;

@@ -22,7 +22,7 @@ export interface Failure {
 
 export type ToConnection =
   | { readonly kind: 'write'; readonly id: number; readonly parts: readonly WritePart[] }
-  /** The main thread waits for the confirmation of its writes. */
+  /** Says that the main thread is waiting for the confirmation of its writes. */
   | { readonly kind: 'flush'; readonly id: number }
   /** The main thread has consumed this many received bytes, which returns read credit. */
   | { readonly kind: 'taken'; readonly id: number; readonly bytes: number }

@@ -18,7 +18,7 @@ const mailbox = mailboxOfThread<FromThread, ToThread>((message, bytes) => {
     acceptors.set(message.listener, acceptorOf(message.listener, message.configuration));
   else if (message.kind === 'open') {
     const { id, listener, address, socket } = message;
-    // The kernel has forgotten the address if the client has reset the connection meanwhile.
+    // Use the address that the main thread has sent. The kernel no longer knows it if the client has reset the connection meanwhile.
     Object.defineProperty(socket, 'remoteAddress', { value: address });
     relays.set(id, new Relay(id, acceptors.get(listener)!.transport(socket), settings));
   } else relays.get(message.id)?.onMessage(message, bytes);

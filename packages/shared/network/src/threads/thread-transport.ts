@@ -49,7 +49,7 @@ export class ThreadTransport implements Transport {
   #closure: { readonly error: Error | undefined } | undefined;
   #ownError: Error | undefined;
 
-  /** The caller moves `accepted` to the thread afterwards. `pool` provides the memory of the backlog. */
+  /** After this call, the caller moves the socket `accepted` to the network thread. `pool` provides the memory for the bytes that arrive during a pause. */
   constructor(id: number, accepted: Socket, mailbox: Pick<Mailbox<ToConnection>, 'post'>, pool: FramePool) {
     this.#id = id;
     this.#mailbox = mailbox;

@@ -114,7 +114,7 @@ export class Reader {
   int64(): bigint {
     const position = this.#take(8);
     const view = this.#view;
-    // Avoids the cost of creating a bigint for the two most common values.
+    // Avoid the cost of creating a bigint for the two most common values.
     const high = view.getInt32(position);
     if (high === 0 && view.getInt32(position + 4) === 0) return 0n;
     if (high === -1 && view.getInt32(position + 4) === -1) return -1n;

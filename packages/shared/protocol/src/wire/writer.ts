@@ -48,7 +48,7 @@ export class Writer {
   readonly #chunks: RecordsPayload[] = [];
   #chunksSize = 0;
 
-  /** With a capacity, the writer gets its own buffer of that size, which grows if necessary. */
+  /** With `capacity`, the writer gets its own buffer of that size instead of a part of the shared slab. The buffer grows if necessary. */
   constructor(capacity?: number) {
     this.#shared = capacity === undefined;
     if (capacity !== undefined) this.#slab = newSlab(Buffer.allocUnsafe(capacity));

@@ -1,8 +1,8 @@
 /**
  * One decompressor of node:zlib that serves all batches, and writes to scratch space.
  *
- * The synchronous functions of node:zlib create a stream, a context and an output buffer for each call. With zstd, that and the collection of this
- * garbage take longer than the decompression. Node has no public way to avoid it, so this class calls the stream's handle as those functions do.
+ * The synchronous functions of node:zlib create a stream, a context and an output buffer for each call. With zstd, creating these objects and garbage-collecting them
+ * takes longer than the decompression. Node has no public way to reuse them, so this class calls the stream's internal handle in the same way as those functions do.
  */
 import { tooLarge } from './node-zlib.ts';
 import { scratchOf } from './scratch.ts';

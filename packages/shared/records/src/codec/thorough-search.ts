@@ -89,8 +89,8 @@ function sequenceCost(matchLength: number): number {
 }
 
 /**
- * Chooses the cheapest match length per position. Only two lengths can be optimal: `cost` never increases towards the end of the block, so among
- * lengths with the same sequence cost the longest is best, and only the longest one with the next lower cost can be better.
+ * Chooses the cheapest match length for each position. Only two lengths can be optimal. `cost` never increases towards the end of the block, so among
+ * lengths with the same sequence cost, the longest is best. The only length that can beat it is the longest one with the next lower sequence cost.
  */
 function choose(size: number): void {
   cost[size] = 0;

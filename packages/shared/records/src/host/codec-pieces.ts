@@ -80,7 +80,7 @@ function* slicesOf(bytes: Uint8Array, size: number): Generator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
 }
 
-/** Copies the pieces, since they refer to the batch or to scratch space that the next codec call overwrites. */
+/** Copies the pieces, because each is a view of the batch or of scratch space that the next codec call overwrites. */
 function* copiesOf(pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
   for (const piece of pieces) yield Buffer.from(piece);
 }
@@ -91,7 +91,7 @@ function fedWith(transform: Transform, bytes: Uint8Array): AsyncIterable<Uint8Ar
 }
 
 function piped(pieces: AsyncIterable<Uint8Array>, transform: Transform): AsyncIterable<Uint8Array> {
-  // Errors are reported to the reader of the transform.
+  // The callback can ignore errors, because they also reach the reader of the transform.
   return pipeline(pieces, transform, () => {});
 }
 

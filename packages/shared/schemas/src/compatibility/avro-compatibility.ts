@@ -29,7 +29,7 @@ const PROMOTIONS: Readonly<Record<string, readonly string[]>> = {
 export class AvroCompatibility {
   readonly #comparisons = new Comparisons();
   readonly #names: SideNames;
-  /** Places at which Avro resolves the raw values, but the logical types give them another meaning. */
+  /** The places at which Avro resolves the raw values, but where the logical types of reader and writer give those values different meanings. */
   readonly changedMeanings: Incompatibility[] = [];
 
   constructor(names: SideNames) {
@@ -152,7 +152,7 @@ function isSameType(reader: AvroType, writer: AvroNamedType): boolean {
   return isNamed(reader) && reader.type === writer.type && isSameName(reader, writer);
 }
 
-/** Ignores namespaces, as Avro's resolution does. An alias of the reader may match too. */
+/** Returns whether two named types have the same name. It ignores namespaces, as Avro's resolution does. An alias of the reader's type may match too. */
 function isSameName(reader: AvroNamedType, writer: AvroNamedType): boolean {
   return simpleName(reader.fullName) === simpleName(writer.fullName) || reader.aliases.includes(writer.fullName);
 }

@@ -57,7 +57,7 @@ export class JsonCompatibility {
       if (parts === undefined) return [];
       this.#comparisons.search(parts.length);
       if (!isJsonObject(reader)) return [jsonReason('TYPE_CHANGED', path, this.#names)];
-      // A single branch of `anyOf` or `oneOf` rarely covers everything that the writer allows, so split the writer into cases first.
+      // A single branch of the reader's `anyOf` or `oneOf` rarely covers everything that the writer allows, so split the writer's schema into cases first.
       const isSum = reader.has('anyOf') || reader.has('oneOf');
       const found = isSum ? undefined : this.#compareKeywords(reader, parts, path);
       if (found?.length === 0) return found;
@@ -147,7 +147,7 @@ export class JsonCompatibility {
 
   #compareSum(schemas: JsonNode | undefined, parts: readonly JsonObject[], path: string): readonly Incompatibility[] {
     const results: (readonly Incompatibility[])[] = [];
-    // A lookup finds an identical branch without comparing the writer with every branch.
+    // First look for a branch that is identical to the writer's schema. That avoids comparing the writer with every branch.
     if (isJsonArray(schemas) && this.#identity.hasCommon(schemas, parts)) return [];
     for (const [index, schema] of schemasIn(schemas).entries()) {
       const found = this.#compare(schema, parts, `${path}/${index}`);

@@ -21,7 +21,7 @@ export class JsonIdentity {
   /** The schemas whose IDs are being computed. Meeting one of them again reveals a cycle. */
   readonly #open = new Set<JsonNode>();
   readonly #lists = new Map<readonly JsonNode[], ReadonlySet<number>>();
-  /** The IDs of schemas that are recursive or too deep, and of the schemas that contain them. Equal schemas of this kind may have different IDs. */
+  /** The uncertain IDs: those of schemas that are recursive or too deep, and of the schemas that contain such schemas. Equal schemas of this kind may have different IDs. */
   readonly #uncertain = new Set<number>();
   /** Caches whether two schemas with uncertain IDs are equal. The key is the pair of IDs. */
   readonly #verdicts = new Map<string, boolean>();

@@ -20,7 +20,7 @@ export const MAP_KEYS: ReadonlySet<string> = new Set([
 
 const SCALARS: ReadonlySet<string> = new Set([...MAP_KEYS, 'double', 'float', 'bytes', 'group']);
 
-/** Returns undefined for names of messages and enums. */
+/** Returns the field type for the name of a scalar, or undefined for the names of messages and enums. */
 export function fieldTypeOf(name: string): FieldType | undefined {
   if (!SCALARS.has(name)) return undefined;
   const { FieldDescriptorProto_Type: Type } = protobufRuntime();

@@ -12,7 +12,7 @@ export function jsonDocument(text: string): TaggedDocument {
   const root = parseJson(text);
   const places: TagPlace[] = [];
 
-  /** `loose` is `prefix` without branches. `isField` is true for the schema of a property, whose tags are those of the field. */
+  /** Visits a schema and its subschemas. `prefix` is the schema's path, and `loose` is that path without branch steps such as `oneof.1`. `isField` is true for the schema of a property, whose tags count as the tags of that field. */
   function visit(node: JsonNode | undefined, prefix: string, loose: string, isField = false): void {
     if (!isJsonObject(node)) return;
     const add = (type: EntityType, end: string, schema: JsonObject, isAlias: boolean): void => {

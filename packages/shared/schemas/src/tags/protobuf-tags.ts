@@ -63,7 +63,7 @@ function tagsIn(options: { uninterpretedOption: UninterpretedOption[] }, name: s
       else value.set('tags', tags.map(quote));
       const own = value.size === 0 ? [] : [optionOf(name, value)];
       const others = options.uninterpretedOption.filter((option) => metaNameOf(option) !== name);
-      // Confluent's registry writes this option before `deprecated` on a field, and after it on a message.
+      // Confluent's registry writes the tags option before `deprecated` on a field, and after `deprecated` on a message.
       options.uninterpretedOption = name === FIELD_META ? [...own, ...others] : [...others, ...own];
     },
   };

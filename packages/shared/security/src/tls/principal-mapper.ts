@@ -26,7 +26,7 @@ export function parsePrincipalMapper(text: string): PrincipalMapper {
         .map((rule) => rule(name))
         .find((mapped) => mapped !== undefined);
     } catch {
-      // The name is too costly to match, or the replacement is invalid. A later rule must not apply instead.
+      // The name is too costly to match, or the replacement is invalid. Return no name, because a later rule must not apply in place of this rule.
       return undefined;
     }
   };

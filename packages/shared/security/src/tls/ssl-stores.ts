@@ -30,7 +30,7 @@ const PASSWORD_FAULTS: Readonly<Record<string, string>> = {
 /** A cache of decrypted stores, keyed by the file's buffer and then by purpose and passwords. Decryption takes tens of milliseconds, which callers avoid by passing the same buffer again. */
 const decryptedStores = new WeakMap<Buffer, Map<string, CertificateStore>>();
 
-/** Returns undefined if none is configured. Errors: ConfigError. */
+/** Loads the key store. Returns undefined if no key store is configured. Errors: ConfigError. */
 export function loadKeyStore(configs: SslConfigs, readFile: FileReader): CertificateStore | undefined {
   const type = configs.get('ssl.keystore.type');
   const path = configs.get('ssl.keystore.location');

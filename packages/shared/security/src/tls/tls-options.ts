@@ -134,7 +134,7 @@ function pemOf(key: KeyObject): string {
   return key.export({ type: 'pkcs8', format: 'pem' }) as string;
 }
 
-/** `ssl.protocol` applies only if `ssl.enabled.protocols` is empty. */
+/** Returns the lowest and highest TLS version. `ssl.protocol` applies only if `ssl.enabled.protocols` is empty. */
 function protocolRange(configs: SslConfigs): Pick<SecureContextOptions, 'minVersion' | 'maxVersion'> {
   const enabled = configs.get('ssl.enabled.protocols');
   const highest = configs.get('ssl.protocol') === 'TLSv1.2' ? 'TLSv1.2' : 'TLSv1.3';
@@ -145,7 +145,7 @@ function protocolRange(configs: SslConfigs): Pick<SecureContextOptions, 'minVers
   throw new ConfigError('ssl.enabled.protocols', enabled.join(','), `must include one of ${versions.join(', ')}`);
 }
 
-/** Suites that OpenSSL does not have are left out, as long as others remain. */
+/** Returns Node's option for the configured cipher suites. Suites that OpenSSL does not have are left out, as long as at least one suite remains. */
 function cipherOption(configs: SslConfigs): Pick<SecureContextOptions, 'ciphers'> {
   const suites = configs.get('ssl.cipher.suites');
   if (suites.length === 0) return {};

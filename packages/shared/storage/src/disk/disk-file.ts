@@ -65,7 +65,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
   write(chunks: readonly Uint8Array[], position: number): void {
     const fd = this.#descriptor(true);
     this.#stalls.onWriting(realTimers.monotonicNow());
-    // Read the clock again, because the thread may have been preempted in the meantime.
+    // Read the clock again, because the thread may have been preempted since the last reading.
     const startMs = realTimers.monotonicNow();
     try {
       if (chunks.length === 1) writeAll(fd, chunks[0]!, position);

@@ -136,7 +136,7 @@ export class DiskStorage implements Storage {
   #renameOver(from: string, to: string): void {
     let replaced = -1;
     try {
-      // Windows does not replace open files.
+      // Do not keep the replaced file open on Windows, which cannot replace an open file.
       if (process.platform !== 'win32') replaced = openSync(to, 'r');
     } catch {
       // The old file does not exist or cannot be opened, so the rename frees its space at once.

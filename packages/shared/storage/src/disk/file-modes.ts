@@ -11,7 +11,7 @@ export function fileModeOf(path: string): number {
   return WITH_CREDENTIALS.test(path) ? 0o600 : 0o644;
 }
 
-/** Closes a directory with credentials to other users. That also protects the files that JVM Kafka has created in it. */
+/** Makes a directory with credentials inaccessible to other users. That also protects the files that JVM Kafka has created in it. */
 export function protectDirectory(directory: string): void {
   if (!WITH_CREDENTIALS.test(directory)) return;
   try {

@@ -56,7 +56,7 @@ export class WriteBehindDirectory {
 
   makeDirectory(path: string): boolean {
     const status = this.status(path);
-    // Pass an existing directory on to the disk storage, which also corrects its permissions.
+    // Call the disk storage even for a directory that exists, because that call also corrects the directory's permissions.
     if (path === this.queue.root || (status !== null && this.#isUnchanged(path))) return this.disk.makeDirectory(path);
     if (status?.isDirectory === false) throw new StorageError(path, 'EEXIST', `Cannot create ${path}: it is a file`);
     if (status !== null) return false;

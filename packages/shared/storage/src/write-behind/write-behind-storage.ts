@@ -29,7 +29,7 @@ export class WriteBehindStorage implements Storage {
   readonly blockingWriteBytes = Number.POSITIVE_INFINITY;
   readonly isOnDisk: boolean;
   readonly #disk: Storage;
-  /** Longest path first, because one directory may contain another. */
+  /** The directories, sorted with the longest path first, because one directory may contain another. */
   readonly #directories: readonly WriteBehindDirectory[];
 
   constructor({ disk, directories, newWriter, clock }: WriteBehindOptions) {

@@ -11,7 +11,7 @@ import { Lifetime } from './lifetime.ts';
 
 export type AnyRecord = ConsumerRecord<unknown, unknown>;
 
-/** How to find the position of a partition: from its committed offset, or by a timestamp in milliseconds (-1 means latest, -2 earliest). */
+/** How to find the position of a partition: from its committed offset, or by a timestamp in milliseconds. The timestamp -1 means latest, and -2 means earliest. */
 export interface Start {
   readonly from: 'committed' | number;
 }
@@ -157,7 +157,7 @@ export class AssignedPartition {
     };
   }
 
-  /** The position for an automatic commit: `done`, or the commit in flight if that is further ahead. Undefined if there is nothing new to commit. */
+  /** The position for an automatic commit: `done`, or the position of the commit in flight if that position is further ahead. Undefined if there is nothing new to commit. */
   get uncommitted(): Position | undefined {
     const { done } = this;
     if (done === undefined || done.offset <= this.committedOffset) return undefined;

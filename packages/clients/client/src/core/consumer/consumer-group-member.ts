@@ -73,7 +73,7 @@ export class ConsumerGroupMember implements GroupMember {
   #failures = 0;
   /** When the coordinator first reported that another member holds this member's instance ID. */
   #occupiedSinceMs: number | undefined;
-  /** The time until the next heartbeat while a new member has no partitions: coordinators assign them with a delay (one second by default). */
+  /** The time until the next heartbeat while a new member has no partitions. It is short, because coordinators assign the first partitions with a delay (one second by default), and the member learns of them only from a heartbeat response. */
   #firstPauseMs = FIRST_PAUSE_MS;
   /** Which optional fields the next heartbeat contains. */
   #sends: 'all' | 'owned' | 'nothing' = 'all';

@@ -176,7 +176,7 @@ export class Fetcher {
     return broker;
   }
 
-  /** Builds a Fetch call. `fullForMs` (-1 if no partition is full) caps the broker's wait, so that a full partition is soon fetched again once it is read. */
+  /** Builds a Fetch call. `fullForMs` is how long a partition of this broker has been full of unread records, or -1 if none is full. It caps the broker's wait, so that a full partition is fetched again soon after the application has read it. */
   #fetch(broker: Broker, ready: readonly Requested[], fullForMs: number): BrokerCall<FetchRequest, FetchResponse> {
     const { fetchMaxWaitMs, fetchMinBytes, fetchMaxBytes, isolation, rack } = this.#settings;
     const wanted = new Map<string, FetchPosition>();
@@ -319,7 +319,7 @@ export class Fetcher {
     partition.logStartOffset = Number(data.logStartOffset);
     if (preferredReadReplica >= 0) {
       partition.replica = { nodeId: preferredReadReplica, untilMs: nowMs + metadataMaxAgeMs };
-      // Back off, because the preferred replica may be the follower that has just rejected this offset.
+      // Back off, because the preferred replica that the leader names may be the follower that has just rejected this offset.
       if (partition.failures > 0) this.#retryLater(partition, nowMs);
       return;
     }

@@ -42,7 +42,7 @@ export class PartitionQueue {
   hasSplit = false;
   /** The size of the batch that was sent last, which serves as the estimate for the next buffer. */
   usualBytes = 0;
-  /** The offset of the last acknowledged record; -1 if unknown. */
+  /** The offset of the last acknowledged record, or -1 if it is unknown. */
   lastOffset = -1;
 
   constructor(topic: string, partition: number) {

@@ -39,7 +39,7 @@ export function outcomeOf(errorCode: ErrorCode, context: OutcomeContext): Produc
   const { recordCount, isOldest, isIdempotent, isTransactional, isForgotten } = context;
   switch (errorCode) {
     case ErrorCode.NONE:
-    // The batch was written by an earlier attempt, too long ago for the broker to know its offset.
+    // An earlier attempt has written the batch, but too long ago for the broker to remember the batch's offset.
     case ErrorCode.DUPLICATE_SEQUENCE_NUMBER:
       return 'written';
     case ErrorCode.MESSAGE_TOO_LARGE:
@@ -50,7 +50,7 @@ export function outcomeOf(errorCode: ErrorCode, context: OutcomeContext): Produc
     case ErrorCode.UNKNOWN_PRODUCER_ID:
       if (!isIdempotent) return 'failed';
       if (!isOldest) return 'retry';
-      // A transaction cannot restart its sequence numbers under a new epoch, unless the broker has merely forgotten the producer and no batch is missing.
+      // A transactional producer cannot restart its sequence numbers under a new epoch, unless the broker has merely forgotten the producer and no batch is missing.
       return isTransactional && !(errorCode === ErrorCode.UNKNOWN_PRODUCER_ID && isForgotten) ? 'failed' : 'restart';
     case ErrorCode.INVALID_PRODUCER_EPOCH:
       return isTransactional || !isIdempotent ? 'failed' : 'restart';

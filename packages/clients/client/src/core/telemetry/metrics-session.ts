@@ -126,7 +126,7 @@ export class MetricsSession {
     return call;
   }
 
-  /** The subscription is requested again, unless the error says that the brokers will never accept metrics. */
+  /** Handles an error. The subscription is requested again, unless the error says that the brokers will never accept metrics. */
   #onError(errorCode: ErrorCode, intervalMs: number, nowMs: number): void {
     this.#subscription = undefined;
     if (AT_ONCE.has(errorCode)) this.nextMs = nowMs;

@@ -70,7 +70,7 @@ class ReaderCompiler {
     const isSame = writer === reader;
     const reads = writer.branches.map((branch) => {
       if (isSame) return this.#wrapped(writer, branch, this.compile(branch, branch));
-      // Names distinguish the branches of a union, so a branch must not be read as a type with a different name.
+      // Names distinguish the branches of a union, so a named branch must not be read as a type with a different name.
       return isNamed(reader) && !isMatch(branch, reader) ? unreadable(branch, reader) : this.compile(branch, reader);
     });
     return (input) => {

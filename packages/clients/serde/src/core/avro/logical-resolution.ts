@@ -19,7 +19,7 @@ const TIME_UNITS: ReadonlyMap<string, readonly [origin: string, nanos: bigint]> 
   ['time-micros', ['midnight', 1000n]],
 ]);
 
-/** Returns undefined if the raw value needs no conversion. If only one side has a logical type, the raw value is assumed to have that meaning. */
+/** Returns the conversion from the writer's raw value to the reader's value, or undefined if none is needed. If only one side has a logical type, the raw value is assumed to have the meaning of that logical type. */
 export function conversionOf(writer: AvroType, reader: AvroType, known: LogicalTypes): Conversion | undefined {
   const logical = logicalTypeOf(reader, known);
   const [written, wanted] = [meaningOf(writer, known), meaningOf(reader, known)];
@@ -30,7 +30,7 @@ export function conversionOf(writer: AvroType, reader: AvroType, known: LogicalT
   const isTextAndDecimal = [written, wanted].includes('decimal') && [writer.type, reader.type].includes('string');
   if (isTextAndDecimal) return () => refuse('a value');
   if (written === undefined || wanted === undefined) return logical && ((raw) => logical.fromAvro(raw, reader));
-  // Only the writer's type has the scale of a decimal.
+  // Convert with the writer's type, because the scale of a decimal must come from the writer.
   if (written === wanted) return logical && ((raw) => logical.fromAvro(raw, written === 'decimal' ? writer : reader));
   const [from, to] = [TIME_UNITS.get(written), TIME_UNITS.get(wanted)];
   if (from === undefined || to === undefined || from[0] !== to[0]) return () => refuse('a value');

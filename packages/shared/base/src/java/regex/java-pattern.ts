@@ -1,8 +1,8 @@
 /**
  * Regular expressions with the meaning that they have in Java. Users bring them from Kafka's tools and configurations.
  *
- * JavaScript reads many of them differently, without an error: `\Qkeep.me\E` becomes `Qkeep.meE`, and `\p{Alpha}` becomes
- * `p{Alpha}`. So no pattern of a user goes to `RegExp`. Source: java.util.regex.Pattern, Matcher.
+ * JavaScript reads many Java patterns differently, without an error: `\Qkeep.me\E` becomes `Qkeep.meE`, and `\p{Alpha}` becomes
+ * `p{Alpha}`. So a user's pattern is never passed to `RegExp`. Source: java.util.regex.Pattern, Matcher.
  */
 import { Matcher } from './matcher.ts';
 import { type ParsedPattern, parsePattern } from './parser.ts';

@@ -162,7 +162,7 @@ export class Matcher {
     return (position) => choose(0, position);
   }
 
-  /** The body of a lookaround or an atomic group matches once: nothing that follows can make it try again. */
+  /** Translates a lookaround or an atomic group. Its body matches only once: a failure later in the pattern never backtracks into it. */
   #lookaround(node: Extract<PatternNode, { kind: 'atomic' | 'lookahead' | 'lookbehind' }>, next: Step): Step {
     let end = UNSET;
     const body = this.#translate(

@@ -183,7 +183,7 @@ class Parser {
 
     const max = isUnbounded ? Number.POSITIVE_INFINITY : bound;
     if (mode !== '+') return { kind: 'repetition', body, min, max, isGreedy: mode !== '?' };
-    // A possessive quantifier gives back neither an iteration nor a part of one.
+    // A possessive quantifier never backtracks, neither by a whole iteration nor within an iteration.
     const once: PatternNode = body.kind === 'character' ? body : { kind: 'atomic', body };
     return { kind: 'atomic', body: { kind: 'repetition', body: once, min, max, isGreedy: true } };
   }

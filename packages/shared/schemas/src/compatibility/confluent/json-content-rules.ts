@@ -103,7 +103,7 @@ export class JsonContentRules {
     });
   }
 
-  /** A schema with patterns counts as closed for the names that none of them matches. */
+  /** Returns the schema for a property that an object schema does not declare. A schema with `patternProperties` counts as closed for the names that none of its patterns matches. */
   #restOfObject(shape: JsonShape, name: string): Rest {
     const patterns = membersOf(shape.keywords, 'patternProperties');
     this.#judge.search(patterns.size);

@@ -133,7 +133,7 @@ export class ConfluentJsonRules {
   #countPairs(members: readonly JsonShape[], written: readonly JsonShape[]): number {
     const partners = new Map<number, number>();
     const pair = (index: number, tried: Set<number>): boolean => {
-      // Most members keep their position, so the search starts there.
+      // Most members keep their position in the list, so the search starts at the same position.
       for (let step = 0; step < members.length; step++) {
         const candidate = (index + step) % members.length;
         this.#comparisons.search(1);

@@ -115,7 +115,7 @@ function respond(
   });
 }
 
-/** Some clients encode large sequence numbers as negative ones. */
+/** Converts a sequence number to an unsigned one, because some clients encode large sequence numbers as negative numbers. */
 function unsigned(value: number): number {
   return value < 0 ? value + 2 ** 32 : value;
 }

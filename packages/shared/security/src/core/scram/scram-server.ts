@@ -78,7 +78,7 @@ export function scramExchange({ mechanism, find, newNonce }: ScramServerOptions)
     });
   };
 
-  // The account may have been changed or deleted since the first message.
+  // Completes the exchange. It must look the account up again, because the account may have been changed or deleted since the client's first message.
   const finish = (sent: Challenge, message: string, onEvaluated: (result: SaslResult) => void): void =>
     find(sent.user, sent.isToken, (account) =>
       onEvaluated(account === undefined ? FAILED : verify(mechanism, account, sent, message)),

@@ -63,7 +63,7 @@ export class AccessToken {
     return this.#retrieving;
   }
 
-  /** A token without a lifetime is used once. */
+  /** Parses a token, and computes when to refresh it. A token without an expiry time is used only once. */
   #parse(text: string): Token {
     const { refresh, clock, random } = this.#options;
     const nowMs = clock.nowMs();
@@ -79,7 +79,7 @@ export class AccessToken {
   }
 }
 
-/** Returns undefined if the token is no JWT or does not expire. */
+/** Returns the expiry time of a token, or undefined if the token is not a JWT or does not expire. */
 function expiryOf(token: string): number | undefined {
   try {
     const claims = JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString()) as { exp?: unknown };
