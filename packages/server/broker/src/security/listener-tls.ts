@@ -11,6 +11,11 @@ import type { TlsUse } from './tls-use.ts';
 
 const HANDSHAKE_TIMEOUT_MS = 30_000;
 
+/** Returns when the first certificate of a keystore's chains expires, in milliseconds since the epoch. */
+export function expiryMs({ keys }: ServerTls['keyStore']): number {
+  return Math.min(...keys.flatMap(({ chain }) => chain).map(({ validTo }) => Date.parse(validTo)));
+}
+
 export class ListenerTls implements TlsUse {
   readonly listener: string;
   readonly #endpoint: Endpoint;
@@ -45,8 +50,7 @@ export class ListenerTls implements TlsUse {
   }
 
   get validUntilMs(): number {
-    const certificates = this.#loaded.keyStore.keys.flatMap(({ chain }) => chain);
-    return Math.min(...certificates.map(({ validTo }) => Date.parse(validTo)));
+    return expiryMs(this.#loaded.keyStore);
   }
 
   get transport(): TransportFactory {

@@ -63,7 +63,7 @@ test('reads a file again that has changed between the starts of two listeners', 
   tls.transportOf(config.current.listeners.broker[0]!, () => {});
   clock.advance(CHECK_MS);
   clock.advance(CHECK_MS);
-  assert.equal(lines.filter((line) => line.startsWith('new connections use')).length, 2);
+  assert.equal(lines.filter((line) => line.startsWith('new connections use')).length, 1);
 });
 
 test('keeps its certificates if the new ones are unreadable or those of another node', (t) => {
@@ -76,6 +76,25 @@ test('keeps its certificates if the new ones are unreadable or those of another 
     clock.advance(CHECK_MS);
     assert.equal(lines[0], 'cannot use the new certificates; the previous ones remain in use');
     lines.length = 0;
+  }
+});
+
+test('keeps its certificates on all listeners if the new one has expired, or its peers would not trust it', (t) => {
+  const trust = { 'ssl.truststore.type': 'PEM', 'ssl.truststore.certificates': ca.cert.replaceAll('\n', ' ') };
+  const { tls, clock, lines, file } = setUp(t, trust);
+  tls.dialerTo('SSL');
+  clock.advance(CHECK_MS);
+
+  const untrusted = new CertificateAuthority('another CA').issue('broker', ['localhost']);
+  for (const { key, cert } of [untrusted, ca.issue('broker', ['localhost'], -3_600_000)]) {
+    lines.length = 0;
+    writeFileSync(file, key + cert);
+    clock.advance(CHECK_MS);
+    clock.advance(CHECK_MS);
+    assert.deepEqual(lines, [
+      'cannot use the new certificates; the previous ones remain in use',
+      'a certificate expires soon; clients will then be unable to connect',
+    ]);
   }
 });
 

@@ -4,14 +4,14 @@
  * Certificates are read again when an `ssl.*` configuration changes, and when a keystore or truststore file changes. JVM Kafka notices a changed file only when the broker's configuration is altered.
  */
 
-import { type Clock, ConfigError, getOrInsert, type Logger, type Timer } from '@skarab/base';
+import { type Clock, ConfigError, getOrInsert, type Logger, StateError, type Timer } from '@skarab/base';
 import type { BrokerConfig, DynamicBrokerConfig, Endpoint, SecurityProtocol } from '@skarab/config';
 import type { Dialer } from '@skarab/connections';
 import { type Acceptor, TlsAcceptor, type TlsSettings, type TransportFactory } from '@skarab/network';
 import { loadKeyStore, loadTrustStore, StoreFiles, stateOfFile } from '@skarab/security';
 import type { OnAuthenticated } from '../dispatch/authentication-step.ts';
 import { InterNodeTls } from './inter-node-tls.ts';
-import { ListenerTls } from './listener-tls.ts';
+import { expiryMs, ListenerTls } from './listener-tls.ts';
 import type { TlsUse } from './tls-use.ts';
 
 interface NodeTlsOptions {
@@ -87,7 +87,7 @@ export class NodeTls {
     return tls.dialer;
   }
 
-  /** Reads all keys and certificates again, in the next turns of the event loop. If some cannot be read, the previous keys and certificates remain in use for that listener. */
+  /** Reads all keys and certificates again, in the next turns of the event loop. If some cannot be read, the previous keys and certificates remain in use for all listeners with that keystore. */
   reload(): void {
     this.#loadedFiles.clear();
     for (const { listener } of this.#uses) this.#noteFilesOf(listener);
@@ -102,29 +102,48 @@ export class NodeTls {
     });
   }
 
-  /** Each step decrypts at most one store, which takes tens of milliseconds. */
+  /**
+   * Listeners and inter-node connections that share a keystore change together or not at all. Only the inter-broker
+   * connection can tell that the keystore has an untrusted issuer, and the listeners must not serve it either.
+   */
   *#reloadSteps(): Generator<void> {
     const { config, logger } = this.#options;
-    for (const use of [...this.#uses]) {
-      for (const load of [loadKeyStore, loadTrustStore]) {
-        try {
-          load(config.current.forListener(use.listener), this.#files.read);
-        } catch {
-          // The error is ignored here, because `prepare` below fails with the same error.
-        }
-        yield;
-      }
+    const keystoreOf = ({ listener }: TlsUse): string =>
+      config.current.forListener(listener).get('ssl.keystore.location') ?? listener;
+
+    for (const uses of Map.groupBy(this.#uses, keystoreOf).values()) {
+      const fields = { listeners: [...new Set(uses.map(({ listener }) => listener))].join() };
       try {
-        use.prepare(config.current)();
-        logger.info({ listener: use.listener }, 'new connections use the certificates that were just read');
+        const changes: (() => void)[] = [];
+        for (const use of uses) changes.push(yield* this.#prepareSteps(use));
+        for (const apply of changes) apply();
+        logger.info(fields, 'new connections use the certificates that were just read');
       } catch (error) {
-        const fields = { listener: use.listener, error: (error as Error).message };
-        logger.error(fields, 'cannot use the new certificates; the previous ones remain in use');
+        logger.error(
+          { ...fields, error: (error as Error).message },
+          'cannot use the new certificates; the previous ones remain in use',
+        );
       }
       yield;
     }
+
     this.#nextExpiryCheckMs = 0;
     this.#checkExpiry();
+  }
+
+  /** Returns the function that applies the new certificates. Each step decrypts at most one store, which takes tens of milliseconds. */
+  *#prepareSteps(use: TlsUse): Generator<void, () => void> {
+    const { config, clock } = this.#options;
+    const configs = config.current.forListener(use.listener);
+    const keystore = unlessInvalid(() => loadKeyStore(configs, this.#files.read));
+    yield;
+    unlessInvalid(() => loadTrustStore(configs, this.#files.read));
+    yield;
+
+    const nowMs = clock.nowMs();
+    if (keystore && expiryMs(keystore) <= nowMs && (use.validUntilMs ?? 0) > nowMs)
+      throw new StateError('The new certificate has expired');
+    return use.prepare(config.current);
   }
 
   stop(): void {
@@ -181,6 +200,15 @@ export class NodeTls {
         return `Validation of dynamic config update of SSLFactory failed: org.apache.kafka.common.config.ConfigException: ${error.message}`;
       }
     }
+    return undefined;
+  }
+}
+
+/** Ignores the error of loading a store, because `TlsUse.prepare` fails with the same error afterwards. */
+function unlessInvalid<Store>(load: () => Store): Store | undefined {
+  try {
+    return load();
+  } catch {
     return undefined;
   }
 }
