@@ -75,6 +75,27 @@ test('finds an advertised address that clients cannot reach', needsLinux, async 
   assert.match(failed!['advice']!, /advertised\.listeners/);
 });
 
+test('checks the certificate of each broker against its advertised name', async (t) => {
+  const ca = new CertificateAuthority('ours');
+  const { key, cert } = ca.issue('broker', ['127.0.0.1']);
+  const config = {
+    'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT',
+    'ssl.keystore.type': 'PEM',
+    'ssl.keystore.key': key,
+    'ssl.keystore.certificate.chain': cert,
+  };
+  const misnamed = await startBroker({ advertisedHost: 'localhost', config });
+  t.after(() => misnamed.close());
+
+  const { findings } = await examine(misnamed.bootstrapServers.replace('localhost', '127.0.0.1'), {
+    'security.protocol': 'SSL',
+    'ssl.truststore.type': 'PEM',
+    'ssl.truststore.certificates': ca.cert.replaceAll('\n', ' '),
+  });
+  const failed = findings.filter(({ status }) => status === 'failed');
+  assert.match(failed.map(({ subject, text }) => `${subject} ${text}`).join(), /^Broker 1 .*where TLS fails/);
+});
+
 test('finds a wrong password and missing credentials', async (t) => {
   const guarded = await startBroker({
     config: {

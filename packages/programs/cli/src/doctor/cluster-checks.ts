@@ -3,7 +3,7 @@
  */
 import { isIP } from 'node:net';
 import { formatProperties, sharedHosts, sharesHost } from '@skarab/config';
-import type { Address, ClientConnection } from '@skarab/connections';
+import type { Address, ClientConnection, ClientTls } from '@skarab/connections';
 import {
   describeConfigsApi,
   ErrorCode,
@@ -13,6 +13,7 @@ import {
   newDescribeConfigsRequest,
   newMetadataRequest,
 } from '@skarab/protocol';
+import { checkCertificate } from './certificate-check.ts';
 import { checkClock } from './clock-check.ts';
 import { type Finding, failed, ok, warning } from './finding.ts';
 import { checkPort } from './port-checks.ts';
@@ -24,6 +25,7 @@ const MAX_NAMES = 5;
 export async function checkCluster(
   connection: ClientConnection,
   bootstrap: Address,
+  tls: ClientTls | undefined,
   timeoutMs: number,
 ): Promise<Finding[]> {
   const metadata = await connection.send(
@@ -32,19 +34,36 @@ export async function checkCluster(
   );
   const { clusterId, brokers } = metadata;
   const cluster = ok('Cluster', `${clusterId ?? 'without an ID'}, with ${counted(brokers.length, 'broker')}`);
-  const addresses = await Promise.all(brokers.map((broker) => checkAdvertised(broker, bootstrap, timeoutMs)));
+  const addresses = await Promise.all(
+    brokers.map(
+      async (broker) => findSharedAddress(broker, brokers) ?? checkAdvertised(broker, bootstrap, tls, timeoutMs),
+    ),
+  );
   const clock = await checkClock(connection);
   return [cluster, ...addresses, clock, ...topicFindings(metadata), ...(await checkConfigs(connection, metadata))];
 }
 
-/** Checks that the advertised addresses are reachable, because clients use the bootstrap server only to learn them. */
+type Broker = MetadataResponse['brokers'][number];
+
+function findSharedAddress({ nodeId, host, port }: Broker, brokers: readonly Broker[]): Finding | undefined {
+  const other = brokers.find((broker) => broker.nodeId !== nodeId && broker.host === host && broker.port === port);
+  const advice = 'Clients reach only one of them: give each broker its own advertised.listeners.';
+  return other && failed(`Broker ${nodeId}`, `advertises ${host}:${port}, and so does broker ${other.nodeId}`, advice);
+}
+
+/** Checks that an advertised address is reachable and has a valid certificate, because clients use the bootstrap server only to learn the addresses. */
 async function checkAdvertised(
-  { nodeId, host, port }: MetadataResponse['brokers'][number],
+  { nodeId, host, port }: Broker,
   bootstrap: Address,
+  tls: ClientTls | undefined,
   timeoutMs: number,
 ): Promise<Finding> {
   const subject = `Broker ${nodeId}`;
   const { findings, isReachable } = await checkPort({ host, port }, timeoutMs);
+  const certificate = isReachable && tls !== undefined ? await checkCertificate({ host, port }, tls, timeoutMs) : [];
+  const failure = certificate.find(({ status }) => status === 'failed');
+  if (failure !== undefined)
+    return { ...failure, subject, text: `advertises ${host}:${port}, where TLS fails: ${failure.text}` };
   if (isReachable) return ok(subject, `advertises ${host}:${port}, which can be reached`);
   const cause = findings.at(-1)!.text;
   const advice =

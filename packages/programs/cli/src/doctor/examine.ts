@@ -35,7 +35,7 @@ export async function* examine(address: Address, client: ClientSecurity, timeout
     yield await describeVersions(connection);
     isServed = true;
     if (client.sasl !== undefined) yield ok('Credentials', `accepted with ${client.sasl.mechanism}`);
-    yield* await checkCluster(connection, address, timeoutMs);
+    yield* await checkCluster(connection, address, client.tls, timeoutMs);
   } catch (error) {
     if (!(error instanceof TransportError)) throw error;
     // A SASL listener answers one ApiVersions request, and closes the connection at the next unauthenticated request.
