@@ -19,8 +19,9 @@ export class LocalMembers {
   }
 
   /**
-   * Returns the group membership to send with a transaction's offsets, so that the coordinator can reject the offsets of a former member. If several local consumers are in the group, it returns only the group's ID,
-   * because it is unknown which of them has read the input of the transaction.
+   * Returns the group membership to send with a transaction's offsets. The coordinator uses it to reject the offsets of a former member.
+   *
+   * If several local consumers are in the group, it is unknown which of them has read the transaction's input. The result then has only the group's ID.
    */
   membershipOf(groupId: string): GroupMetadata {
     const members = this.#of(groupId);

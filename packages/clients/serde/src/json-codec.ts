@@ -39,8 +39,14 @@ const MAX_LATER_CHECK_MS = 20;
 /** The options of `JsonCodec`. */
 export interface JsonCodecOptions {
   /**
-   * Whether to use a friendlier JSON form for Avro. Decimals are strings such as "12.50". When writing, fields with a default may be missing, and a union's
-   * value needs no branch name if its branch is clear, but unknown fields are errors. Default: false, which is the form of Confluent's REST Proxy.
+   * Whether to use a friendlier JSON form for Avro:
+   *
+   * - Decimals are strings such as "12.50".
+   * - When writing, fields with a default may be missing.
+   * - When writing, a union's value needs no branch name if its branch is clear.
+   * - When writing, unknown fields are errors.
+   *
+   * Default: false, which is the form of Confluent's REST Proxy.
    */
   readonly isReadable?: boolean | undefined;
 }

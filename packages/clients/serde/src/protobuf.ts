@@ -78,8 +78,11 @@ function indexesOf(message: DescMessage): number[] {
 }
 
 /**
- * Refuses to read a record as the message `wanted` if the writer's schema also has that message, but the record was written as a different one. If the writer's schema has no message of that name, the record is accepted,
- * because the message may have been renamed.
+ * Checks a record that was written as a different message than `wanted`.
+ *
+ * - If the writer's schema also has a message `wanted`, the record is refused.
+ * - Otherwise, the record is accepted, because the message may have been renamed.
+ *
  * Errors: TypeError.
  */
 function checkMessage(written: ProtobufSchema, indexes: readonly number[], wanted: string): void {

@@ -16,7 +16,7 @@ export type PayloadReader<Out> = (bytes: Uint8Array, at: number) => Out;
 export interface SchemaFormat<In, Out> {
   /** The full name of the message, if the application has chosen one. Otherwise, the schema's own name applies. */
   readonly name?: string | undefined;
-  /** True if `reader` uses generated code. `reader` then needs no application schema, so reading does not call `definition`, which would register the schema's imports. */
+  /** True if `reader` uses generated code, and so needs no application schema. Reading then skips the call of `definition`, which would register the schema's imports. */
   readonly hasGeneratedCode?: boolean;
   /** Returns the application's schema, or undefined if it has none. Registers its imports if necessary, under subjects that begin with `contextPrefix`. */
   definition(contextPrefix: string): Promise<SchemaDefinition | undefined>;

@@ -219,7 +219,11 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     }
   }
 
-  /** Returns the subject with which to look up a schema ID. If the subject name strategy needs a schema name that is not known yet, this returns only the registry context of the subject that the strategy gives for an empty name. */
+  /**
+   * Returns the subject with which to look up a schema ID.
+   *
+   * The subject name strategy may need a schema name that is not known yet. The strategy is then called with an empty name, and only the registry context of its result is returned.
+   */
   async #likelySubject(context: SerdeContext): Promise<string | undefined> {
     if (this.#options.subject === undefined || this.#options.subject === 'topic')
       return this.#subjectOf(context, undefined);
@@ -245,8 +249,10 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   }
 
   /**
-   * Loads the reader for a schema. A failure that concerns only this schema is left for `deserialize` to report, so that the consumer can skip the record.
-   * Other failures, such as a missing permission, reject the promise. They make all records unreadable, so an application that skips unreadable records would lose all of them.
+   * Loads the reader for a schema. There are two kinds of failure:
+   *
+   * - A failure that concerns only this schema is reported later, by `deserialize`. The consumer can then skip the record.
+   * - Any other failure, such as a missing permission, rejects the promise. It makes all records unreadable, so an application that skips unreadable records would lose all of them.
    */
   async #openReader(context: SerdeContext, tag: SchemaTag): Promise<void> {
     const { registry } = this.#options;
@@ -278,7 +284,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
 
 const nameOf = ({ topic, isKey }: SerdeContext): string => `${topic}/${isKey}`;
 
-/** Returns the cache key of a schema tag. Unless the tag names a Protobuf message other than the first, the key is just the schema's ID or GUID, because building a string for each record is slow. */
+/** Returns the cache key of a schema tag. The key is usually just the schema's ID or GUID, because building a string for each record is slow. A longer key is needed only if the tag names a Protobuf message other than the first. */
 function keyOf({ schema, indexes }: SchemaTag): number | string {
   const isFirst = indexes.length === 0 || (indexes.length === 1 && indexes[0] === 0);
   return isFirst ? schema : `${schema}/${indexes.join('.')}`;

@@ -198,8 +198,9 @@ export async function listConfigResources(
 }
 
 /**
- * Calls `request` once for each broker that is named as a resource, because only a broker itself knows all of its configurations and loggers. Calls it once
- * more for all other resources together. The key of each outcome is the `resourceName` of its resource.
+ * Calls `request` once for each broker that is named as a resource, because only a broker itself knows all of its configurations and loggers. All other resources share one more call of `request`.
+ *
+ * The outcomes are keyed by `resourceName`.
  */
 export async function requestFromOwners<Resource extends ConfigResource, Result>(
   access: AdminCluster,

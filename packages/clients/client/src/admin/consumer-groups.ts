@@ -54,7 +54,7 @@ export interface ConsumerGroupMember extends DescribedMember {
   readonly instanceId: string | null;
   /** The partitions that the member owns now. */
   readonly assignment: readonly TopicPartition[];
-  /** The partitions that the member is meant to get. Like the fields below, this is known only in groups of the consumer protocol. */
+  /** The partitions that the member is meant to get. Only groups of the consumer protocol report this field and the fields below it. */
   readonly targetAssignment: readonly TopicPartition[];
   /** The member's `client.rack`, or null if it has none. */
   readonly rackId?: string | null;

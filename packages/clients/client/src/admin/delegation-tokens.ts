@@ -39,7 +39,7 @@ export interface NewDelegationToken {
   readonly owner?: string | undefined;
   /** Who may renew the token besides its owner. */
   readonly renewers?: readonly string[] | undefined;
-  /** How long after its creation the token can be kept valid by renewals. Default: the broker's `delegation.token.max.lifetime.ms`. */
+  /** The maximum lifetime of the token, counted from its creation. Renewals cannot extend the token beyond it. Default: the broker's `delegation.token.max.lifetime.ms`. */
   readonly maxLifetimeMs?: number | undefined;
 }
 

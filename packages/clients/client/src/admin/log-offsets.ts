@@ -9,8 +9,12 @@ import { partitionOutcomes, topicsOf } from './partition-lists.ts';
 import { requestFromLeaders } from './routes.ts';
 
 /**
- * The offset to look up. A `Date` selects the first record at or after that time, and `max-timestamp` the record with the highest timestamp. With remote
- * storage, `earliest-local` is the first offset on the broker's disk, and `latest-tiered` is the last offset in remote storage.
+ * The offset to look up.
+ *
+ * - A `Date` selects the first record at or after that time.
+ * - `max-timestamp` selects the record with the highest timestamp.
+ * - `earliest-local` selects the first offset on the broker's disk. It is for topics with remote storage.
+ * - `latest-tiered` selects the last offset in remote storage.
  */
 export type OffsetSpec =
   | Date

@@ -29,7 +29,7 @@ interface Entry<Item, Result> {
   outcome: Result | KafkaError | undefined;
 }
 
-/** Sends each item to its node and collects the outcomes. `cluster.repeat` schedules the retries until the call times out. An item's error becomes its outcome, and does not reject the promise. */
+/** Sends each item to its node and collects the outcomes. `cluster.repeat` schedules the retries until the call times out. If an item fails, the error becomes the item's outcome, and the promise still resolves. */
 export async function outcomesOf<Item, Result>(
   cluster: { repeat(attempt: () => Promise<void>): Promise<void> },
   given: readonly Item[],

@@ -42,7 +42,7 @@ export interface QuotaFilter {
   readonly entity?: QuotaEntity | undefined;
   /** The fields (`user`, `clientId` or `ip`) that an entity must have, whatever their values. */
   readonly anyOf?: readonly (keyof QuotaEntity)[] | undefined;
-  /** Whether to exclude entities that have fields (`user`, `clientId` or `ip`) which the filter does not mention. Default: false. */
+  /** If true, an entity matches only if the filter mentions all of the entity's fields (`user`, `clientId` or `ip`). Default: false. */
   readonly isStrict?: boolean | undefined;
 }
 

@@ -21,7 +21,9 @@ export interface FetchedBatches extends TopicPartition {
   /** The high watermark, or the last stable offset with read_committed. */
   readonly endOffset: number;
   /**
-   * Views of the response. Control batches, empty batches and, with read_committed, aborted batches are left out. Iterate once: each step verifies a checksum.
+   * The batches, as views of the response. Control batches and empty batches are left out. With read_committed, aborted batches are left out too.
+   *
+   * Iterate only once, because each step verifies a checksum.
    * Errors: CorruptDataError.
    */
   readonly batches: Iterable<RecordBatch>;
@@ -70,12 +72,12 @@ export class BatchReader implements AsyncDisposable {
     });
   }
 
-  /** Reads a partition from an offset on. With the ID of the topic that the offset belongs to, the reader notices if the topic was recreated since. */
+  /** Starts reading a partition at an offset. If you pass the topic ID that belongs to the offset, the reader notices when the topic has been recreated. */
   seek(partition: TopicPartition, offset: number, topicId?: Uuid): void {
     this.#reader.seek(partition, offset, topicId);
   }
 
-  /** Sets `fetchMaxBytes` and `maxPartitionFetchBytes` for later requests, except where the options have them. */
+  /** Sets the default of `fetchMaxBytes` and `maxPartitionFetchBytes` for later requests. Values in the reader's options take precedence. */
   setDefaultFetchBytes(size: number): void {
     const { fetchMaxBytes, maxPartitionFetchBytes } = this.#given;
     const { sizes } = this.#reader;

@@ -7,8 +7,9 @@ import type { Producer } from '../producer/producer.ts';
 import type { RecordDelivery } from '../producer/record-entry.ts';
 
 /**
- * Receives the outcome of a batch, once. `onWritten` gets the offset of the first record. The other records have consecutive offsets, unless the batch had to be split
- * and another producer has written between its parts.
+ * Receives the outcome of a batch, once. `onWritten` gets the offset of the first record.
+ *
+ * The other records normally have consecutive offsets. The exception is a batch that had to be split, because another producer may write between its parts.
  */
 export type BatchDelivery = RecordDelivery;
 
@@ -16,7 +17,7 @@ const NO_MEMORY = Buffer.alloc(0);
 /** Spare capacity, so that the builder need not grow its buffer for the last record. */
 const MARGIN_BYTES = 64;
 
-/** Returns whether a broker would take the records of a stored batch as they are, and give them the same timestamps and consecutive offsets. */
+/** Returns whether a stored batch can be copied unchanged. A broker must accept its records, keep their timestamps, and give them consecutive offsets. */
 export function isCopyable(batch: RecordBatch): boolean {
   if (batch.magic !== MAGIC_V2 || batch.isControlBatch || batch.timestampType !== 'CreateTime') return false;
   return batch.deleteHorizonMs === null && batch.recordCount === batch.lastOffsetDelta + 1;

@@ -1,4 +1,4 @@
-/** The lifecycle of a client: `open`, then `closing` from the first call of `close`, and then `closed`. docs/client/states.md says what calls do in each state. */
+/** The lifecycle of a client. A client starts as `open`. The first call of `close` makes it `closing`, and it ends as `closed`. docs/client/states.md says what calls do in each state. */
 import { type Clock, StateError } from '@skarab/base';
 
 export interface ClosingSteps {

@@ -75,7 +75,7 @@ export interface ClientCredentialsAuth {
   readonly scope?: string | undefined;
 }
 
-/** Authenticates with Kerberos and a keytab. The realm is configured in /etc/krb5.conf, or in the file that is named by the environment variable KRB5_CONFIG or by `java.security.krb5.conf` in `KAFKA_OPTS`. */
+/** Authenticates with Kerberos and a keytab. The realm is configured in /etc/krb5.conf. To use another file, name it in the environment variable KRB5_CONFIG, or in `java.security.krb5.conf` in `KAFKA_OPTS`. */
 export interface KerberosOptions {
   /** SASL's name for Kerberos. */
   readonly mechanism: 'GSSAPI';

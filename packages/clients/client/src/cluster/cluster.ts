@@ -143,7 +143,7 @@ export class Cluster {
   }
 
   /**
-   * Makes clients that are created from now on share the broker list `seen`: they add the brokers that they discover, and use those that other clients have added.
+   * Makes all clients that are created from now on share the broker list `seen`. Each client adds the brokers that it discovers, and uses the brokers that other clients have added.
    * @internal
    */
   shareBrokers(seen: SeenBrokers): this {

@@ -1,10 +1,12 @@
 /**
- * Identifies the callers of a function from the stack trace, because the iterator protocol does not reveal them. The consumer needs them to detect two mistakes: a Node.js stream that
- * reads records ahead of their processing, and a loop that awaits `close`, which in turn waits for that loop.
+ * Identifies the callers of a function from the stack trace, because the iterator protocol does not reveal them. The consumer needs the callers to detect two mistakes:
+ *
+ * - A Node.js stream reads records before the earlier ones have been processed.
+ * - A loop awaits `close`, while `close` waits for the same loop.
  */
 import { StateError } from '@skarab/base';
 
-/** How many stack frames (calls and awaits) may lie between a loop and its call of `close`, or between a stream and the loop that feeds it. */
+/** How many stack frames (calls and awaits) are searched. The search looks for the loop that has called `close`, or for a stream that reads from a loop. */
 const MAX_DEPTH = 16;
 
 /** The stack depth that is enough to find a loop that reads through two generators. */
@@ -38,8 +40,10 @@ export function callersOf(callee: AnyFunction): string[] {
 }
 
 /**
- * Returns the function that has called `callee`, in the format of `callersOf`. If that function is a generator, the result also has the functions that read from the generator.
- * Errors: StateError with the message `streamAdvice`, if `streamAdvice` is set and the reader is a stream or `Array.fromAsync`, directly or through generators.
+ * Returns the function that has called `callee`, in the format of `callersOf`. If the caller is a generator, the result also has the functions that read from the generator.
+ *
+ * The reader must not be a stream or `Array.fromAsync`, not even through generators. This is checked only if `streamAdvice` is set.
+ * Errors: StateError with the message `streamAdvice`, if the check fails.
  */
 export function readerOf(callee: AnyFunction, streamAdvice?: string): string[] {
   // Capture only a short trace if possible: the kafkajs adapter begins a loop for each batch, and long traces would slow it down.

@@ -81,7 +81,7 @@ export class Commits {
     await this.commit(commits, limits, isAutomatic);
   }
 
-  /** Commits the offsets. If they come from a record or a batch, `reader` identifies the ownership of the partition under which that record or batch was read. Errors: ClientError. */
+  /** Commits the offsets. `reader` is given if the offsets come from a record or a batch. It identifies the period of partition ownership in which the record or batch was read. Errors: ClientError. */
   async commit(
     offsets: readonly OffsetToCommit[],
     limits: CallTime,

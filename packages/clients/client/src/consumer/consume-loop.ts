@@ -16,7 +16,7 @@ export class ConsumeLoop {
   readonly #contactTimeoutMs: number;
   /** Runs one step. Returns the time for the next one, or Infinity if only an event can cause more work. */
   readonly #step: (nowMs: number) => number;
-  /** Whether a coordinator or a leader has ever responded. After a response, failures count as outages, and no longer as a sign of wrong settings. */
+  /** Whether a coordinator or a leader has ever responded. Before the first response, a failure suggests wrong settings. Afterwards, it counts as an outage. */
   hasContact = false;
   /** When the wait for the first response began. `#failure` is the latest error. */
   #startedMs: number | undefined;

@@ -59,8 +59,13 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   }
 
   /**
-   * False if the rest of the batch should not be processed: after a seek or a pause, when the group gives the partition to another member, and when the
-   * consumer stops. From then on, only records that are marked with `markDone` count as done.
+   * Whether the rest of the batch should still be processed. It becomes false in these cases:
+   *
+   * - The application has called `seek` or `pause`.
+   * - The group gives the partition to another member.
+   * - The consumer stops.
+   *
+   * Once it is false, only records that are marked with `markDone` count as done.
    */
   get isCurrent(): boolean {
     const isCurrent = this.#supply.mayContinue(this.#delivery);

@@ -22,10 +22,7 @@ export type PartitionsListener = (partitions: readonly TopicPartition[]) => void
 
 /** The callbacks through which a consumer reports rebalances and stalls. */
 export interface ConsumerEvents {
-  /**
-   * Called with the partitions that the consumer has gained. The callback may `seek` in them before their first record. The list is empty after a rebalance
-   * that brings no new partitions, such as the first rebalance of a member that gets none.
-   */
+  /** Called with the partitions that the consumer has gained. The callback may `seek` in these partitions before their first record is delivered. The list is empty if a rebalance brings no new partitions, even if it is the member's first rebalance. */
   readonly onAssigned?: PartitionsListener | undefined;
   /** Called before partitions go to other members. With `autoCommit`, their finished records have already been committed. */
   readonly onRevoked?: PartitionsListener | undefined;
@@ -108,7 +105,7 @@ export function consumerConfig(
   };
 }
 
-/** Returns the group protocol to try first. If the protocol is `auto`, a consumer that sets `partitionAssignmentStrategy` starts with the classic protocol, because only the classic protocol uses that setting. */
+/** Returns the group protocol to try first. With the protocol `auto`, this depends on `partitionAssignmentStrategy`. If that setting is given, the consumer starts with the classic protocol, because only the classic protocol uses it. */
 function firstProtocolOf(
   { groupProtocol }: ConsumerSettings,
   options: Readonly<Record<string, unknown>>,

@@ -70,10 +70,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
     return new RecordIterator(this.#supply, this.#config.settings.maxPollRecords, callers);
   }
 
-  /**
-   * Iterates over batches of up to `maxPollRecords` records. Asking for the next batch marks all records of the last one as done, unless its `isCurrent`
-   * was false.
-   */
+  /** Iterates over batches of up to `maxPollRecords` records. Asking for the next batch marks all records of the previous batch as done. This does not happen if the previous batch's `isCurrent` was false. */
   batches(): AsyncGenerator<ConsumerBatch<Key, Value>, void, undefined> {
     return new BatchIterator(this.#supply, this.#config.settings.maxPollRecords, readerOf(Consumer.prototype.batches));
   }
@@ -140,8 +137,9 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Stops returning records of these partitions until they are resumed or revoked. Without an argument, it pauses all partitions, including those that are
-   * assigned before the next `resume`. The consumer stays a member of its group.
+   * Stops returning records of these partitions until they are resumed or revoked. The consumer stays a member of its group.
+   *
+   * Without an argument, the call pauses all partitions. Partitions that are assigned later are then paused too, until the next `resume`.
    */
   pause(partitions?: readonly TopicPartition[]): void {
     for (const partition of this.#chosen(partitions)) partition.isPaused = true;
@@ -184,8 +182,13 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Commits offsets, and resolves once the coordinator has stored them. Without an argument, commits all records that are done. With a record or a batch,
-   * commits up to and including it. With offsets, each is the offset of the next record to read. Errors: ClientError.
+   * Commits offsets, and resolves once the coordinator has stored them. The argument says what to commit:
+   *
+   * - No argument: all records that are done.
+   * - A record or a batch: everything up to and including it.
+   * - A list of offsets: each is the offset of the next record to read.
+   *
+   * Errors: ClientError.
    */
   async commit(
     what?: ConsumerRecord<Key, Value> | ConsumerBatch<Key, Value> | readonly OffsetToCommit[],
@@ -232,9 +235,15 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Ends the loops and waits for the records that they are working on. Then commits the done records (with `autoCommit`), leaves the group and closes the
-   * connections. If a loop or handler calls `close`, its current record is not waited for, and is therefore delivered again. Further calls wait for the first call.
-   * `timeoutMs` defaults to 30 seconds.
+   * Closes the consumer in these steps:
+   *
+   * 1. Ends the loops, and waits for the records that they are working on.
+   * 2. Commits the done records, if `autoCommit` is on.
+   * 3. Leaves the group and closes the connections.
+   *
+   * If a loop or handler calls `close`, the consumer does not wait for its current record. That record is delivered again.
+   *
+   * Further calls wait for the first call. `timeoutMs` defaults to 30 seconds.
    */
   close({ timeoutMs = CLOSE_TIMEOUT_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#config.signal?.removeEventListener('abort', this.#onAbort);

@@ -1,7 +1,7 @@
 /**
  * Commits and fetches the offsets of a group.
  *
- * Commits that are made together share a request, and only one request is in flight, so that a retried commit never replaces a later one.
+ * Commits that are made together share a request. Only one request is in flight at a time, so a retried commit never replaces a later one.
  * Source: org.apache.kafka.clients.consumer.internals.CommitRequestManager.
  */
 import { TransportError, type Uuid, ZERO_UUID } from '@skarab/base';
@@ -27,7 +27,7 @@ import type { Lifetime } from '../core/consumer/lifetime.ts';
 import type { OffsetToCommit } from '../producer/transaction.ts';
 
 export interface OwnedOffset extends OffsetToCommit {
-  /** This consumer's ownership of the partition. It ends when the consumer loses the partition, and stays ended if the partition is assigned again. Undefined if the consumer did not have the partition. */
+  /** The period in which this consumer owns the partition. It ends when the consumer loses the partition, and a later assignment does not revive it. Undefined if the consumer did not have the partition. */
   readonly lifetime: Lifetime | undefined;
   /** The ID of the topic that was read, so that the offset is not committed to a recreated topic of the same name. `ZERO_UUID` matches any topic. */
   readonly topicId: Uuid;
@@ -200,7 +200,7 @@ export class GroupOffsets {
     );
   }
 
-  /** Throws the most serious error among `codes`, if there is one. `epoch` is the member epoch that the request had. The errors in `stale` become retriable, because a retry with a newer member epoch resolves them. */
+  /** Throws the most serious error among `codes`, if there is one. `epoch` is the member epoch that was sent in the request. The errors in `stale` are thrown as retriable, because a retry with a newer member epoch resolves them. */
   #throwFirst(codes: readonly ErrorCode[], epoch: number, stale: ReadonlySet<ErrorCode>): void {
     const code = codes.find((one) => one !== ErrorCode.NONE && !isRetriable(one)) ?? codes.find((one) => one !== 0);
     if (code === undefined) return;

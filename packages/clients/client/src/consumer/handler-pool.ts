@@ -14,7 +14,13 @@ import type { RecordSupply } from './record-supply.ts';
 export interface HandlerOptions {
   /** How many calls of the handler may be in progress. Default: 16. */
   readonly concurrency?: number;
-  /** Which records are handled one after the other: those of a partition, those with the same key in a partition, or none. Default: `partition`. */
+  /**
+   * Which records are handled one after the other:
+   *
+   * - `partition` (the default): the records of a partition.
+   * - `key`: the records that have the same key and partition.
+   * - `none`: records may be handled in any order.
+   */
   readonly order?: 'partition' | 'key' | 'none';
 }
 

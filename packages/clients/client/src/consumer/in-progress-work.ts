@@ -1,4 +1,4 @@
-/** Tracks the loops and handlers that are working on a record. A closing consumer waits for them, except for a loop or handler that has itself called `close`. */
+/** Tracks the loops and handlers that are working on a record, so that a closing consumer can wait for them. The consumer does not wait for a loop or handler that has itself called `close`. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Clock } from '@skarab/base';
 

@@ -1,5 +1,7 @@
 /**
- * The states of an iterator: `new`, then `waiting` for an item or `holding` one, and finally `ended`. Asking for the next item marks the last one as done. `break` and errors leave it undone, so that it is delivered again.
+ * The base of the consumers' iterators. An iterator starts as `new`. It then alternates between `waiting` for an item and `holding` an item, until it is `ended`.
+ *
+ * Asking for the next item marks the previous item as done. After `break` or an error, the item stays undone and is delivered again.
  *
  * This is not a generator, because a generator's `return` would be queued behind a `next` that is waiting for records.
  */

@@ -1,7 +1,13 @@
 /**
  * Drives a `GroupMember`: sends its requests and carries out its rebalances.
  *
- * When a partition is revoked, the consumer first stops reading it. Once the application has finished its current records, their offsets are committed, then `onRevoked` runs, and then the group is notified.
+ * A partition is revoked in these steps:
+ *
+ * 1. The consumer stops reading the partition.
+ * 2. The application finishes its current records.
+ * 3. The offsets of the finished records are committed.
+ * 4. `onRevoked` runs.
+ * 5. The group is notified.
  */
 import type { CoordinatorChannel, MemberCall } from '@skarab/connections';
 import type { ClientContext } from '../cluster/client-context.ts';
@@ -82,7 +88,7 @@ export class Membership {
     if (call !== undefined) await this.#send({ ...call, timeoutMs: LEAVE_TIMEOUT_MS });
   }
 
-  /** Waits for the member ID that the coordinator gives a new member. The request to leave needs this ID. Without that request, the coordinator would keep the group waiting for this member. */
+  /** Waits for the member ID that the coordinator gives a new member. The member needs this ID to leave the group. If the member did not leave, the coordinator would keep the whole group waiting for it. */
   async #identified(): Promise<void> {
     const timeout = Promise.withResolvers<void>();
     const timer = this.#deps.context.clock.after(LEAVE_TIMEOUT_MS, timeout.resolve);

@@ -32,9 +32,10 @@ export class OffsetLookup {
   }
 
   /**
-   * Returns the offset of the first record at or after `timestamp` in each partition, keyed by `nameOf`, or the end offset if there is no such record. The
-   * timestamp -1 means the end, and -2 the start. `onFound` is called as soon as a partition's offset is known, because other partitions may lack a leader for
-   * a long time. Errors: ClientError, after `timeoutMs` if it is retriable; the reason of the signal.
+   * Returns the offset of the first record at or after `timestamp` in each partition, keyed by `nameOf`. A partition without such a record gets its end offset. The timestamp -1 means the end, and -2 means the start.
+   *
+   * `onFound` is called as soon as a partition's offset is known, because other partitions may lack a leader for a long time.
+   * Errors: ClientError, after `timeoutMs` if it is retriable; the reason of the signal.
    */
   async find<Partition extends TopicPartition>(
     partitions: readonly Partition[],
@@ -89,7 +90,7 @@ export class OffsetLookup {
     timestamp: number,
     onFound: (partition: Partition, position: Position) => void,
   ): Promise<void> {
-    // Look up the end offsets before the timestamps. An end offset is the result if no record is recent enough, and if it were read afterwards, it would skip records that were written between the two requests.
+    // Look up the end offsets before the timestamps. The end offset is the result if no record is recent enough. In the opposite order, records that are written between the two requests would be skipped.
     const ends = await this.#list(nodeId, targets, timestamp < 0 ? timestamp : LATEST);
     const asked = [...ends.positions.keys()];
     const found = timestamp < 0 || asked.length === 0 ? ends : await this.#list(nodeId, asked, timestamp);

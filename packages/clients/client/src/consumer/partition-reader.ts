@@ -43,7 +43,7 @@ export class PartitionReader {
     this.#fetcher = new Fetcher(fetcher, context.cluster.metadata, this.assignment, context.random, events);
   }
 
-  /** Reads a partition from an offset on. With the ID of the topic that the offset belongs to, the reader notices if the topic was recreated since. */
+  /** Starts reading a partition at an offset. If you pass the topic ID that belongs to the offset, the reader notices when the topic has been recreated. */
   seek({ topic, partition }: TopicPartition, offset: number, topicId?: Uuid): AssignedPartition {
     const context = { topic, isKey: false };
     const source = { topic, partition, key: bytes, value: bytes, keyContext: context, valueContext: context };

@@ -1,4 +1,11 @@
-/** Provides the loops of a consumer with records, and runs its background components: `Subscription` joins the group, `StartingPositions` and `Fetcher` read ahead, `Commits` commits offsets, and `ConsumerWatch` detects stalls. */
+/**
+ * Provides the loops of a consumer with records, and runs the consumer's background components:
+ *
+ * - `Subscription` joins the group.
+ * - `StartingPositions` and `Fetcher` read ahead.
+ * - `Commits` commits offsets.
+ * - `ConsumerWatch` detects stalls.
+ */
 import { StateError, TimeSlice } from '@skarab/base';
 import { CoordinatorChannel, CoordinatorType } from '@skarab/connections';
 import { type ClientError, clientError } from '../client-error.ts';
@@ -102,7 +109,7 @@ export class RecordSupply {
     });
   }
 
-  /** The advice for an application that reads this consumer with a stream, which would commit records before they are processed. Undefined if the consumer commits nothing on its own. */
+  /** The advice for an application that reads this consumer with a stream. A stream reads ahead, so records would be committed before they are processed. Undefined if the consumer never commits automatically. */
   get streamAdvice(): string | undefined {
     if (!this.commits.isAutomatic) return undefined;
     return 'use forEach(), or a loop that awaits each write to the stream';

@@ -1,6 +1,4 @@
-/**
- * The topics of a consumer and its membership in the group: joins, falls back to the classic protocol, leaves, and joins again.
- */
+/** Manages the topics of a consumer and its membership in the group. It joins the group, falls back to the classic protocol if necessary, leaves, and joins again. */
 
 import { ExponentialBackoff } from '@skarab/base';
 import type { CoordinatorChannel } from '@skarab/connections';

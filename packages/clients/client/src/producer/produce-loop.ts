@@ -34,7 +34,7 @@ export class ProduceLoop {
   readonly #events: ProduceLoopEvents;
   readonly #telemetry: ProducerTelemetry;
   readonly #keepAlive: KeepAlive;
-  /** For each broker with batches being compressed, a promise that resolves when its latest request may be sent. This keeps the requests in order. */
+  /** Keeps the requests to each broker in order while batches are being compressed. A broker's promise resolves when the latest request to that broker may be sent. */
   readonly #leaving = new Map<number, Promise<void>>();
   #isScheduled = false;
   #isRefreshing = false;

@@ -85,7 +85,7 @@ export function producerConfig(
   };
 }
 
-/** Returns the size to which batches may grow. Only idempotent producers let batches grow beyond `batchSize`: the broker may reject a large batch, and without sequence numbers, splitting it would reorder the records. */
+/** Returns the size to which batches may grow. Only idempotent producers let batches grow beyond `batchSize`. The broker may reject a large batch, which must then be split. Without sequence numbers, splitting would reorder the records. */
 function maxBatchSizeOf(
   { batchSize, maxRequestSize }: ProducerSettings,
   options: Readonly<Record<string, unknown>>,

@@ -31,7 +31,7 @@ import { FailedWrites } from './write-error.ts';
 import { WriteFailures } from './write-failures.ts';
 
 interface Flush {
-  /** A flush ends once all waiting records up to this `ticket`, and all batches up to `order`, have their outcome. */
+  /** Marks the last waiting record that the flush covers. `order` marks the last batch that it covers. The flush ends once all covered records and batches have an outcome. */
   readonly ticket: number;
   order: number | undefined;
   readonly resolve: () => void;
@@ -189,8 +189,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /**
-   * Runs `work` in a transaction and commits it, or aborts it if `work` throws. Unless the producer is closed, the call waits for the outcome however long the
-   * coordinator is unavailable, so that the caller never repeats work that was committed.
+   * Runs `work` in a transaction and commits it, or aborts it if `work` throws.
+   *
+   * If the coordinator is unavailable, the call waits for the outcome without a time limit, so that the caller never repeats work that was committed. Only closing the producer ends this wait.
    * Errors: those of `work`; ClientError if the transaction was aborted (`abortable`) or the producer has become unusable (`fatal`).
    */
   async transaction<Result>(work: (transaction: Transaction<Key, Value>) => Promise<Result>): Promise<Result> {

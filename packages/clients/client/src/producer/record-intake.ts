@@ -1,8 +1,13 @@
 /**
  * Takes records from the application: serializes them, selects their partition and appends them to that partition's open batch.
  *
- * Records wait in line if the partitions of their topic are unknown, if a serializer returns a promise, or if the memory is full. Later records of the
- * topic then wait behind them, so that their order is kept. The only exception is a record for a partition that the topic does not have: later records may pass it.
+ * A record has to wait in these cases:
+ *
+ * - The partitions of its topic are unknown.
+ * - A serializer returns a promise.
+ * - The memory is full.
+ *
+ * Later records of the topic wait behind it, so that their order is kept. They may pass it only if it is for a partition that the topic does not have.
  */
 import { type KafkaError, type Random, StateError, TransportError } from '@skarab/base';
 import type { ClusterClient } from '@skarab/connections';

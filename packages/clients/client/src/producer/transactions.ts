@@ -1,8 +1,7 @@
 /**
  * Runs the transactions of a producer, one after the other.
  *
- * The first request fences earlier producers with the same transactional ID. It is sent when the producer is created, so that their open transactions
- * end before this application reads committed offsets.
+ * The first request fences earlier producers with the same transactional ID, and ends their open transactions. This must happen before the application reads committed offsets, so the request is sent when the producer is created.
  */
 import { type KafkaError, StateError } from '@skarab/base';
 import { ApiError, ErrorCode } from '@skarab/protocol';

@@ -51,6 +51,11 @@ export interface Deserializer<T> {
 
 /** A serializer and a deserializer for the same type. */
 export interface Serde<T> extends Serializer<T>, Deserializer<T> {
-  /** Preloads what the serde needs for a topic, so that state stores can use the serde synchronously. After a call with `use` = `write`, `serialize` returns no promise for this topic. After a call with `use` = `read`, `deserialize` needs no `prepare` for the records written so far. */
+  /**
+   * Preloads what the serde needs for a topic, so that state stores can use the serde synchronously. The effect depends on `use`:
+   *
+   * - `write`: afterwards, `serialize` returns no promise for this topic.
+   * - `read`: afterwards, `deserialize` needs no `prepare` for the records written so far.
+   */
   prepareTopic?(context: SerdeContext, use: 'write' | 'read'): Promise<void>;
 }

@@ -54,8 +54,10 @@ export const consumerSettings = {
   /** The assignors for the protocol `classic`, by preference. Partitions move without a pause only if `cooperative-sticky` is the only one. */
   partitionAssignmentStrategy: assignors,
   /**
-   * With the protocol `classic`, how long the group waits for a heartbeat before it removes this member. With the protocol `consumer`, how long a static member keeps trying
-   * to rejoin after a crash, while its previous process still holds the instance ID.
+   * The meaning depends on the group protocol:
+   *
+   * - `classic`: how long the group waits for a heartbeat before it removes this member.
+   * - `consumer`: how long a static member keeps trying to rejoin after a crash. Its previous process may still hold the instance ID.
    */
   sessionTimeoutMs: integer('session.timeout.ms', 45_000),
   /** With the protocol `classic`, the time between heartbeats. */

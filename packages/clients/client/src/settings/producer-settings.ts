@@ -34,7 +34,7 @@ export const producerSettings = {
   bufferMemory: integer('buffer.memory', 33_554_432, 0, Number.MAX_SAFE_INTEGER),
   /** How long `send` waits for memory, and records wait for the metadata of their topic. */
   maxBlockMs: integer('max.block.ms', 60_000),
-  /** How long the producer keeps requesting a topic's metadata after its last record for the topic. After this time, the producer's metadata requests can no longer cause a deleted topic to be auto-created again. */
+  /** How long the producer keeps requesting a topic's metadata after its last record for the topic. These requests can cause a deleted topic to be auto-created again. */
   metadataMaxIdleMs: integer('metadata.max.idle.ms', 300_000, 5000),
   /** How long a record may take from `send` to the response, including all retries. */
   deliveryTimeoutMs: integer('delivery.timeout.ms', 120_000),

@@ -152,8 +152,13 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Ends the loops and waits for the records that they are working on. Then acknowledges the finished records, releases all others, leaves the group and closes
-   * the connections. It does not wait for a loop or handler that calls it. Further calls wait for the first call. `timeoutMs` defaults to 30 seconds.
+   * Closes the consumer in these steps:
+   *
+   * 1. Ends the loops, and waits for the records that they are working on.
+   * 2. Acknowledges the finished records, and releases all others.
+   * 3. Leaves the group and closes the connections.
+   *
+   * If a loop or handler calls `close`, the consumer does not wait for it. Further calls wait for the first call. `timeoutMs` defaults to 30 seconds.
    */
   close({ timeoutMs = CLOSE_TIMEOUT_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#signal?.removeEventListener('abort', this.#onAbort);

@@ -60,7 +60,7 @@ export class MetricsReporter {
         const error = await cluster.refreshMetadata();
         if (error !== undefined) throw error;
       }, limits.timeoutMs);
-      // Also wait for `identified`, which rejects when the client is closed, because closing the client does not end an attempt to connect.
+      // Closing the client does not end an attempt to connect. So also wait for `identified`, which rejects when the client is closed.
       await Promise.race([connected, identified]);
       return identified;
     });

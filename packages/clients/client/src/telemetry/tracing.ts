@@ -8,7 +8,7 @@ export interface Tracing {
   send(record: AnyRecord, send: (record: AnyRecord) => Promise<RecordMetadata>): Promise<RecordMetadata>;
   /** Returns the record with headers that carry the trace context. The span ends at once, because nothing waits for the outcome. */
   write(record: AnyRecord): AnyRecord;
-  /** The application has received these records of one partition, after waiting since `startMs` (milliseconds since the epoch). */
+  /** Called when the application has received these records of one partition. `startMs` is when it began to wait, in milliseconds since the epoch. */
   received(records: readonly ConsumerRecord<unknown, unknown>[], groupId: string | undefined, startMs: number): void;
   /** Calls `handler` in the record's trace context, in a span that ends when the handler has finished. `forEach` wraps its handler in this. */
   process<Result>(record: ConsumerRecord<unknown, unknown>, handler: () => Result, groupId?: string): Result;

@@ -77,7 +77,7 @@ export async function fetchTopicOffsetsByTimestamp(
   const timestampMs = Number(timestamp ?? LATEST);
   ensure(Number.isInteger(timestampMs), `Invalid timestamp ${timestamp}`);
   return access.repeat('UNKNOWN_TOPIC_OR_PARTITION', async () => {
-    // Look up the end offsets first. They are the result if no message is recent enough, and if they were read afterwards, they would skip messages that were written between the two lookups.
+    // Look up the end offsets first. The end offset is the result if no message is recent enough. In the opposite order, messages that are written between the two lookups would be skipped.
     const high = await lookUp(access, topic, LATEST);
     const found = await lookUp(access, topic, timestampMs);
     return [...found].map(([partition, offset]) => ({

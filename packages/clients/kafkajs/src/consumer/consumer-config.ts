@@ -96,9 +96,9 @@ export interface ConsumerRunConfig {
   /** Whether processed messages are committed after each batch. Default: true. */
   autoCommit?: boolean;
   /**
-   * Whether a group that starts at the end of a partition commits that position at once, so that a restart skips nothing. It does so even with
-   * `autoCommit: false`. Set this to false if the application never commits, and wants each new process to start at the end. kafkajs has no such
-   * option. Default: true.
+   * Applies when a group starts at the end of a partition. If true, the consumer commits this position at once, so that a restart skips nothing. It does so even with `autoCommit: false`.
+   *
+   * Set this to false if the application never commits, and wants each new process to start at the end. kafkajs has no such option. Default: true.
    */
   commitFirstOffsets?: boolean;
   /** The time between commits within a batch, in milliseconds. */

@@ -41,7 +41,7 @@ export const SESSION_TIMEOUT_MS = 30_000;
 /** If a handler takes longer than this for one message, the consumer loses its partitions. */
 const MAX_POLL_INTERVAL_MS = 300_000;
 const MAX_FETCH_BYTES = 10_485_760;
-/** The default for `maxWaitTimeInMs`. Partitions that are newly assigned, resumed or moved by a seek wait for the fetch in flight, so the default of kafkajs, 5 s, would stall them. */
+/** The default for `maxWaitTimeInMs`. After an assignment, a resume or a seek, a partition must wait for the fetch in flight. The default of kafkajs, 5 s, would make that wait too long. */
 const MAX_FETCH_WAIT_MS = 500;
 const MAX_INT = 0x7fffffff;
 

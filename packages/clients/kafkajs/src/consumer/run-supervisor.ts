@@ -1,6 +1,4 @@
-/**
- * Starts, stops and restarts the runs of a consumer. It is `idle`, `running`, `restarting` after a crash, or `stopping` while a run waits for its handlers.
- */
+/** Starts, stops and restarts the runs of a consumer. The states are `idle`, `running`, `restarting` (after a crash) and `stopping` (while a run waits for its handlers). */
 import type { Timer } from '@skarab/base';
 import type { LocalMembers } from '../local-members.ts';
 import { resolvedRetry } from '../retry.ts';
@@ -34,12 +32,12 @@ export class RunSupervisor {
     return this.#order !== undefined;
   }
 
-  /** The current run, or undefined between runs. Once the next run has been requested, a run that is ending is returned only to that run's own handlers. */
+  /** The current run, or undefined between runs. A run may still be ending when the next run has already been requested. Only the ending run's own handlers then get the ending run. */
   get current(): GroupRun | undefined {
     return this.#isQueued && this.#run?.isCaller !== true ? undefined : this.#run;
   }
 
-  /** Creates the run before it returns, unless the last one is still ending. Resolves when the consumer has joined its group, or has stopped. */
+  /** Starts a run. The run is created synchronously, unless the previous run is still ending. Resolves when the consumer has joined its group, or has stopped. */
   async run(config: ConsumerRunConfig): Promise<void> {
     const order = { config };
     const isCaller = this.#run?.isCaller === true;

@@ -1,4 +1,4 @@
-/** Tracks producer calls that the application may not have awaited. The underlying client cannot track them, because it does not know of a call while that call is still looking up its topic's partitions. */
+/** Tracks producer calls that the application may not have awaited. Each call first looks up its topic's partitions. During the lookup, the underlying client does not know of the call, and so cannot track it. */
 export class PendingCalls {
   readonly #calls = new Set<Promise<unknown>>();
 

@@ -1,6 +1,7 @@
 /**
- * The transaction of kafkajs: `open`, `ending` while `commit` or `abort` runs, and then `ended`. It contains all calls before `commit`, also those that
- * were not awaited, and cannot be committed if one of them has failed.
+ * The transaction of kafkajs. It starts as `open`, is `ending` while `commit` or `abort` runs, and is then `ended`.
+ *
+ * It contains all calls made before `commit`, even calls that were not awaited. If one of these calls has failed, the transaction cannot be committed.
  */
 import type { ClientError, OffsetToCommit, OpenTransaction } from '@skarab/client';
 import { ensure, offsetOf } from '../checks.ts';

@@ -1,4 +1,4 @@
-/** The JSON Schema checks that compare values. They replace Ajv's own checks, which divide in binary floating point, and which call `valueOf` on objects although `valueOf` may be a property of the data. */
+/** The JSON Schema checks that compare values. They replace Ajv's own checks, which have two faults. Ajv divides in binary floating point. It also calls `valueOf` on objects, although the data may have its own property of that name. */
 
 /** Returns whether `value` is a multiple of `factor`. It compares the decimal digits that JSON has, so 19.99 is a multiple of 0.01. */
 export function isMultiple(value: number, factor: number): boolean {

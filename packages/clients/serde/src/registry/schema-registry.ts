@@ -116,8 +116,9 @@ export class SchemaRegistry {
   }
 
   /**
-   * Returns the schema with this GUID. The result may lack the numeric ID, because IDs depend on the registry context. Pass the record's subject, because a GUID covers only the
-   * names of a schema's references, and those names may mean different schemas in each context.
+   * Returns the schema with this GUID. The result may lack the numeric ID, because IDs depend on the registry context.
+   *
+   * Pass the record's subject, which determines the context. A GUID covers only the names of a schema's references, and the same name may mean a different schema in each context.
    * Errors: RegistryError SCHEMA_NOT_FOUND; SchemaError if it is unclear which context is meant.
    */
   async schemaByGuid(guid: string, subject = ''): Promise<RegisteredSchema> {

@@ -87,7 +87,7 @@ export interface ResultOptions<Value> extends TableOptions {
 export interface GraceOptions {
   /** The grace period: how long after its end a window still accepts records, in stream time. Default: 0. */
   readonly grace?: Duration | undefined;
-  /** When all inputs of the task have had no records and no lag for this long, stream time advances with the wall clock, so windows close. Default: only records advance stream time. */
+  /** Lets windows close without new records. An input is idle if it has no records and no lag. Once all inputs of the task have been idle for this long, stream time advances with the wall clock. Default: only records advance stream time. */
   readonly closeIdleAfter?: Duration | undefined;
 }
 
@@ -118,7 +118,7 @@ export type Windows = TimeWindows | SlidingWindows | SessionWindows;
 export interface WindowedOptions extends Named, StoreOptions {
   /** `updates` sends each change of a window. `final` sends one result when the window has closed. Default: `updates`. */
   readonly emit?: 'updates' | 'final' | undefined;
-  /** How long windows remain queryable, measured from a window's start or a session's end. The default and minimum is as long as the window accepts records. */
+  /** How long windows remain queryable, measured from a window's start or a session's end. It must be at least as long as the window accepts records, which is also the default. */
   readonly retention?: Duration | undefined;
 }
 
@@ -179,7 +179,7 @@ export interface ForeignKeyOptions<Key, Value, ForeignKey, Result>
 
 /** The options of `suppress`. */
 export interface SuppressOptions<Key> extends Named, StoreOptions, Pick<GraceOptions, 'closeIdleAfter'> {
-  /** How long the updates of a key wait after the first, in stream time. With `window-closes`, only the final result of a window is sent. */
+  /** How long to buffer the updates of a key, in stream time, counted from its first update. With `window-closes`, only the final result of a window is sent. */
   readonly until: Duration | (Key extends Windowed<unknown> ? 'window-closes' : never);
   /** The maximum number of buffered keys per task. Above it, the oldest are emitted early. It cannot be combined with `window-closes`. Default: no limit, because the buffer spills to disk. */
   readonly maxKeys?: number | undefined;

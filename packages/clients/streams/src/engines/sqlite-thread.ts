@@ -1,8 +1,14 @@
 /**
- * The thread that does all slow work of SQLite: recovery, changes, checkpoints and syncs. It opens the database for each job, and so keeps no memory.
+ * The thread that does all slow SQLite work: recovery, changes, checkpoints and syncs. It opens the database anew for each job, so it holds no memory between jobs.
  *
- * Shape of a chunk, for each change: the size of key and value together (4), the size of the key (4), the key, the value. Keys begin with the byte 1, and
- * values end with four bytes for the CRC-32 of both, so that neither is empty. A change without a value deletes its key.
+ * Layout of each change in a chunk:
+ *
+ * 1. The size of the key and the value together (4 bytes).
+ * 2. The size of the key (4 bytes).
+ * 3. The key. It begins with the byte 1, so it is never empty.
+ * 4. The value. It ends with four bytes for the CRC-32 of the key and the value, so it is never empty either.
+ *
+ * A change without a value deletes its key.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { MessagePort, Worker } from 'node:worker_threads';

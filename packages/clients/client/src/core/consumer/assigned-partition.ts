@@ -25,7 +25,7 @@ export interface Delivery {
   done: number;
   /** Which records are finished, by index. Used only if the application works on several records at a time. */
   readonly finished: boolean[];
-  /** The value of `done` when `ConsumerWatch` last checked this delivery, or -1 if the application has made progress that `done` does not show. `sinceMs` is when `ConsumerWatch` last saw progress. */
+  /** The value of `done` when `ConsumerWatch` last checked this delivery. It is set to -1 when the application makes progress that `done` does not show. `sinceMs` is when `ConsumerWatch` last saw progress. */
   checkedDone: number;
   sinceMs: number;
 }
@@ -145,8 +145,9 @@ export class AssignedPartition {
   }
 
   /**
-   * Call this before committing a position, and then call the returned function with whether the commit succeeded. If a seek has happened in between, the returned function does not update `committedOffset`,
-   * because the offsets after a seek may be smaller than the committed offset.
+   * Call this before committing a position. When the commit has ended, call the returned function and say whether the commit succeeded.
+   *
+   * If a seek has happened during the commit, the returned function leaves `committedOffset` unchanged. The reason is that offsets after a seek may be smaller than the committed offset.
    */
   committing(position: Position): (isStored: boolean) => void {
     const seeks = this.#seeks;
@@ -157,7 +158,7 @@ export class AssignedPartition {
     };
   }
 
-  /** The position for an automatic commit: `done`, or the position of the commit in flight if that position is further ahead. Undefined if there is nothing new to commit. */
+  /** The position for an automatic commit. It is normally `done`. If a commit in flight is further ahead, it is the position of that commit. Undefined if there is nothing new to commit. */
   get uncommitted(): Position | undefined {
     const { done } = this;
     if (done === undefined || done.offset <= this.committedOffset) return undefined;

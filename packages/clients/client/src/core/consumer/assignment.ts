@@ -64,7 +64,7 @@ export class Assignment {
     this.#ready.add(partition);
   }
 
-  /** Hands out records of the next partition that has some and that the application is not working on. Errors: CorruptDataError. */
+  /** Hands out the records of the next partition that has unread records. Partitions that the application is working on are skipped. Errors: CorruptDataError. */
   take(max: number): Delivery | undefined {
     for (const partition of this.#ready) {
       if (partition.isPaused || partition.isSuspended || partition.delivery !== undefined) continue;

@@ -1,7 +1,9 @@
 /**
- * A consumer in a group with the protocol `classic`: the members exchange subscriptions, and their leader assigns the partitions.
+ * A consumer in a group with the protocol `classic`. The members exchange subscriptions, and their leader assigns the partitions.
  *
- * With an eager assignor, members give all partitions back before they join. With a cooperative assignor, they keep reading, give up only the partitions that move, and then join once more.
+ * - With an eager assignor, members give all partitions back before they join.
+ * - With a cooperative assignor, members keep reading. They give up only the partitions that move, and then join once more.
+ *
  * Source: org.apache.kafka.clients.consumer.internals.ConsumerCoordinator; KIP-429.
  */
 

@@ -58,7 +58,7 @@ export class ConsumerGroupMember implements GroupMember {
   readonly #ports: MemberPorts;
   readonly #memberId: string;
   #topics: readonly string[] | RegExp | FilteredTopics = [];
-  /** What heartbeats send as the topic pattern when the subscription has none. Only '' clears an earlier pattern, but brokers that don't support patterns accept only null. */
+  /** The topic pattern that heartbeats send if the subscription has no pattern. Two values are needed: only '' clears an earlier pattern, but brokers without support for patterns accept only null. */
   #noPattern: '' | null = null;
   /** The member epoch, which is 0 while the member is joining. */
   #epoch = 0;
@@ -73,7 +73,7 @@ export class ConsumerGroupMember implements GroupMember {
   #failures = 0;
   /** When the coordinator first reported that another member holds this member's instance ID. */
   #occupiedSinceMs: number | undefined;
-  /** The time until the next heartbeat while a new member has no partitions. It is short, because coordinators assign the first partitions with a delay (one second by default), and the member learns of them only from a heartbeat response. */
+  /** The time until the next heartbeat while a new member has no partitions. Coordinators assign the first partitions with a delay, of one second by default. The member learns of its partitions only from a heartbeat response, so this time is short. */
   #firstPauseMs = FIRST_PAUSE_MS;
   /** Which optional fields the next heartbeat contains. */
   #sends: 'all' | 'owned' | 'nothing' = 'all';

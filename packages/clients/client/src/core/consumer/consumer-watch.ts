@@ -1,7 +1,7 @@
 /**
  * Watches whether a consumer's application, heartbeats and fetches make progress.
  *
- * Shape: pure state, with the time as an argument.
+ * This class does no I/O, and gets the time as an argument.
  */
 import type { Assignment } from './assignment.ts';
 import { type Stall, type StallLimits, StallWatch } from './stall-watch.ts';

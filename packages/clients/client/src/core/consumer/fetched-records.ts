@@ -52,7 +52,7 @@ export class FetchedRecords {
   #checkpoint: Checkpoint = { at: 0, abortedCount: 0, abortedProducers: [] };
   /** The byte position up to which the application may have seen the batches. */
   #seenAt = 0;
-  /** Whether the application has modified bytes that would have to be decoded again. No further records can be taken then. */
+  /** Whether the application has modified fetched bytes that must be decoded again. If so, no further records can be taken. */
   isChanged = false;
   #next: Position;
   /** The byte position after the batches that have been opened. */

@@ -1,15 +1,18 @@
 /**
- * Fetches records ahead of the application, with one request at a time per broker.
+ * Fetches records ahead of the application, with one request at a time per broker. This class does no I/O, and gets the time as an argument.
  *
- * A partition counts as full when its unread records take half of `maxPartitionFetchBytes`. While the application is reading a full partition, the next request to its broker waits, so
- * that the request can include that partition. If the partition stays full, the broker's other partitions are fetched without it.
+ * A partition counts as full when its unread records take half of `maxPartitionFetchBytes`. While the application is reading a full partition, the next request to its broker waits, so that the request can include that partition. If the partition stays full, the broker's other partitions are fetched without it.
  *
- * Each request contains the leader epoch of the last record, so that the broker notices if the log has been truncated since that record. Java's consumers check for truncation
- * with OffsetForLeaderEpoch instead, before they fetch from a new leader.
+ * Each request contains the leader epoch of the last record. From this epoch, the broker can tell whether the log has been truncated. Java's consumers instead check for truncation with OffsetForLeaderEpoch, before they fetch from a new leader.
  *
- * If a position is no longer in the log, it is reset only after the application has processed the records fetched before it. Otherwise those records would be skipped. The
- * position is reset in the same way if the topic was created again. The new topic's offsets start from 0, so Java's consumers, which keep their position, skip as many records as they had read before.
- * Shape: pure state, with the time as an argument. Source: org.apache.kafka.clients.consumer.internals.AbstractFetch, KIP-227, KIP-320, KIP-392.
+ * A position is reset in two cases:
+ *
+ * - The position is no longer in the log.
+ * - The topic was deleted and created again, so its offsets start from 0. Java's consumers keep their position in this case, and skip as many records as they had read before.
+ *
+ * The reset waits until the application has processed the records that are already fetched. Otherwise, those records would be skipped.
+ *
+ * Source: org.apache.kafka.clients.consumer.internals.AbstractFetch, KIP-227, KIP-320, KIP-392.
  */
 import { ExponentialBackoff, type KafkaError, type Random, type Uuid, ZERO_UUID } from '@skarab/base';
 import {
@@ -87,7 +90,7 @@ interface Broker {
 
 /** The versions of Fetch that identify topics by name instead of by ID. */
 const withNames = withVersions(fetchApi, { max: 12 });
-/** How long a fetch request is delayed for a full partition (one with too many unread records), so that the request can include that partition. */
+/** How long a fetch request waits for the application to read a full partition, so that the request can include the partition. A partition is full if it has too many unread records. */
 const FULL_WAIT_MS = 50;
 
 export class Fetcher {
@@ -176,7 +179,11 @@ export class Fetcher {
     return broker;
   }
 
-  /** Builds a Fetch call. `fullForMs` is how long a partition of this broker has been full of unread records, or -1 if none is full. It caps the broker's wait, so that a full partition is fetched again soon after the application has read it. */
+  /**
+   * Builds a Fetch call. `fullForMs` is how long a partition of this broker has been full of unread records, or -1 if no partition is full.
+   *
+   * `fullForMs` limits how long the broker may wait before it responds. A full partition is therefore fetched again soon after the application has read it.
+   */
   #fetch(broker: Broker, ready: readonly Requested[], fullForMs: number): BrokerCall<FetchRequest, FetchResponse> {
     const { fetchMaxWaitMs, fetchMinBytes, fetchMaxBytes, isolation, rack } = this.#settings;
     const wanted = new Map<string, FetchPosition>();

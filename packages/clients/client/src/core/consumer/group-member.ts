@@ -1,8 +1,7 @@
 /**
  * The membership of a consumer in its group, whichever protocol the group uses.
  *
- * The host sends the calls that `step` returns, carries out each `rebalance` and then calls `onRebalanced`. Shape: pure state, with the time as an
- * argument.
+ * A member does no I/O, and gets the time as an argument. Its caller sends the requests that `step` returns. The caller also carries out each `rebalance`, and then calls `onRebalanced`.
  */
 
 import type { Random } from '@skarab/base';
@@ -45,8 +44,9 @@ export interface GroupMember {
   onRebalanced(rebalance: Rebalance, hasRevoked: boolean): void;
   subscribe(topics: Topics): void;
   /**
-   * Returns the call that ends the membership, or undefined if none is needed. `hasCoordinator` says whether a pending join may have reached the coordinator.
-   * In that case the member must leave explicitly, or the coordinator would keep partitions for a member that is gone.
+   * Returns the call that ends the membership, or undefined if no call is needed.
+   *
+   * `hasCoordinator` says whether a pending join may have reached the coordinator. If so, the member must leave explicitly. Otherwise, the coordinator would keep partitions for a member that is gone.
    */
   leave(hasCoordinator: boolean): MemberCall | undefined;
 }

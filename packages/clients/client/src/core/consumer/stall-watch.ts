@@ -1,7 +1,7 @@
 /**
- * Notices when a consumer has stopped: the application works on the same records for too long, or heartbeats or fetches get no response.
+ * Notices when a consumer has stalled. Either the application works on the same records for too long, or heartbeats or fetches get no response.
  *
- * Shape: pure state, with the time as an argument.
+ * This class does no I/O, and gets the time as an argument.
  */
 import type { TopicPartition } from './assignment.ts';
 

@@ -1,13 +1,11 @@
 /**
- * The batches of one partition that have no outcome yet, in order, and the sequence numbers by which the broker recognizes them.
+ * The batches of one partition that have no outcome yet, in order. The queue also gives them the sequence numbers by which the broker recognizes them.
  *
- * Rules that keep every record exactly once and in order:
+ * These rules make sure that every record is written exactly once and in order:
  * 1. A batch gets its sequence numbers when it is first sent, and keeps them when it is retried.
  * 2. Only the oldest batch without an outcome is retried. New batches wait until it has been sent again.
- * 3. If a broker refuses the oldest batch as out of order, it lacks an earlier batch that the producer has given up. Once no request is in flight, all batches are
- *    numbered again under the next epoch, so that the abandoned batch is refused if it still arrives.
- * 4. Until a topic has acknowledged a batch of this producer ID, and again after the producer was idle, only one batch is in flight. Brokers accept any first
- *    sequence number of a producer that they don't know or have forgotten, so they could write a later batch after refusing the first batch.
+ * 3. A broker may refuse the oldest batch as out of order. This means that the broker lacks an earlier batch, which the producer has given up. The producer waits until no request is in flight, and then numbers all batches again under the next epoch. If the abandoned batch still arrives, the broker refuses its old epoch.
+ * 4. Only one batch is in flight while the broker may not know the producer. This is so until the topic has acknowledged a batch of this producer ID, and again after the producer was idle. Brokers accept any first sequence number from an unknown producer, so they could otherwise refuse the first batch and write a later one.
  *
  * Source: org.apache.kafka.clients.producer.internals.TransactionManager, TxnPartitionMap. In contrast to Java's producer, each partition has its own
  * epoch, because brokers compare epochs by partition.

@@ -50,7 +50,7 @@ export function outcomeOf(errorCode: ErrorCode, context: OutcomeContext): Produc
     case ErrorCode.UNKNOWN_PRODUCER_ID:
       if (!isIdempotent) return 'failed';
       if (!isOldest) return 'retry';
-      // A transactional producer cannot restart its sequence numbers under a new epoch, unless the broker has merely forgotten the producer and no batch is missing.
+      // A transactional producer normally cannot restart its sequence numbers under a new epoch. It can do so only if the broker has merely forgotten the producer, and no batch is missing.
       return isTransactional && !(errorCode === ErrorCode.UNKNOWN_PRODUCER_ID && isForgotten) ? 'failed' : 'restart';
     case ErrorCode.INVALID_PRODUCER_EPOCH:
       return isTransactional || !isIdempotent ? 'failed' : 'restart';

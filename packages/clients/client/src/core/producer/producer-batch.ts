@@ -60,7 +60,7 @@ export class ProducerBatch {
   isInFlight = false;
   /** False if the batch's record was rejected before its serializers had finished. The record's key and value are then null. */
   isSerialized = true;
-  /** Whether the callers have been notified of the outcome. If a request with this batch is still in flight then, its response only tells the producer which sequence numbers the broker has. */
+  /** Whether the callers have been notified of the outcome. A request with this batch may still be in flight. Its response then only tells the producer which sequence numbers the broker has. */
   isSettled = false;
   retryAtMs = 0;
   /** Why the last attempt has failed. */
@@ -151,8 +151,9 @@ export class ProducerBatch {
   }
 
   /**
-   * Divides a batch into the records that may be written and those that the broker has refused, together with the records that are tied to them. `refused`
-   * contains indexes of records in this batch. Returns undefined if a part would be empty.
+   * Divides a batch into two parts. One part has the records that the broker has refused, and the records that are tied to them. The other part has the records that may still be written.
+   *
+   * `refused` contains indexes of records in this batch. Returns undefined if a part would be empty.
    */
   without(refused: readonly number[]): BatchHalves | undefined {
     const firsts = this.#firstOfTied();
@@ -161,7 +162,7 @@ export class ProducerBatch {
     return isKept.includes(true) && isKept.includes(false) ? this.#divide((index) => isKept[index]!) : undefined;
   }
 
-  /** Returns, for each record, the index of the first record of its group of records that must stay together (`Delivery.isTied`). A record outside such a group has its own index. */
+  /** Tied records (`Delivery.isTied`) form groups that must stay together. For each record, this returns the index at which its group starts. A record outside any group gets its own index. */
   #firstOfTied(): number[] {
     const firsts = Array.from({ length: this.#recordCount }, (_, index) => index);
     for (const { index, isTied } of this.deliveries)

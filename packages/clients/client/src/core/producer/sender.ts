@@ -1,8 +1,7 @@
 /**
  * Decides which batches are sent when and to which broker, and what each response means for its batches.
  *
- * The host calls `step` after every change, sends the requests that `step` returns, and calls `step` again at `wakeAtMs`. Batches with an outcome are in
- * `settled`. Shape: pure state, with the time as an argument.
+ * This class does no I/O, and gets the time as an argument. The caller calls `step` after every change, and again at `wakeAtMs`. It sends the requests that `step` returns. Batches that were written or have failed appear in `settled`.
  * Source: org.apache.kafka.clients.producer.internals.Sender, RecordAccumulator.
  */
 import { ExponentialBackoff, type KafkaError, type Random, TransportError } from '@skarab/base';
@@ -319,7 +318,7 @@ export class Sender {
   /** Fails a rejected batch. If the broker names the invalid records, only those fail, and the remaining records are sent again, because they belong to other callers. */
   #onRefused(sent: SentBatch, error: KafkaError, recordErrors: PartitionProduceResponse['recordErrors']): void {
     const { queue, batch } = sent;
-    // Don't divide a retried batch, whose earlier attempt may have been written, or a batch of a transaction, which fails as a whole.
+    // Two kinds of batch are not divided. A retried batch may have been written by an earlier attempt. A batch of a transaction fails as a whole.
     const isDivisible = batch.attempts === 1 && !batch.isSettled && this.#settings.transactionalId === undefined;
     const texts = new Map(recordErrors.map((one) => [one.batchIndex, one.batchIndexErrorMessage ?? error.message]));
     const reasons = new Map(batch.deliveries.map((delivery) => [delivery, texts.get(delivery.index)]));

@@ -22,7 +22,7 @@ const scratch = Buffer.allocUnsafeSlow(3 * 256);
 export class TopicQueues {
   readonly name: string;
   partitions: readonly PartitionQueue[] = [];
-  /** The queue of every partition that the topic has ever had. If the topic is recreated with fewer partitions and then grows again, the sequence numbers of those partitions must continue. */
+  /** The queue of every partition that the topic has ever had. Queues are never removed: a topic may be recreated with fewer partitions and then grow again, and the sequence numbers must continue in that case. */
   readonly #all: PartitionQueue[] = [];
   readonly #settings: PartitionerSettings;
   readonly #random: Random;

@@ -1,9 +1,13 @@
 /**
  * The state of a transactional producer: what it may do next, and what errors mean for its transaction.
  *
- * Errors are either abortable (only `abort` is allowed next) or fatal (the producer cannot be used any more). With transactions of version 2 (KIP-890),
- * brokers add partitions to the transaction when they receive records, and each end returns a new epoch. With version 1, partitions are added first,
- * and the epoch is raised only after errors (KIP-360).
+ * There are two kinds of error. After an abortable error, only `abort` is allowed. After a fatal error, the producer cannot be used any more.
+ *
+ * There are two versions of transactions:
+ *
+ * - Version 2 (KIP-890): brokers add a partition to the transaction when they receive its records. Each commit or abort returns a new epoch.
+ * - Version 1: the producer adds a partition before it sends records. The epoch is raised only after errors (KIP-360).
+ *
  * Source: org.apache.kafka.clients.producer.internals.TransactionManager.
  */
 import { StateError } from '@skarab/base';

@@ -28,7 +28,7 @@ export interface ShareGroupSettings {
 type Target = NonNullable<ShareGroupHeartbeatResponse['assignment']>['topicPartitions'];
 
 const LEAVE_EPOCH = -1;
-/** The time until the second heartbeat. It is short, because coordinators assign partitions with a delay (one second by default), and the member learns of them only from a heartbeat response. */
+/** The time until the second heartbeat. Coordinators assign partitions with a delay, of one second by default. The member learns of its partitions only from a heartbeat response, so this time is short. */
 const FIRST_PAUSE_MS = 300;
 
 export class ShareGroupMember {

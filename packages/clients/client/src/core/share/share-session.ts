@@ -1,7 +1,9 @@
 /**
  * A share session with one broker. Its requests acquire new records and acknowledge records that were acquired earlier.
  *
- * Only one request is in flight at a time. After an error or a missing response, a new session replaces this one, and the broker releases the records that the old session had acquired. Shape: pure state, with the time as an argument.
+ * Only one request is in flight at a time. After an error or a missing response, a new session replaces this one. The broker then releases the records that the old session had acquired.
+ *
+ * This class does no I/O, and gets the time as an argument.
  * Source: KIP-932, org.apache.kafka.clients.consumer.internals.ShareSessionHandler, ShareConsumeRequestManager.
  */
 import { type ExponentialBackoff, getOrInsert, type KafkaError, type Uuid } from '@skarab/base';
@@ -125,8 +127,9 @@ export class ShareSession {
   }
 
   /**
-   * Returns a call that acquires records of these partitions, and sends the pending acknowledgements. If there are acknowledgements for partitions that are no longer assigned, those are sent first,
-   * in a request without a fetch.
+   * Returns a call that acquires records of these partitions, and sends the pending acknowledgements.
+   *
+   * Some acknowledgements may belong to partitions that are no longer assigned. These are sent first, in a request that acquires nothing.
    */
   fetch(partitions: readonly SharedPartition[], limit: AcquireLimit): BrokerCall {
     const { groupId, memberId, fetchMinBytes: minBytes, fetchMaxBytes: maxBytes } = this.#settings;

@@ -1,11 +1,14 @@
 /**
- * Decides when a client pushes which metrics to the brokers, by the subscription that they return (KIP-714).
+ * Decides when a client pushes metrics to the brokers, and which metrics (KIP-714).
  *
- * ```
- *  GetTelemetrySubscriptions ─► PushTelemetry ─► … every interval … ─► PushTelemetry (terminating)
- *        ▲ again after an interval without wanted metrics, and after each error
- * ```
- * Shape: pure state, with the time as an argument. Source: org.apache.kafka.common.telemetry.internals.ClientTelemetryReporter.
+ * 1. The client asks which metrics the brokers want, with GetTelemetrySubscriptions.
+ * 2. It sends these metrics once per interval, with PushTelemetry.
+ * 3. When it closes, it sends a last PushTelemetry request that is marked as terminating.
+ *
+ * The client returns to step 1 after an error. If the brokers want no metrics, it repeats step 1 after an interval.
+ *
+ * This class does no I/O, and gets the time as an argument.
+ * Source: org.apache.kafka.common.telemetry.internals.ClientTelemetryReporter.
  */
 
 import { type KafkaError, type Random, type Uuid, ZERO_UUID } from '@skarab/base';

@@ -174,7 +174,7 @@ function writeBranch(writing: Writing, union: AvroUnion, value: unknown, path: s
   write(writing, branch, named < 0 || value === null ? value : (value as Fields)[name!], path);
 }
 
-/** Chooses the union branch for a value that does not name its branch: the only branch besides null, or the first branch that holds the value exactly. Returns -1 if the choice is unclear. */
+/** Chooses the union branch for a value that does not name its branch. If the union has only one branch besides null, that branch is chosen. Otherwise, the first branch that holds the value exactly is chosen. Returns -1 if the choice is unclear. */
 function plainBranchOf(union: AvroUnion, value: unknown): number {
   const others = union.branches.filter(({ type }) => type !== 'null');
   if (others.length === 1) return union.branches.indexOf(others[0]!);

@@ -77,7 +77,7 @@ export function namedBranchOf(union: AvroUnion, value: unknown): number {
   return union.branches.findIndex((branch) => avroTypeName(branch) === name);
 }
 
-/** Chooses the union branch for a value that does not name its branch: the first branch that preserves the value, or else the first that loses the least precision. Returns -1 if no branch accepts the value. */
+/** Chooses the union branch for a value that does not name its branch. The first branch that preserves the value is preferred. If there is none, the branch that loses the least precision is chosen. Returns -1 if no branch accepts the value. */
 export function branchOf(union: AvroUnion, value: unknown, logicalTypes: LogicalTypes): number {
   const wrapped = isWrapped(union);
   let best = -1;

@@ -1,4 +1,4 @@
-/** Converts values between the logical types of a writer and a reader. Avro's own resolution looks only at the raw values, so it would read 12.50 as 0.1250 if the scale differs, or milliseconds as microseconds. */
+/** Converts values between the logical types of a writer and a reader. Avro's own resolution looks only at the raw values. With different decimal scales, it would read 12.50 as 0.1250. It would also read milliseconds as microseconds. */
 import { type AvroType, logicalNameOf, SchemaError, standardLogicalNameOf } from '@skarab/schemas';
 import { isInt, isLong } from './avro-value.ts';
 import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';

@@ -99,7 +99,7 @@ class UnmatchedRecords {
   readonly #node: ProcessorNode;
   readonly #store: StateStore;
   readonly #time: CommittedTime;
-  /** The timestamp at which the last scan of the store stopped, or that of an earlier record added since. As in Java, the next scan starts when the join window of this timestamp closes. */
+  /** The timestamp at which the last scan of the store stopped. Adding a record with an earlier timestamp lowers it. As in Java, the next scan starts when the join window of this timestamp closes. */
   #searchFromMs: number;
   #search:
     | {

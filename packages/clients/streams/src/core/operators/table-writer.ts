@@ -12,9 +12,9 @@ export interface ForwardingOptions {
 }
 
 /**
- * Writes updates to a table's store immediately, and sends them to the changelog and downstream, through the record cache if that is enabled.
+ * Writes updates to a table's store immediately. It also sends them to the changelog and downstream. If the record cache is enabled, they go through the cache.
  *
- * An update that does not change the value is sent, too: after a crash, the store may already have it while the output topic does not.
+ * An update is sent even if it does not change the value. After a crash, the store may already have the value while the output topic does not.
  */
 export class TableWriter<S extends TableStore = TableStore> {
   readonly store: S;

@@ -1,7 +1,8 @@
 /**
- * A member of a streams group: the coordinator assigns the tasks, and heartbeats do everything else.
+ * A member of a streams group. The coordinator assigns the tasks. The member joins, receives its tasks and leaves through heartbeats.
  *
- * The host runs the tasks of `target`, and calls `onRunning`. Shape: pure state, with the time as an argument. Source: KIP-1071.
+ * This class does no I/O, and gets the time as an argument. The caller runs the tasks in `target`, and then calls `onRunning`.
+ * Source: KIP-1071.
  */
 import { type ExponentialBackoff, KafkaError } from '@skarab/base';
 import type { MemberIdentity } from '@skarab/client/parts';
@@ -61,7 +62,7 @@ export class StreamsMember {
   #endpointEpoch = -1;
   #isBusy = false;
   #heartbeatAtMs = 0;
-  /** The delay before the next heartbeat. It resets after an assignment change, because more changes usually follow, and then doubles up to the heartbeat interval. */
+  /** The delay before the next heartbeat. It doubles each time, up to the heartbeat interval. An assignment change resets it, because more changes usually follow. */
   #pauseMs = FIRST_PAUSE_MS;
   #failures = 0;
   /** The times at which to fetch the assignment with StreamsGroupDescribe. The coordinator sends each assignment only once, so a lost heartbeat response may have contained one. */
@@ -196,7 +197,12 @@ export class StreamsMember {
   /**
    * Replaces the topology of an empty group without losing its offsets.
    *
-   * A streams group keeps its first topology, and deleting the group would delete its offsets. But a JoinGroup request converts an empty group to a classic group with the same offsets, and the next heartbeat converts that to a new streams group. Brokers reject the JoinGroup while the group has members.
+   * A streams group keeps its first topology, and deleting the group would delete its offsets. So the group is converted twice:
+   *
+   * 1. A JoinGroup request converts the empty group to a classic group with the same offsets.
+   * 2. The next heartbeat converts the classic group to a new streams group.
+   *
+   * Brokers reject the JoinGroup request while the group has members.
    */
   #replaceTopology(nowMs: number): void {
     const request = newJoinGroupRequest({

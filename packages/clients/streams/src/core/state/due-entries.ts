@@ -19,7 +19,7 @@ export class DueEntries {
     this.#nextMs = Math.max(fromMs, 0);
   }
 
-  /** Call this for each new entry. If the iteration has already passed `timeMs`, it rewinds, and returns again the remaining entries from that time on. */
+  /** Call this for each new entry. If the iteration has already passed `timeMs`, it goes back to `timeMs`. Entries from that time on are then returned again if they are still in the store. */
   notice(timeMs: number): void {
     if (timeMs > this.#nextMs) return;
     this.#nextMs = timeMs;

@@ -37,7 +37,13 @@ export class StateStore {
   }
 }
 
-/** The result of a store write. `latest`: the value is now the key's current one. `older`: a versioned store kept it, but already has a later version. `expired`: the value was too old to be stored. */
+/**
+ * The result of a store write:
+ *
+ * - `latest`: the value is now the key's current one.
+ * - `older`: a versioned store kept the value, but already has a later version.
+ * - `expired`: the value was too old to be stored.
+ */
 export type WriteOutcome = 'latest' | 'older' | 'expired';
 
 /** A store that can materialize a table. Its values have a timestamp prefix. An `id` is the store key of an entry: the serialized record key, plus the window in a windowed store. */

@@ -118,7 +118,11 @@ export class WindowStore extends StateStore implements TableStore {
     this.expire(Math.max(this.#retentionMs, RESTORE_MARGIN_MS));
   }
 
-  /** Deletes expired entries in batches, up to twice as many as were added since the last batch. As in Java, it writes no tombstones: the changelog topic's retention removes those records. */
+  /**
+   * Deletes expired entries in batches. A batch deletes at most twice as many entries as were added since the previous batch.
+   *
+   * As in Java, no tombstones are written, because the changelog topic's retention removes the expired records.
+   */
   expire(marginMs = 1): void {
     if (this.#additions < ADDITIONS_PER_EXPIRY) return;
     for (const [indexKey] of this.#expired.take(this.liveFromMs - 1 - marginMs, 2 * this.#additions)) {

@@ -43,7 +43,11 @@ export class Backlog {
     };
   }
 
-  /** Calls `action` for each item: immediately for an array or the first page of an iterator, and later for the other pages. It must be the last thing that a handler wrapped by `inOrder` does. An error ends the iteration. */
+  /**
+   * Calls `action` for each item. The items of an array are handled immediately. For an iterator, only the first page is handled immediately, and the other pages later. An error ends the iteration.
+   *
+   * In a handler that is wrapped by `inOrder`, this call must come last.
+   */
   forEach<T>(node: ProcessorNode, cause: StreamRecord, items: Iterable<T>, action: (item: T) => void): void {
     if (Array.isArray(items)) for (const item of items) action(item);
     else this.#page(node, cause, items[Symbol.iterator](), action);

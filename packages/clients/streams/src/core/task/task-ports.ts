@@ -47,7 +47,15 @@ export interface RecordMetadata {
   readonly offset: number;
 }
 
-/** Why a record was dropped. `late`: its window had closed. `expired`: it is older than a store's retention. `superseded`: a join already has a newer value for its key. `error`: the error handler skipped it. */
+/**
+ * Why a record was dropped:
+ *
+ * - `null-key`, `null-value`: its key or value is null.
+ * - `late`: its window had closed.
+ * - `expired`: it is older than a store's retention.
+ * - `superseded`: a join already has a newer value for its key.
+ * - `error`: the error handler skipped it.
+ */
 export type DropReason = 'null-key' | 'null-value' | 'late' | 'expired' | 'superseded' | 'invalid-timestamp' | 'error';
 
 /** Reports a record that was dropped, or whose timestamp is far in the future. */
@@ -66,7 +74,13 @@ export interface TaskEvent extends RecordMetadata {
 
 /** A record that could not be decoded, processed or written. */
 export interface RecordFailure extends RecordMetadata {
-  /** Where the record failed. `decode`: in a deserializer or timestamp extractor. `process`: in one of your functions. `produce`: in a serializer, or the broker rejected it. */
+  /**
+   * Where the record failed:
+   *
+   * - `decode`: in a deserializer or timestamp extractor.
+   * - `process`: in one of your functions.
+   * - `produce`: in a serializer, or the broker rejected the record.
+   */
   readonly stage: 'decode' | 'process' | 'produce';
   /** The name of the processor node, as `describe()` prints it. */
   readonly processorNodeId: string;

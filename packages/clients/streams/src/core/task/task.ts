@@ -67,7 +67,12 @@ export class Task {
     this.#queueOf(topic).add(records);
   }
 
-  /** Updates the fetch progress of an input. `position` is the offset after the last added record or transaction marker, or -1 if the topic does not have the task's partition. `lag` is the number of offsets left to fetch, or undefined if that is unknown, as during an outage. */
+  /**
+   * Updates the fetch progress of an input.
+   *
+   * - `position` is the offset after the last added record or transaction marker. It is -1 if the topic does not have the task's partition.
+   * - `lag` is the number of offsets left to fetch. It is undefined if that number is unknown, as during an outage.
+   */
   setPosition(topic: string, position: number, lag: number | undefined): void {
     const queue = this.#queueOf(topic);
     if (position !== queue.position && queue.length === 0) this.#context.isDirty = true;
@@ -124,8 +129,9 @@ export class Task {
   }
 
   /**
-   * Flushes the caches and returns the offsets of all inputs whose position is known. Returns undefined while asynchronous calls are pending, or if there is
-   * more to flush than fits into one call: call it again after `wake` or at `deadlineMs`, and do not call `process` in between.
+   * Flushes the caches and returns the offsets of all inputs whose position is known.
+   *
+   * Returns undefined if it is not finished: asynchronous calls are pending, or there is too much to flush in one call. Call it again after `wake` or at `deadlineMs`, and do not call `process` in between.
    *
    * Walk: streams-record 6 — finishes asynchronous calls, flushes the caches from the sources to the sinks, and returns offsets with the stream times of all processors.
    */
