@@ -1,11 +1,10 @@
 /**
  * Decides which metrics each client pushes, how often, and which pushes to accept (KIP-714).
  *
- * ```
- *  GetTelemetrySubscriptions ─► instance ID, subscription ID, metrics, interval
- *  PushTelemetry (instance ID, subscription ID) ─► accepted, or an error that makes the client fetch its subscription again
- * ```
- * Any broker may receive the push, so a subscription ID is a checksum that every broker computes alike, including those of JVM Kafka. Pure.
+ * 1. The client sends GetTelemetrySubscriptions, and gets an instance ID, a subscription ID, the metrics and the interval.
+ * 2. The client sends PushTelemetry with both IDs. The broker accepts the push, or returns an error that makes the client repeat step 1.
+ *
+ * Any broker may receive the push. So the subscription ID is a checksum that all brokers compute in the same way, including JVM Kafka brokers. This class does no I/O.
  * Source: org.apache.kafka.server.ClientMetricsManager, ClientMetricsInstance.
  */
 

@@ -2,7 +2,7 @@
  * Validates configuration alterations on a broker before they are forwarded to the controller.
  *
  * The controller cannot tell whether this broker can run with its own new configuration, so the broker tries it here.
- * Pure. Source: kafka.server.ConfigAdminManager.preprocess.
+ * Source: kafka.server.ConfigAdminManager.preprocess.
  */
 import {
   brokerConfigDef,
@@ -117,7 +117,7 @@ function checkBroker(
   { nodeId, broker, stored, mayAlterCluster }: AlterationCheck,
   resource: ResourceAlteration,
 ): AlterationOutcome | undefined {
-  // The broker authorizes the client here, because validating a configuration reads files. The controller authorizes the request too, but only after those files have been read.
+  // Validating a configuration reads files, so the broker must authorize the client first. The controller's own authorization check would come too late, after the files have been read.
   if (!mayAlterCluster()) return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage: null };
   const { resourceName: name } = resource;
   if (name !== '' && !/^[+-]?\d+$/.test(name)) return invalid(`Node id must be an integer, but it is: ${name}`);
@@ -134,7 +134,10 @@ function checkBroker(
   );
 }
 
-/** Validates an alteration on the controller. A client with `--bootstrap-controller` bypasses the brokers, so no broker has validated the alteration. An unauthorized client is rejected later, by the controller itself. */
+/**
+ * Validates an alteration on the controller. Normally a broker does this, but a client with `--bootstrap-controller` bypasses the brokers.
+ * This function does not reject unauthorized clients. The controller does that later.
+ */
 function checkOnController(deps: AlterationCheck, resource: ResourceAlteration): AlterationOutcome | undefined {
   return deps.mayAlterCluster() ? outcomeOf(validateRestrictionNames(namesSetBy(resource))) : undefined;
 }

@@ -11,7 +11,7 @@ import type { PeerConnection } from '@skarab/network';
 export class BrokerConnections {
   readonly #onLost: (broker: BrokerIdAndEpoch) => void;
   readonly #brokers = new Map<PeerConnection, BrokerIdAndEpoch>();
-  /** The latest heartbeat connection of each broker. A broker's older connections may be closed while the broker is alive, so closing them raises no suspicion. */
+  /** The connection on which each broker sent its latest heartbeat. Only the loss of this connection makes a broker suspect, because a live broker may close its older connections. */
   readonly #latest = new Map<number, PeerConnection>();
 
   constructor(onLost: (broker: BrokerIdAndEpoch) => void) {

@@ -1,7 +1,12 @@
 /**
  * Checks suspected brokers by connecting to their listeners. A broker that refuses connections twice in a row is fenced without waiting for its session to time out.
  *
- * A broker is suspected when its heartbeat connection is closed, when it refuses connections from the quorum leader, or when a new active controller receives no heartbeat from it. The check ends with the broker's next heartbeat, which a live broker sends immediately over a new connection. A live broker that is too busy to send a heartbeat does not refuse connections, because the operating system accepts them. Shape: host over the dialer port.
+ * A broker is suspected in three cases:
+ * - Its heartbeat connection is closed.
+ * - It refuses a connection from the quorum leader.
+ * - It sends no heartbeat to a new active controller.
+ *
+ * A live broker is not fenced by mistake. It immediately sends a heartbeat over a new connection, which ends the check. Even if it is too busy to send the heartbeat, its operating system still accepts connections.
  */
 import { type Clock, sleep } from '@skarab/base';
 import { type Dialer, probeAddress } from '@skarab/connections';

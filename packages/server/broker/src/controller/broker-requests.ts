@@ -41,7 +41,10 @@ export class BrokerRequests {
     return this.#controller.assignReplicasToDirs({ requestVersion: 0 }, request);
   }
 
-  /** Creates topics without authorization. `client` is the client that needs the topics, or undefined for internal topics. The client's controller mutation quota applies, and the caller must already have authorized the client. */
+  /**
+   * Creates topics. This method does not authorize, so the caller must already have done so.
+   * `client` is the client that needs the topics, and its controller mutation quota applies. For internal topics, `client` is undefined.
+   */
   createTopics(request: CreateTopicsRequest, client: RequestOrigin | undefined): Promise<CreateTopicsResponse> {
     const access = { mayCreate: () => true, mayDescribeConfigs: () => true };
     const context = { requestVersion: VERSIONS.createTopics, ...(client !== undefined && { origin: client }) };

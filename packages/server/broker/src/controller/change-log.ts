@@ -47,7 +47,7 @@ function changedConfigs(
     });
 }
 
-/** Describes a delegation token request for the log by the token's expiry time. The token itself must stay secret, and the request contains nothing else that identifies the token. */
+/** Returns the token's expiry time, which identifies a delegation token request in the log. The only other identifier is the token itself, which must stay secret. */
 function tokenExpiry(_request: object, response: ControllerResponse<'renewDelegationToken'>): string[] {
   return isDone(response) ? [`valid until ${new Date(Number(response.expiryTimestampMs)).toISOString()}`] : [];
 }

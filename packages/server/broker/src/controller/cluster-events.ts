@@ -54,7 +54,7 @@ class PartitionChanges {
   }
 
   #listFor({ isr, elr, lastKnownElr }: PartitionRegistration, after: PartitionRegistration): string[] {
-    // A partition stays in the state RECOVERING until its next ISR change. So that state alone does not show that this election was unclean.
+    // The state RECOVERING alone does not prove that this election was unclean. The state may be left from an earlier election, because it lasts until the next ISR change.
     const isRecovering = after.leaderRecoveryState === LeaderRecoveryState.RECOVERING;
     if (!isRecovering || isr.includes(after.leader) || elr.includes(after.leader)) return this.moved;
     return lastKnownElr.includes(after.leader) ? this.resumed : this.unclean;
@@ -90,7 +90,7 @@ export class ClusterEvents implements MetadataPublisher {
   readonly #options: ClusterEventsOptions;
   #partitions = new PartitionChanges();
   #timer: Timer | undefined;
-  /** Brokers that have requested a controlled shutdown. A stopping broker that leads no partition is fenced immediately, so the metadata alone does not show why it was fenced. */
+  /** The brokers that have requested a controlled shutdown. The metadata alone cannot tell a shutdown from a failure, because a stopping broker that leads no partition is fenced immediately. */
   readonly #stopping = new Set<number>();
 
   constructor(options: ClusterEventsOptions) {

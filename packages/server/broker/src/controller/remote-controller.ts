@@ -1,8 +1,11 @@
 /**
- * The controller in another process. The broker's own requests are sent directly; requests of its clients are sent in an envelope with the
- * client's principal, in the client's version of the API.
+ * A proxy for a controller that runs in another process.
  *
- * The access arguments of `ControllerApi` are ignored, because the active controller authorizes. Source: KIP-590, kafka.server.ForwardingManager.
+ * - The broker's own requests are sent directly.
+ * - A client's request is sent in an envelope, with the client's principal and in the client's API version.
+ *
+ * The access arguments of `ControllerApi` are ignored, because the active controller authorizes each request itself.
+ * Source: KIP-590, kafka.server.ForwardingManager.
  */
 import { isIPv4 } from 'node:net';
 import {

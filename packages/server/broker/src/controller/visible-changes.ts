@@ -1,12 +1,11 @@
 /**
- * The controller for clients of this broker. The response to a change waits until this broker has published it, so that the client's next
- * request here sees it.
+ * Wraps the controller so that a client can read its own changes from this broker.
  *
- * ```
- *  change ─► controller: committed ─► which offset is committed? ─► this broker has published up to there ─► response
- * ```
- * JVM Kafka responds immediately, so a busy broker may not know a topic that was just created. The wait is bounded: a broker that lags far behind
- * responds anyway.
+ * 1. The controller commits the client's change.
+ * 2. This broker asks which metadata offset is committed.
+ * 3. This broker waits until it has published the metadata up to that offset, and then responds to the client.
+ *
+ * The wait has a time limit, so a broker that lags far behind responds anyway. JVM Kafka does not wait at all, so a busy JVM broker may not know a topic that was just created.
  */
 import { type Clock, type Logger, withDeadline } from '@skarab/base';
 import {
@@ -26,7 +25,7 @@ export interface VisibleChangesDependencies {
   readonly logger: Logger;
 }
 
-/** The longest wait for a change to be published. It is longer than a healthy broker needs to create thousands of new partitions, and does not exceed the request timeouts of clients. */
+/** How long a response waits at most for the broker to publish a change. A healthy broker creates thousands of partitions in less time. A longer wait could exceed the request timeouts of clients. */
 const MAX_WAIT_MS = 10_000;
 
 /**

@@ -16,8 +16,8 @@ interface MarkerSenderOptions {
   readonly local: TransactionMarkers;
   readonly remote: WriteRemoteMarkers;
   /**
-   * Returns the leader of a partition according to the latest metadata, even if it is not visible to clients yet; -1 if the partition has none or the
-   * leader is fenced, undefined if the partition does not exist.
+   * Returns the leader of a partition from the latest metadata, which clients may not see yet.
+   * Returns -1 if the partition has no leader or its leader is fenced. Returns undefined if the partition does not exist.
    */
   readonly leaderOf: (at: TopicPartition) => number | undefined;
 }

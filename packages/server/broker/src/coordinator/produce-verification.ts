@@ -40,7 +40,7 @@ export function transactionalBatchOf(topic: string, partition: number, records: 
   return { topic, partition, producerId, producerEpoch, baseSequence };
 }
 
-/** Returns one of the batches if all of them come from the same producer, or null if they come from several producers. */
+/** Checks that all batches come from the same producer. If so, returns one of the batches. Otherwise returns null. */
 export function soleProducerOf(batches: readonly TransactionalBatch[]): TransactionalBatch | null {
   const [first] = batches;
   const isSame = ({ producerId, producerEpoch }: TransactionalBatch): boolean =>

@@ -16,8 +16,10 @@ import type { AddRemotePartitions } from './remote-transactions.ts';
 import type { TransactionCoordinatorHost } from './transaction-coordinator-host.ts';
 
 /**
- * What the API version of a client supports: 'abortable' adds the error TRANSACTION_ABORTABLE, 'addPartitions' also lets the broker add partitions to
- * the transaction.
+ * The transaction features that a client's API version supports:
+ * - 'default': neither of the following features.
+ * - 'abortable': the client understands the error TRANSACTION_ABORTABLE.
+ * - 'addPartitions': in addition, the broker adds partitions to the transaction for the client.
  */
 type TransactionSupport = 'default' | 'abortable' | 'addPartitions';
 
@@ -72,7 +74,7 @@ export class TransactionVerification {
     this.#options = options;
   }
 
-  /** Like `verify`. If the broker adds partitions to the transaction, it retries while the producer's previous transaction is still being completed. */
+  /** Like `verify`, but with retries. A partition cannot be added to a new transaction while the producer's previous transaction is still being completed, so that case is retried. */
   async verifyWithRetries(
     producer: TransactionalProducer,
     batches: readonly BatchToVerify[],

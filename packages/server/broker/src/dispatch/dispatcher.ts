@@ -103,7 +103,7 @@ export class Dispatcher implements FrameHandler {
     const { quotas, clock, logger } = this.#options;
     const metrics = this.#requestMetrics;
     const { isDetailed } = metrics;
-    // How long the request blocks the event loop: until its response, or until its handler waits for the first time.
+    // How long the request blocked the event loop. The measurement ends when the handler responds or first waits.
     let busyMs: number | undefined;
     let throttleMs = 0;
     const encode = (message: object): ResponseChunks => {
@@ -147,7 +147,10 @@ export class Dispatcher implements FrameHandler {
     return frame.length < HEADER_BYTES ? undefined : this.#options.apis.get(frame.readInt16BE(0))?.handler;
   }
 
-  /** If the handler may keep views of the frame, returns a copy of the frame and releases the original. Without the copy, each fetch or heartbeat would keep a whole slab of the buffer pool from being reused until a full garbage collection. */
+  /**
+   * Returns the frame to pass to the handler. If the handler may keep views of the frame, the frame is copied and the original is released.
+   * The original is part of a slab of the buffer pool. A view of it would keep the whole slab from being reused until a full garbage collection.
+   */
   #frameForHandler(frame: Buffer): Buffer {
     if (this.#handlerOf(frame)?.recyclesFrame === true || frame.length > MAX_COPIED_FRAME_BYTES) return frame;
     const copy = Buffer.from(frame);

@@ -32,7 +32,15 @@ export class RequestMetrics {
     seconds.observe(elapsedMs / 1000);
   }
 
-  /** Records how long each phase of a completed request took, in milliseconds. The phases are: running on the event loop until the handler responded or first waited, waiting, being paused by quotas, and handing the response to the operating system. `isFromBroker` distinguishes the fetches of followers from those of consumers. */
+  /**
+   * Records how long each phase of a completed request took, in milliseconds:
+   * 1. Running on the event loop, until the handler responded or first waited.
+   * 2. Waiting.
+   * 3. Being paused by quotas.
+   * 4. Handing the response to the operating system.
+   *
+   * `isFromBroker` is true for the fetch of a follower, and false for the fetch of a consumer.
+   */
   onPhases(
     apiKey: number,
     apiVersion: number,

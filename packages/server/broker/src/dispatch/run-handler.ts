@@ -12,7 +12,12 @@ import { withoutEmptyErrorMessages } from './empty-error-messages.ts';
 import type { RequestContext } from './request-context.ts';
 import { DecisionPending } from './request-decisions.ts';
 
-/** Receives the encoded response, or null if the request has no response. If the request failed and no response can report the failure, receives undefined and the error. */
+/**
+ * Called with the outcome of a request. `response` is one of:
+ * - The encoded response.
+ * - null, if the request has no response.
+ * - undefined, if the request failed and no response can report the failure. The error is then passed too.
+ */
 export type OnResponse = (response: ResponseChunks | null | undefined, error?: unknown) => void;
 
 /** A request and everything needed to handle it. */

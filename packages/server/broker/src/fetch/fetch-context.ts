@@ -1,7 +1,10 @@
 /**
  * Resolves a fetch request against its session: which partitions to read, and which of them the response contains.
  *
- * Three kinds, as in KIP-227: sessionless (epoch -1), full (epoch 0, opens a session if there is room) and incremental.
+ * KIP-227 defines three kinds of fetch:
+ * - A sessionless fetch has epoch -1.
+ * - A full fetch has epoch 0, and opens a session if the cache has room.
+ * - An incremental fetch continues an existing session.
  * Source: kafka.server.FetchManager.newContext.
  */
 import { ErrorCode, type FetchRequest } from '@skarab/protocol';
@@ -20,8 +23,8 @@ export interface FetchContext {
   /** The ID of the existing fetch session, or 0 if there is none. A full request gets its new session from `conclude`. */
   readonly sessionId: number;
   /**
-   * Selects the session and the partitions of the response, given all outcomes in the order of `partitions`.
-   * Call it once, or never if no response is sent.
+   * Decides which session ID and which partitions the response contains. `outcomes` must have one entry for each of `partitions`, in the same order.
+   * Call this method once for a response. Do not call it if no response is sent.
    */
   conclude(outcomes: readonly FetchOutcome[]): { readonly sessionId: number; readonly included: readonly boolean[] };
 }

@@ -2,7 +2,7 @@
  * Incremental fetch sessions: the partitions that a client reads, remembered between its requests.
  *
  * Partitions are kept in the order in which they are served. A partition that has returned data moves to the end, so that no partition starves.
- * Shape: plain state, one epoch per request. Source: KIP-227, kafka.server.FetchSession.
+ * Each request advances the session's epoch by one. Source: KIP-227, kafka.server.FetchSession.
  */
 import { ErrorCode } from '@skarab/protocol';
 

@@ -6,7 +6,7 @@ export class RemoteWait {
   readonly #reads: readonly PendingRead[];
   readonly #onReady: () => void;
 
-  /** Calls `onReady` when one of the pending reads in `results` has ended. Returns undefined if there is none. */
+  /** Starts waiting for the pending remote reads in `results`, and calls `onReady` when one of them ends. Returns undefined if no read is pending. */
   static of(results: readonly Pick<PartitionReadResult, 'remote'>[], onReady: () => void): RemoteWait | undefined {
     const reads = results.map(({ remote }) => remote).filter((remote) => typeof remote === 'object');
     return reads.length === 0 ? undefined : new RemoteWait(reads, onReady);

@@ -8,7 +8,10 @@ export const SESSION_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR,
 ]);
 
-/** Errors that a leader returns while its metadata is older than this replica's. Its metadata catches up within milliseconds, and producers with acks=all wait for this replica meanwhile, so the first retries are sent quickly. JVM Kafka waits for the whole backoff. */
+/**
+ * The errors that a leader returns while its metadata is older than this follower's.
+ * The first retries after these errors are sent quickly, whereas JVM Kafka waits for the whole backoff. The leader catches up within milliseconds, and every delay also delays producers with acks=all.
+ */
 export const STALE_LEADER_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.UNKNOWN_LEADER_EPOCH,

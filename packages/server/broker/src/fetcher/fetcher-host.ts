@@ -1,7 +1,7 @@
 /**
  * Runs one replica fetcher over one channel: sends its requests and passes on the responses until it is stopped.
  *
- * Shape: host around `ReplicaFetcher`; one request in flight. Source: kafka.server.ReplicaFetcherThread, RemoteLeaderEndPoint.
+ * `ReplicaFetcher` makes the decisions, and this class does the network I/O. At most one request is in flight. Source: kafka.server.ReplicaFetcherThread, RemoteLeaderEndPoint.
  */
 import {
   type Clock,
@@ -140,7 +140,10 @@ export class FetcherHost {
     else for (const each of outOfRange) await this.#reset(each);
   }
 
-  /** Moves a follower's fetch offset to an offset that its leader has. The fetcher waits while the leader is asked for its offsets, but continues to fetch other partitions while remote storage is read. */
+  /**
+   * Moves a follower's fetch offset to an offset that its leader has.
+   * While the leader is asked for its offsets, the whole fetcher waits. While remote storage is read, the fetcher continues with its other partitions.
+   */
   async #reset(outOfRange: OutOfRange): Promise<void> {
     const { channel, nodeId, skipsTiered } = this.#options;
     const { partition, isMoved } = outOfRange;

@@ -13,7 +13,8 @@ const EARLIEST_LOCAL_TIMESTAMP = -4;
 const EARLIEST_PENDING_UPLOAD_TIMESTAMP = -6;
 
 /**
- * Returns undefined if the follower can fetch all missing records from the leader's disk. With `skipsTiered`, an empty follower also skips the records that the leader has both locally and remotely.
+ * Returns where the follower's log should start, or undefined if the follower can fetch all missing records from the leader's disk.
+ * If `skipsTiered` is set, an empty follower skips all records in remote storage, even those that are still on the leader's disk.
  *
  * Errors: `StateError` while no suitable segment is known, and errors of the requests to the leader.
  */

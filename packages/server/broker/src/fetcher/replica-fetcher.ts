@@ -1,15 +1,15 @@
 /**
  * Replicates the partitions that one other broker leads: decides what to fetch next, and applies the responses.
  *
- * ```
- *  added ─► (no epochs in the log: truncate to the high watermark) ─► fetching ─► data: append ─► fetching
- *                                                                       │ ├── diverging epoch: truncate ──┘
- *                                                                       │ ├── out of range, or tiered: the host finds the leader's bounds ─► fetching
- *                                                                       │ └── other errors: delayed by up to replica.fetch.backoff.ms ─► fetching
- *                                                                       └─ fenced, failed storage or damaged log: dropped until the next epoch
- * ```
- * A response counts for a partition only if its fetch offset and leader epoch are still those of the request. Shape: reactor over the logs of its
- * partitions, times as arguments; the host sends. Source: kafka.server.AbstractFetcherThread, ReplicaFetcherThread.
+ * If the log of a newly added partition has no leader epochs, it is first truncated to its high watermark. After that, each response has one of these results:
+ * - Records are appended to the log.
+ * - A diverging epoch truncates the log.
+ * - If the fetch offset is out of range or in remote storage, the host asks the leader for the bounds of its log.
+ * - If the epoch is fenced, the storage fails or the log is damaged, the partition is dropped until the next leader epoch.
+ * - Any other error delays the partition by up to `replica.fetch.backoff.ms`.
+ *
+ * A partition's part of a response is ignored if its fetch offset or leader epoch has changed since the request was sent.
+ * This class gets the time as an argument and sends nothing itself. Its host sends the requests. Source: kafka.server.AbstractFetcherThread, ReplicaFetcherThread.
  */
 
 import { backoffMs, CorruptDataError, type LogFields, type Logger, StorageError, toBytes } from '@skarab/base';
@@ -52,13 +52,13 @@ interface FollowedPartition {
   isPrepared: boolean;
   /** True while the host waits for remote storage. */
   isSuspended: boolean;
-  /** The remaining attempts to start the empty log after the leader's remote segments, instead of replicating their records. */
+  /** How many more times this follower may try to skip the records in remote storage. If it skips them, its empty log starts after the leader's remote segments. */
   skipAttempts: number;
 }
 
 /** The next action of the host. */
 export type FetcherStep =
-  /** Send this fetch request. The leader must respond by `untilMs`, even if it has no records, because partitions that the request omits become fetchable at that time. */
+  /** Send this fetch request. The request omits some partitions that become fetchable at `untilMs`. So the leader must respond by then, even if it has no records. */
   | { readonly kind: 'fetch'; readonly request: SessionRequest; readonly untilMs: number | undefined }
   /** Wait until `untilMs`. If `untilMs` is undefined, wait until a partition is added. */
   | { readonly kind: 'wait'; readonly untilMs: number | undefined };
@@ -81,7 +81,10 @@ export interface LeaderBounds {
 
 /** How often to recheck a log that is being written or synced. An idle fetcher is usually woken earlier, when the write completes. */
 const WRITE_CHECK_MS = 20;
-/** How long the next fetch request waits for the records of the previous response to be written. If it did not wait, the request would omit their partition and could stay at the leader for `WRITE_CHECK_MS`, while producers with acks=all wait for this replica. Most background writes take less than a millisecond. */
+/**
+ * How long the fetcher waits for fetched records to be written before it sends the next request. Most background writes take less than a millisecond.
+ * A request cannot include a partition that is still being written. Such a request could wait at the leader for `WRITE_CHECK_MS`, which would delay that partition's producers with acks=all.
+ */
 const WRITE_WAIT_MS = 5;
 /** The delay after the first error from a leader with stale metadata. The delay doubles with each consecutive error. */
 const FIRST_DELAY_MS = 10;
@@ -233,7 +236,7 @@ export class ReplicaFetcher {
     return outOfRange;
   }
 
-  /** Returns whether an empty follower should try to skip the tiered records. The follower must ask the leader on its own initiative, because a leader that still has its first record on disk returns no error. */
+  /** Returns whether an empty follower should try to skip the records in remote storage. The follower cannot wait for an error to tell it so, because the leader returns no error while it still has its first record on disk. */
   #triesToSkip(
     { partition: { log }, fetchOffset, skipAttempts }: FollowedPartition,
     data: FetchResponsePartitionData,
@@ -331,7 +334,10 @@ export class ReplicaFetcher {
     return true;
   }
 
-  /** Returns whether the log may be truncated to `offset` now. Committed records are quarantined before they are truncated, unless the topic accepts their loss. The partition waits until the quarantine is done, and its next fetch then gets the same response again. */
+  /**
+   * Returns whether the log may be truncated to `offset` now.
+   * If the truncation would remove committed records, they are quarantined first, unless the topic accepts their loss. The partition is not fetched during the quarantine. Its next fetch gets the same response again, and the truncation happens then.
+   */
   #mayTruncate(followed: FollowedPartition, offset: number, nowMs: number): boolean {
     const { log } = followed.partition;
     if (log.config.uncleanLeaderElectionEnable || log.prepareTruncation(offset)) return true;
@@ -401,7 +407,11 @@ export class ReplicaFetcher {
   }
 }
 
-/** Whether a partition must not be fetched until its pending writes complete. There are two reasons: the next response may require a truncation, and the fetch would report records as replicated that are not yet written or synced (flush.messages). */
+/**
+ * Returns whether a partition must not be fetched until its pending writes complete. There are two reasons to wait:
+ * - The next response may require a truncation.
+ * - The fetch would report records as replicated before they are written, or before they are synced (flush.messages).
+ */
 function isUnwritten({ partition: { log }, fetchOffset }: FollowedPartition): boolean {
   return log.isBeingWritten || log.logEndOffset < fetchOffset;
 }

@@ -92,7 +92,7 @@ class ProduceCall {
     return this.#appends.hasDelayed ? this.#runLocked() : this.#acknowledge();
   }
 
-  /** Runs the request while holding the connection's lock. `begin` starts the appends, unless they have already started. If it returns an error code, the whole request fails. */
+  /** Runs the request while holding the connection's lock. `begin` starts the appends, and is omitted if they have already started. If `begin` returns an error code, the whole request fails. */
   async #runLocked(begin?: () => Promise<ErrorCode>): Promise<ProduceResponse | null> {
     const release = await this.#locks.acquire(this.#context.connection);
     try {
@@ -100,14 +100,17 @@ class ProduceCall {
       const errorCode = begin === undefined ? ErrorCode.NONE : await begin();
       if (errorCode !== ErrorCode.NONE) return failedResponse(this.#request, errorCode);
       await this.#appends.finish();
-      // The acknowledgement is not awaited here, so that the connection's lock is released when the batches are staged, not when they are replicated.
+      // Do not await the acknowledgement here. The connection's lock must be released once the batches are staged, without waiting for their replication.
       return this.#acknowledge();
     } finally {
       release();
     }
   }
 
-  /** Waits for all decisions of a remote authorizer before the first append. The handler must not be run again for a pending decision, because it could then append a batch twice, or after the batches of a later request. */
+  /**
+   * Waits for all decisions of a remote authorizer before the first append.
+   * Normally a pending decision makes the handler run again. A second run is not safe here: it could append a batch twice, or append it after the batches of a later request.
+   */
   #whenTopicsDecided(): Promise<void> | undefined {
     if (!this.#context.isRemotelyAuthorized) return undefined;
     const usesIds = this.#context.apiVersion >= TOPIC_IDS_VERSION;
@@ -141,7 +144,7 @@ class ProduceCall {
     return ErrorCode.NONE;
   }
 
-  /** Returns the transactional batches that must be verified: those that pass all checks that come before the verification. */
+  /** Returns the transactional batches to verify with the coordinator. Batches that already fail an earlier check are left out. */
   #transactionalBatches(): TransactionalBatch[] {
     const { apiVersion } = this.#context;
     const usesIds = apiVersion >= TOPIC_IDS_VERSION;

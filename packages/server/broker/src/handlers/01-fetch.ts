@@ -4,7 +4,7 @@
  * v4 isolation level; v5 log start offset; v7 KIP-227 sessions; v9 KIP-320 leader epochs; v10 zstd; v11 KIP-392 rack; v12 flexible, KIP-595
  * diverging epochs; v13 KIP-516 topic IDs; v15 KIP-903 replica state; v16 KIP-951 leader hints; v17 directory ID; v18 KIP-1166 high watermark.
  *
- * Records in remote storage (KIP-405) are waited for up to remote.fetch.max.wait.ms, unless other partitions have enough.
+ * A fetch waits up to remote.fetch.max.wait.ms for records in remote storage (KIP-405), unless its other partitions already have enough data.
  * A delayed fetch always re-reads before it responds. A consumer above consumer_byte_rate gets no records and is throttled (KIP-13, KIP-219).
  */
 import { type Clock, finishInTurns, finishNow, type Steps } from '@skarab/base';
@@ -123,7 +123,7 @@ class FetchCall implements FetchWatcher {
   #watched: Partition[] = [];
   #parked: ParkedOperation | undefined;
   #remoteWait: RemoteWait | undefined;
-  /** True if the request must complete as soon as it is parked, because the results that it read before being parked are already outdated. */
+  /** True if the request must complete as soon as it is parked. This happens when a partition changed during the first read, which made the results outdated. */
   #mustComplete = false;
   #response: PromiseWithResolvers<FetchResponse> | undefined;
 
@@ -310,7 +310,12 @@ class FetchCall implements FetchWatcher {
     return this.#isThrottled(partition) ? withoutRecords(result) : result;
   }
 
-  /** Returns whether the follower must get no records of this partition (KIP-73): its replica is throttled and out of sync, and the replication quota is exceeded. */
+  /**
+   * Returns whether replication throttling (KIP-73) withholds this partition's records from the follower. That is the case if all of these hold:
+   * - The replica is throttled.
+   * - The follower is out of sync.
+   * - The replication quota is exceeded.
+   */
   #isThrottled(partition: Partition): boolean {
     if (!this.#isFollower || partition.leadership?.isr.includes(this.#replicaId) === true) return false;
     const { quota, clock } = this.#deps;

@@ -114,7 +114,7 @@ function describeTopics(
   return knownLast(topics.reverse()).reverse();
 }
 
-/** Moves topics without an error to the end of the list, where JVM Kafka puts them when topics are requested by ID. The order is otherwise unchanged. */
+/** Moves the topics without an error to the end of the list, and otherwise keeps the order. JVM Kafka uses this order when topics are requested by ID. */
 function knownLast(topics: MetadataResponseTopic[]): MetadataResponseTopic[] {
   const isKnown = ({ errorCode }: MetadataResponseTopic): boolean => errorCode === ErrorCode.NONE;
   return [...topics.filter((topic) => !isKnown(topic)), ...topics.filter(isKnown)];
@@ -128,7 +128,7 @@ function describeById(metadata: MetadataCache, context: RequestContext, topicId:
   return newMetadataResponseTopic({ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, name: null, topicId });
 }
 
-/** Describes the topic with this name. `missing` receives the name if the topic must be created; it is null if the request must not create topics. */
+/** Describes the topic with this name. If the topic must be created, its name is added to `missing`. `missing` is null if the request must not create topics. */
 function describeByName(
   metadata: MetadataCache,
   context: RequestContext,

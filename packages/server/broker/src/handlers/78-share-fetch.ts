@@ -58,7 +58,7 @@ export function shareFetchHandler(consumers: ShareConsumers, quotas: ClientQuota
         hasAcknowledgements: parseAcknowledgements(consumers, request).some(({ batches }) => batches.length > 0),
       });
       if (typeof fetch === 'number') return rejectSession(consumers, fetch, maxWaitMs);
-      // The share session has already been updated, so await the authorization here instead of running the handler again.
+      // Await the authorization decisions here. A pending decision would otherwise run the handler again, which would update the share session twice.
       await context.whenDecided('READ', 'TOPIC', () =>
         [...partitions, ...fetch.session.partitions].flatMap(({ topic }) => topic ?? []),
       );

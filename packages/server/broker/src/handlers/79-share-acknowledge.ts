@@ -31,7 +31,7 @@ export function shareAcknowledgeHandler(consumers: ShareConsumers): HandlerOf<ty
       if (errorCode !== ErrorCode.NONE || groupId === null || memberId === null) return failed(errorCode);
       const session = consumers.sessions.onAcknowledge(groupId, memberId, shareSessionEpoch);
       if (typeof session === 'number') return failed(session);
-      // The share session has already been updated, so await the authorization here instead of running the handler again.
+      // Await the authorization decisions here. A pending decision would otherwise run the handler again, which would update the share session twice.
       await context.whenDecided('READ', 'TOPIC', () =>
         request.topics.flatMap(({ topicId }) => consumers.topicIdPartition(topicId, 0).topic ?? []),
       );

@@ -63,7 +63,7 @@ export function streamsGroupHeartbeatHandler(
         return failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
       const { response, topicsToCreate } = await deps.groups.send('streamsGroupHeartbeat', context, request);
       if (topicsToCreate.length > 0) {
-        // The group has already been updated, so await the authorization here instead of running the handler again.
+        // Await the authorization decisions here. A pending decision would otherwise run the handler again, which would update the group twice.
         await context.whenDecided('CREATE', 'CLUSTER', () => [CLUSTER_NAME], 'if allowed');
         if (context.isRemotelyAuthorized && !context.isAuthorizedForCluster('CREATE', 'if allowed'))
           await context.whenDecided('CREATE', 'TOPIC', () => topicsToCreate.map(({ name }) => name));

@@ -1,4 +1,4 @@
-/** A set of topic partitions from a request. It is nested by topic, because flat keys would copy the topic name, which a client can make long, for each partition. */
+/** A set of topic partitions from a request. The partitions are grouped by topic, so each topic name is stored once. One key per partition would repeat the name, which a client can make very long. */
 export class PartitionNames {
   readonly #byTopic = new Map<string, Set<number>>();
 

@@ -1,7 +1,7 @@
 /**
  * Registers a broker with the controller, sends its heartbeats, and requests its controlled shutdown.
  *
- * Shape: host around a small state machine. Source: KIP-631, kafka.server.BrokerLifecycleManager.
+ * Source: KIP-631, kafka.server.BrokerLifecycleManager.
  */
 import { type Clock, type Logger, StateError, sleep, type Timer, type Uuid } from '@skarab/base';
 import {
@@ -52,7 +52,7 @@ const URGENT_INTERVAL_MS = 10;
 const URGENT_RETRY_MS = 100;
 /** Interval of the quorum checks during a controlled shutdown. */
 const QUORUM_CHECK_INTERVAL_MS = 250;
-/** How long the quorum must be unavailable before a controlled shutdown gives up. It is longer than the voters need to restart. */
+/** How long the quorum must be unavailable before a controlled shutdown gives up. Voters that merely restart are back in less time. */
 const QUORUM_LOST_MS = 1500;
 
 export class BrokerLifecycle {
@@ -160,7 +160,7 @@ export class BrokerLifecycle {
     this.#enter('stopped');
   }
 
-  /** Resolves once too few voters have been running, and no controller has responded, for `QUORUM_LOST_MS`. Also resolves when this broker has stopped. */
+  /** Resolves when the quorum is lost, or when this broker has stopped. The quorum counts as lost if, for `QUORUM_LOST_MS`, too few voters have been running and no controller has responded. */
   async #whenQuorumIsLost(): Promise<void> {
     const { clock, isQuorumPossible, logger } = this.#options;
     let lastPossibleMs = clock.monotonicMs();

@@ -1,7 +1,7 @@
 /**
  * Describes a partition to the clients of one listener, for Metadata and DescribeTopicPartitions.
  *
- * Pure. Source: org.apache.kafka.metadata.KRaftMetadataCache.partitionMetadata.
+ * Source: org.apache.kafka.metadata.KRaftMetadataCache.partitionMetadata.
  */
 import { hasOnlineDirectory, type MetadataImage, type PartitionRegistration } from '@skarab/metadata';
 import { ErrorCode } from '@skarab/protocol';

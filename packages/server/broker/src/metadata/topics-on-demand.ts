@@ -1,8 +1,12 @@
 /**
  * Creates the missing topics of a request before its handler runs, so that clients of a test can start in any order.
  *
- * Requests that create topics: Metadata, unless the client forbids it with `allowAutoTopicCreation`, heartbeats of consumers and share consumers that
- * subscribe to topics by name, and FindCoordinator for internal topics. If the creation fails or takes too long, the handler responds as usual.
+ * These requests create topics:
+ * - Metadata, unless the client forbids it with `allowAutoTopicCreation`.
+ * - The heartbeats of consumers and share consumers that subscribe to topics by name.
+ * - FindCoordinator, which creates internal topics.
+ *
+ * If the creation fails or takes too long, the handler responds as usual.
  */
 import { type Clock, reasonInvalidTopicName, withDeadline } from '@skarab/base';
 import type { RequestOrigin } from '@skarab/metadata';

@@ -1,5 +1,8 @@
 /**
- * The metric names that existing dashboards expect. They are the names that the JMX exporter produces with the public configurations of Strimzi and Confluent, and the names of Strimzi's metrics reporter. In each list of names, the one from Strimzi's JMX exporter configuration comes first.
+ * The metric names that existing dashboards expect. Dashboards get their names from three sources:
+ * - The JMX exporter with Strimzi's public configuration. This name comes first in each list of names.
+ * - The JMX exporter with Confluent's public configuration.
+ * - Strimzi's metrics reporter.
  *
  * Most names are the same for Strimzi and Confluent: `kafka.server:type=ReplicaManager,name=LeaderCount` is `kafka_server_replicamanager_leadercount`.
  */

@@ -1,7 +1,9 @@
 /**
  * Records the end offset of a partition over time, to estimate the age of a consumer's next record.
  *
- * Keeps at most ten samples, because there may be thousands of partitions. At that limit, every second sample is dropped, so the oldest samples are the farthest apart. The time of an offset between two samples is interpolated, and the time of an offset before the first sample is extrapolated at the average rate. Shape: state, times as arguments.
+ * Keeps at most ten samples, because there may be thousands of partitions. At that limit, every second sample is dropped, so the oldest samples are the farthest apart.
+ *
+ * The time of an offset between two samples is interpolated. The time of an offset before the first sample is extrapolated at the average rate. This class does no I/O, and gets the time as an argument.
  */
 const MAX_SAMPLES = 10;
 

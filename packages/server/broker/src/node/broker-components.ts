@@ -1,10 +1,12 @@
 /**
  * Creates the components of a broker in stages. Each stage takes the components of the earlier stages and adds its own.
  *
- * ```
- *  metadata and logs ─► replicas, lifecycle ─► coordinators ─► APIs, listeners
- * ```
- * So no component refers to a component that does not exist yet. A new component belongs in the same stage as its dependencies, or in a later stage.
+ * 1. The metadata and the logs.
+ * 2. The replicas and the broker lifecycle.
+ * 3. The coordinators.
+ * 4. The APIs and the listeners.
+ *
+ * In this order, no component refers to a component that does not exist yet. A new component belongs in the same stage as its dependencies, or in a later stage.
  */
 
 import type { Uuid } from '@skarab/base';

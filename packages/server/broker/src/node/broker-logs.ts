@@ -99,7 +99,10 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
   return { metadata, logs, topicConfig, hasLostLogs, shortened };
 }
 
-/** Rejects a start without tiered storage if this broker has replicas of a tiered topic, whose remote records would appear lost. Errors: `ConfigError`. */
+/**
+ * Called when tiered storage is disabled. Stops the start if this broker has a replica of a tiered topic, because the topic's remote records would appear lost.
+ * Errors: `ConfigError`.
+ */
 function checkNoneIsTiered(image: MetadataImage, nodeId: number): void {
   for (const { name, partitions } of image.topics.byId.values()) {
     if (!isTiered(image, name) || !partitions.some(({ replicas }) => replicas.includes(nodeId))) continue;

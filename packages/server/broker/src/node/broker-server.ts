@@ -1,10 +1,15 @@
 /**
  * The broker role of a node, from start to stop.
  *
- * ```
- *  load the logs ─► bind the ports ─► register ─► apply the metadata ─► unfenced: serve clients
- *  leave the cluster ─► finish pending requests ─► close the logs
- * ```
+ * To start, the broker:
+ * 1. Loads its logs.
+ * 2. Binds its ports.
+ * 3. Registers with the controller.
+ * 4. Applies the metadata.
+ * 5. Serves clients, once it is unfenced.
+ *
+ * To stop, the broker leaves the cluster, finishes its pending requests, and closes its logs.
+ *
  * Source: kafka.server.BrokerServer.
  */
 
@@ -88,8 +93,8 @@ export class BrokerServer {
   }
 
   /**
-   * Removes all records and committed offsets of topics without followers; offsets start at 0 again. Consumers stay in their groups and continue at
-   * their default position. For tests.
+   * For tests: removes all records and committed offsets of the given topics, which must have no followers. Their offsets start at 0 again.
+   * Consumers stay in their groups, and continue at their default position.
    */
   emptyTopics(topics: readonly { readonly id: string; readonly name: string }[]): void {
     this.#components.coordinators.groups.onTopicsDeleted(topics);

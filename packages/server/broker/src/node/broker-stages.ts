@@ -45,8 +45,8 @@ export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'd
   readonly onFatal: (error: unknown) => void;
   readonly intercept?: RequestInterceptor;
   /**
-   * For tests: a request for missing topics gets its response only once the topics have been created. Normally, as in JVM Kafka, the response has an error and clients retry.
-   * Default: false.
+   * For tests: if true, a request for missing topics waits until the topics have been created.
+   * If false, the request gets an error and the client retries, as in JVM Kafka. Default: false.
    */
   readonly topicsOnDemand?: boolean;
 }

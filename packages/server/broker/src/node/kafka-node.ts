@@ -1,9 +1,11 @@
 /**
  * One Kafka node, with the controller role, the broker role, or both. This is the composition root.
  *
- * ```
- *  identify the log directories ─► metadata and quorum (node-quorum.ts) ─► broker (broker-components.ts)
- * ```
+ * A node starts in three stages:
+ * 1. It identifies its log directories.
+ * 2. It opens the metadata log and joins the quorum (node-quorum.ts).
+ * 3. It starts the broker (broker-components.ts).
+ *
  * Each stage takes the components of the earlier stages. Source: kafka.server.KafkaRaftServer, SharedServer.
  */
 import {
@@ -72,8 +74,8 @@ export interface KafkaNodeOptions {
   /** Injects faults, for tests. */
   readonly intercept?: RequestInterceptor;
   /**
-   * For tests: a request for missing topics gets its response only once the topics have been created. Normally, as in JVM Kafka, the response has an error and clients retry.
-   * Default: false.
+   * For tests: if true, a request for missing topics waits until the topics have been created.
+   * If false, the request gets an error and the client retries, as in JVM Kafka. Default: false.
    */
   readonly topicsOnDemand?: boolean;
 }

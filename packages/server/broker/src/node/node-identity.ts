@@ -56,7 +56,7 @@ export async function identifyDirectories(
   const { storage } = environment;
   const found = new Map<string, MetaProperties>();
   const failedDirectories = new Map<string, StorageError>();
-  // The launcher formats the directories of a host's additional nodes whenever they are missing. So for such a node, freshly formatted directories do not prove that the node is new.
+  // Freshly formatted directories normally prove that a node is new. A host's additional nodes are an exception, because the launcher formats their directories whenever they are missing.
   let isNewNode = !config.metadataLogDir.endsWith(`/${FURTHER_NODES_DIRECTORY}/${config.nodeId}`);
 
   for (const directory of new Set([config.metadataLogDir, ...config.logDirs])) {
@@ -135,7 +135,11 @@ function checkAgainst(
   }
 }
 
-/** Detects a controller that has partition logs but has lost its metadata log. If it is the only voter, it would start a cluster without topics, users and ACLs, and quarantine all its logs. If it is one of several voters, it could help to elect a voter that lags behind. */
+/**
+ * Detects a controller that has partition logs but has lost its metadata log. Starting such a controller is dangerous:
+ * - As the only voter, it would start a cluster without topics, users and ACLs, and quarantine all its logs.
+ * - As one of several voters, it could help to elect a voter that lags behind.
+ */
 async function checkMetadataLog(storage: Storage, directories: readonly string[], config: BrokerConfig): Promise<void> {
   const { quorumVoters, processRoles, metadataLogDir } = config;
   const metadataLog = raftLogDirectory(metadataLogDir);

@@ -11,7 +11,7 @@ export interface StartLimits {
 export class NodeLifecycle {
   /** Settles when the node has stopped; rejects after a fatal error. */
   readonly ended: Promise<void>;
-  /** Returns why the node is not ready; undefined if it is. Replaced when the node has started, and when it stops. */
+  /** Returns why the node is not ready, or undefined if it is ready. This function is replaced once the node has started, and again when the node stops. */
   reasonNotReady: () => string | undefined = () => 'the node is starting';
   readonly #end = Promise.withResolvers<void>();
   readonly #clock: Clock;

@@ -1,6 +1,7 @@
 /**
- * Measures how long the event loop was blocked by its own work. The blocking time is the delay of a timer tick, but at most the CPU time that the loop's thread has used since the previous tick.
- * A busy machine also delays ticks, by not scheduling the thread. Such delays are not counted.
+ * Measures how long the event loop was blocked by its own work.
+ *
+ * The measurement starts from the delay of a timer tick. But a busy machine also delays ticks, by not scheduling the thread. To exclude such delays, the result is capped at the CPU time that the thread has used since the previous tick.
  */
 export class EventLoopBlocking {
   readonly #tickMs: number;

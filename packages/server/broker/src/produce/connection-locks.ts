@@ -7,7 +7,7 @@
 import type { PeerConnection } from '@skarab/network';
 
 export class ConnectionLocks {
-  /** Resolves when the newest request of a connection releases the lock; absent if no request holds it or waits for it. */
+  /** For each connection, a promise that resolves when its newest request releases the lock. A connection has no entry if no request holds or awaits its lock. */
   readonly #last = new WeakMap<PeerConnection, Promise<void>>();
 
   /** Waits for all earlier requests of this connection. Resolves with the function that releases the lock. */

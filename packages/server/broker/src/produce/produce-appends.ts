@@ -83,7 +83,10 @@ export class ProduceAppends {
     return this.#delayed.length > 0;
   }
 
-  /** Sends the compressed batches that the client is allowed to append to worker threads for validation. Returns undefined if no thread has taken a batch. Otherwise the caller must await the returned promise before it calls `begin`. */
+  /**
+   * Sends compressed batches to worker threads for validation. Batches that the client may not append are skipped.
+   * The caller must await the returned promise before it calls `begin`. Returns undefined if no thread has taken a batch.
+   */
   inspectAhead(): Promise<unknown> | undefined {
     const { replicas, inspector } = this.#deps;
     const context = this.#context;
@@ -166,7 +169,10 @@ export class ProduceAppends {
     if (isDelayed || partition !== undefined) this.#delayed.push({ topic, result, records, partition });
   }
 
-  /** Appends a batch, or sets an error in its result. If the partition's log must inspect the batch first, does neither and returns the partition. */
+  /**
+   * Appends a batch, or sets an error in the batch's result.
+   * If the batch must be inspected first, this method changes nothing and returns the partition.
+   */
   #appendPartition(
     { name: topic, topicId }: RequestedTopic,
     result: PartitionProduceResponse,

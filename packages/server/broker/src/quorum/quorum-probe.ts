@@ -1,8 +1,4 @@
-/**
- * Checks whether enough voters are running for a quorum, by connecting to each of them. Only voters that refuse connections count as absent.
- *
- * Shape: host over the dialer port.
- */
+/** Checks whether enough voters are running for a quorum, by connecting to each of them. Only voters that refuse connections count as absent. */
 import type { Clock } from '@skarab/base';
 import { type Dialer, probeAddress } from '@skarab/connections';
 import type { VoterAddress } from '@skarab/metadata';

@@ -2,7 +2,7 @@
  * Client quotas of requests: bytes produced, bytes fetched, and time on the event loop.
  *
  * A throttled client gets its throttle time in the response, and its connection is muted for that time (KIP-219).
- * Shape: host of `ClientQuotaManager`s. Source: kafka.server.QuotaFactory.QuotaManagers, kafka.server.ClientRequestQuotaManager.
+ * Each kind of quota has its own `ClientQuotaManager`. Source: kafka.server.QuotaFactory.QuotaManagers, kafka.server.ClientRequestQuotaManager.
  */
 import type { Clock } from '@skarab/base';
 import type { ClientQuotasImage, QuotaClient } from '@skarab/metadata';

@@ -1,7 +1,7 @@
 /**
  * Decides whether a started broker is back in the ISR of its partitions, so that another broker can stop.
  *
- * Shape: pure; the time is an argument.
+ * This class does no I/O, and gets the time as an argument.
  */
 import type { PartitionRegistration } from '@skarab/metadata';
 
@@ -37,7 +37,11 @@ export class CatchUp {
     return `the broker is catching up: it is not yet in the ISR of ${first.topic}-${first.index}${others}`;
   }
 
-  /** Whether readiness must wait for a replica. It does not wait for a replica without a leader, which cannot catch up, or for a replica that a reassignment is still adding, on which no write depends. */
+  /**
+   * Returns whether readiness must wait for a replica to catch up. Two kinds of replica are not waited for:
+   * - A replica without a leader, because it cannot catch up.
+   * - A replica that a reassignment is still adding, because no write depends on it.
+   */
   #isLagging({ isOffline, registration: { leader, isr, addingReplicas } }: LocalReplica): boolean {
     return !isOffline && leader >= 0 && !isr.includes(this.#nodeId) && !addingReplicas.includes(this.#nodeId);
   }

@@ -1,14 +1,14 @@
 /**
- * Moves replicas between the log directories of this broker: copies a log into the new directory while appends continue, and replaces the
- * log with its copy, the future log, once the copy has caught up (KIP-113).
+ * Moves replicas between the log directories of this broker while appends continue (KIP-113).
  *
- * ```
- *  copy a chunk ─► caught up ─► assign directory (KIP-858) ─► accepted? ─► flushed once? ─► pause the log, catch up, replace it
- *        ▲                                                       │ no          │ no: flush the copy
- *        └───────────────────────────────────────────────────────┴─────────────┘
- * ```
- * Moves one replica at a time between any two directories, so that a hanging disk stops only its own moves. Yields to the event loop between chunks and
- * pauses while the quota is exceeded. A move interrupted by a restart is resumed.
+ * A move has these steps:
+ * 1. Copy the log into the new directory, chunk by chunk. The copy is called the future log.
+ * 2. When the future log has caught up, report the new directory to the controller (KIP-858).
+ * 3. When the controller has accepted the directory, flush the future log once.
+ * 4. Pause the current log, copy its last records, and replace it with the future log.
+ *
+ * Copying continues during steps 2 and 3. It yields to the event loop between chunks, and pauses while the quota is exceeded.
+ * Each pair of directories has one move at a time, so a hanging disk stops only its own moves. A move that a restart has interrupted is resumed.
  * Source: kafka.server.ReplicaAlterLogDirsThread, kafka.server.ReplicaManager (alterReplicaLogDirs).
  */
 import { type Clock, type Logger, nextTurn, StateError, StorageError, sleep, stackOf, type Uuid } from '@skarab/base';
@@ -35,14 +35,14 @@ interface Move {
   assignment: 'none' | 'reported' | 'accepted';
   /** True once most of the future log has been flushed to disk. */
   isSettled: boolean;
-  /** The number of bytes that are copied per step. It doubles while the future log does not gain on the current log, for example because each write to the new disk takes long. */
+  /** The number of bytes to copy per step. The number doubles whenever a step fails to reduce the future log's lag, for example because each write to the new disk is slow. */
   chunkBytes: number;
   /** By how many offsets the future log was behind the current log before the last chunk was copied. */
   lag: number;
 }
 
 const CHUNK_BYTES = 1 << 20;
-/** The largest chunk that is copied in one step. It is half of the write backlog at which producers that write to the same disk get errors. */
+/** The largest chunk that is copied in one step. Producers get errors when a disk's write backlog reaches twice this size. */
 const MAX_CHUNK_BYTES = 8 << 20;
 /** How often a move checks whether the controller has accepted the new directory. */
 const ASSIGNMENT_WAIT_MS = 10;
@@ -205,7 +205,11 @@ export class DirectoryMover {
   }
 }
 
-/** Whether a move must wait for a running move. It must wait if both moves are between the same two directories, or if both move the same replica: a cancelled move must revert its directory assignment before the next move reports a new one. */
+/**
+ * Returns whether a move must wait for a running move. There are two cases:
+ * - Both moves are between the same two directories.
+ * - Both moves are of the same replica. A cancelled move must revert its directory assignment before the next move reports a new one.
+ */
 function mustWaitFor({ partition, future }: Move, running: Move): boolean {
   if (partition.topic === running.partition.topic && partition.index === running.partition.index) return true;
   return future.logDir === running.future.logDir && partition.log.logDir === running.partition.log.logDir;

@@ -1,8 +1,11 @@
 /**
  * The state of one follower as its leader sees it: its log end offset, and when it was last caught up.
  *
- * A follower is in sync if it had all of the leader's records at some time within the last `replica.lag.time.max.ms`. If the follower fetches from the leader's current log end offset, it is caught up now. If it fetches from the log end offset that the leader had at the previous fetch, it was caught up at the time of the previous fetch.
- * Shape: plain state, times as arguments. Source: org.apache.kafka.server.replica.Replica.
+ * A follower is in sync if it had all of the leader's records at some time within the last `replica.lag.time.max.ms`. Each fetch can show this in two ways:
+ * - The fetch offset is the leader's current log end offset. Then the follower is caught up now.
+ * - The fetch offset is the log end offset that the leader had at the previous fetch. Then the follower was caught up at the time of that fetch.
+ *
+ * This class does no I/O, and gets the time as an argument. Source: org.apache.kafka.server.replica.Replica.
  */
 
 /** Smaller than every offset. */

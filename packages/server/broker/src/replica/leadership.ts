@@ -4,13 +4,17 @@
  * A record is acknowledged to an `acks=all` producer once it is below the high watermark, so every replica that may become the leader must have it by then. Suppose that the leader's log ends at offset 120, and its in-sync followers have fetched up to 120 and 100. The high watermark is 100. If the slow follower stops, it stays there until the controller has removed that follower from the ISR, and then moves to 120.
  *
  * Proposes changes of the ISR, one at a time. The caller sends them to the controller and passes the results back.
- * - The high watermark is the lowest log end offset in the maximal ISR and among followers that are about to join it. It does not advance while the
- *   ISR is smaller than `min.insync.replicas` (KIP-966).
- * - A follower joins the ISR once it has all records below the high watermark, has reached the start of this leader epoch, and has deleted the
- *   records that the leader has deleted. Its broker must be unfenced, not shutting down, and have the same broker epoch as in its last fetch
- *   (KIP-841, KIP-903).
  *
- * Shape: reactor state, times as arguments. Source: kafka.cluster.Partition.
+ * The high watermark is the lowest log end offset in the maximal ISR and among followers that are about to join it. It does not advance while the ISR is smaller than `min.insync.replicas` (KIP-966).
+ *
+ * A follower joins the ISR when all of these hold (KIP-841, KIP-903):
+ * - It has all records below the high watermark.
+ * - It has reached the start of this leader epoch.
+ * - It has deleted the records that the leader has deleted.
+ * - Its broker is unfenced and not shutting down.
+ * - Its broker has the same broker epoch as in its last fetch.
+ *
+ * This class does no I/O, and gets the time as an argument. Source: kafka.cluster.Partition.
  */
 import { ErrorCode } from '@skarab/protocol';
 import { type FollowerFetch, FollowerState } from './follower-state.ts';
@@ -142,7 +146,7 @@ export class Leadership {
     return follower.logEndOffset !== previousEndOffset;
   }
 
-  /** Returns a proposal, now pending, that adds `follower` to the ISR; undefined if it must not join now. */
+  /** Creates a proposal that adds `follower` to the ISR, and marks the proposal as pending. Returns undefined if the follower must not join now. */
   proposeExpansion(
     follower: FollowerState,
     { highWatermark, logStartOffset }: { readonly highWatermark: number; readonly logStartOffset: number },
@@ -158,7 +162,7 @@ export class Leadership {
     return proposal;
   }
 
-  /** Returns a proposal, now pending, that removes lagging followers from the ISR; undefined if none lags. */
+  /** Creates a proposal that removes the lagging followers from the ISR, and marks the proposal as pending. Returns undefined if no follower lags. */
   proposeShrink(logEndOffset: number): IsrProposal | undefined {
     const { isr, pending } = this.#isr;
     if (pending !== undefined || this.isAlone) return undefined;

@@ -21,7 +21,7 @@ export function assignedDirectory({ directories, replicas }: PartitionRegistrati
   return id === undefined || isReservedDirectory(id) ? undefined : id;
 }
 
-/** True if the controller considers one of this broker's replicas complete and could elect it, although the replica's log is missing or has a gap. */
+/** Returns true if the controller could elect an incomplete replica of this broker. That happens if the controller considers the replica complete, but its log is missing or has a gap. */
 export function lacksCommittedLog({ byId }: TopicsImage, logs: Logs, nodeId: number): boolean {
   for (const { name: topic, partitions } of byId.values()) {
     for (const [partition, { isr, elr }] of partitions.entries()) {
@@ -64,7 +64,10 @@ function isLastCopy({ isr, elr }: PartitionRegistration, nodeId: number): boolea
   return [...isr, ...elr].every((id) => id === nodeId);
 }
 
-/** True if a replica has lost records, and would be elected although other replicas may have more records. The loss was either detected at this start of the broker or reported at an earlier start. False for a partition's only replica, which has no other replica to wait for. */
+/**
+ * Returns true if a replica has lost records and would still be elected, although other replicas may have more records. The loss may have been detected at this start of the broker or at an earlier start.
+ * Returns false for a partition's only replica, because there is no other replica to wait for.
+ */
 export function isDamagedLastCopy(replica: LocalReplica, logs: Logs, nodeId: number, isShortened: boolean): boolean {
   const { replicas, directories } = replica.registration;
   if (replicas.length === 1 || !isLastCopy(replica.registration, nodeId)) return false;
@@ -84,7 +87,7 @@ export function isLastCopyOnMissingDisk(replica: LocalReplica, logs: Logs, nodeI
   const assigned = assignedDirectory(registration, nodeId);
   if (assigned === undefined || logs.directories.find(assigned) !== undefined || logs.get(replica) !== undefined)
     return false;
-  // If any log directory is offline, it may be the replica's assigned directory, which is then not missing. The broker creates no empty log in that case anyway.
+  // An offline log directory may be the replica's assigned directory, so the disk does not count as missing. This is safe, because the broker creates no empty log in that case.
   if (logs.directories.firstOffline() !== undefined) return false;
   return isLastCopy(registration, nodeId);
 }

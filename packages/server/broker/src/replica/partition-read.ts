@@ -44,7 +44,7 @@ export interface PartitionReadRequest {
   readonly follower: ReadingFollower | undefined;
 }
 
-/** The result of a read; `read` is undefined after an error, a divergence, or if the consumer should read from another replica. */
+/** The result of reading a partition. `read` is undefined in three cases: an error occurred, the reader's log has diverged, or the consumer should read from another replica. */
 export interface PartitionReadResult {
   readonly errorCode: ErrorCode;
   readonly highWatermark: number;
@@ -54,7 +54,7 @@ export interface PartitionReadResult {
   readonly read: ReadResult | undefined;
   /** The broker that a consumer should read from instead; -1 if none. */
   readonly preferredReadReplica: number;
-  /** Set if the records are in remote storage: the pending read to wait for, or 'read' if there is nothing to wait for. */
+  /** Set only if the records are in remote storage. The value is the pending read that the fetch must wait for, or 'read' if the fetch need not wait. */
   readonly remote?: PendingRead | 'read' | undefined;
 }
 
@@ -168,7 +168,7 @@ function divergence(
   return end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset ? end : undefined;
 }
 
-/** Returns the result without records. A partial batch is useless, so a reader whose limit is below the size of the first batch gets nothing. */
+/** Returns the same result without its records. This is used when the first batch exceeds the reader's limit, because a partial batch is useless. */
 function emptied(read: ReadResult): ReadResult {
   releaseBytes(read.records);
   return { ...read, records: EMPTY_BYTES };

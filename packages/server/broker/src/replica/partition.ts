@@ -115,7 +115,7 @@ export class Partition {
     return this.#isOffline;
   }
 
-  /** True for the leader of a tiered partition whose log directory may have been lost, or restored with old data. The leader serves no requests until tiered storage has called `resumeAfter`. */
+  /** True while the leader of a tiered partition cannot trust its local log, because the log directory may have been lost or restored with old data. The leader serves no requests until tiered storage has called `resumeAfter`. */
   get isAwaitingHistory(): boolean {
     if (this.#history === 'known' || this.#leadership === undefined || !this.log.config.isTiered) return false;
     return this.remote !== undefined && (this.#history !== 'unknown' || this.log.stagedEndOffset === 0);
@@ -283,8 +283,8 @@ export class Partition {
   }
 
   /**
-   * Proposes to remove lagging followers from the ISR. Also stops waiting for followers that were about to join it and lag now. Must be called
-   * periodically.
+   * Proposes to remove lagging followers from the ISR. A lagging follower that was about to join the ISR no longer holds back the high watermark either.
+   * Must be called periodically.
    */
   shrinkIsr(): void {
     const proposal = this.leadership?.proposeShrink(this.log.logEndOffset);
@@ -398,7 +398,9 @@ export class Partition {
     this.#leadership ??= new Leadership(this.topicId, this.index, this.#environment);
     // The disk of a partition's only replica may have been restored with old data. Only a comparison with the object store can detect that.
     if (this.#history === 'unknown' && this.#registration.replicas.length === 1) this.#history = 'doubted';
-    // The log is known to be complete in two cases: in leader epoch 0, which had no earlier leader, and if the log has a leader epoch entry, which shows that its directory was not lost.
+    // The log is known to be complete in two cases:
+    // - The leader epoch is 0, so there was no earlier leader.
+    // - The log has a leader epoch entry, which shows that its directory was not lost.
     const hasKeptLog = this.#history !== 'doubted' && this.log.latestEpoch !== null;
     if (this.leaderEpoch === 0 || hasKeptLog || !this.isAwaitingHistory) this.#history = 'known';
     const startsEpoch = isElected && !this.isAwaitingHistory;
@@ -414,7 +416,8 @@ export class Partition {
     const proposal = leadership.proposeExpansion(follower, this.log);
     if (proposal !== undefined) this.#propose(proposal);
     if (hasProgressed) this.#onReplicationChanged();
-    // When tiering is disabled, each replica moves its log start offset to its first local record. If a follower's log start offset is then higher than the leader's, the leader adopts it, so that the replicas agree before the next election.
+    // When tiering is disabled, each replica moves its log start offset to its first local record. A follower may then have a higher log start offset than the leader.
+    // The leader adopts the higher offset, so that the replicas agree before the next election.
     const { log } = this;
     if (log.config.deletesRemote && fetch.logStartOffset > log.logStartOffset)
       this.deleteRecordsBefore(Math.min(fetch.logStartOffset, log.tier.disabledRemoteEnd));

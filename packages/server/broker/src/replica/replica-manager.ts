@@ -290,7 +290,10 @@ export class ReplicaManager {
     return wasMissing;
   }
 
-  /** Returns whether the replica certainly has no log in an offline directory, so that an empty log may be created. The metadata alone cannot always tell, because it may not name the directory of a recently created log yet. */
+  /**
+   * Returns true if it is safe to create an empty log for the replica. It is safe only if the replica cannot have a log in an offline directory.
+   * The metadata alone cannot always prove this, because it may not yet name the directory of a recently created log.
+   */
   #isCertainlyNew({ topic, partition, registration }: LocalReplica, assigned: string): boolean {
     const { logs, nodeId } = this.#options;
     if (logs.getFuture({ topic, partition }) !== undefined) return false;

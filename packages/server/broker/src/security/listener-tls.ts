@@ -73,7 +73,7 @@ export class ListenerTls implements TlsUse {
   }
 }
 
-/** Returns whether clients must present a certificate. On a listener with SASL, a certificate is only requested if the listener's own, prefixed configuration asks for one. */
+/** Returns whether clients must present a certificate. A SASL listener requests a certificate only if the setting has that listener's prefix. It ignores the setting without a prefix. */
 function clientAuthOf({ listener, securityProtocol }: Endpoint, config: BrokerConfig): ClientAuth {
   const configs = config.forListener(listener);
   const isOwn = config.originals.has(`${configs.prefix}ssl.client.auth`);

@@ -36,7 +36,7 @@ export class NodeTls {
   readonly #files = new StoreFiles();
   /** The remaining steps of a `reload` in progress. */
   #reloading: Generator<void> | undefined;
-  /** The state of each store file before it was first loaded. The state is not updated when another listener loads the same file later, because that would hide a change from the listeners that loaded the file earlier. */
+  /** The state of each store file, taken just before the file was first loaded. Loading the same file for another listener does not update the state. An update could hide a change from the listeners that still use the old content. */
   readonly #loadedFiles = new Map<string, string>();
   /** The state of the changed store files at the last check. The files are loaded only once they have stopped changing, because they may be written in several steps. */
   #changedFiles = '';
@@ -53,7 +53,11 @@ export class NodeTls {
     });
   }
 
-  /** Returns the transport of one of this node's listeners; undefined if the listener has no TLS. Calls `onAuthenticated` after each handshake, except after a successful handshake that is followed by SASL authentication. Errors: ConfigError. */
+  /**
+   * Returns the TLS transport of one of this node's listeners, or undefined if the listener has no TLS.
+   * `onAuthenticated` is called after each failed handshake. After a successful handshake, it is called only if no SASL authentication follows.
+   * Errors: ConfigError.
+   */
   transportOf(endpoint: Endpoint, onAuthenticated: OnAuthenticated): TransportFactory | undefined {
     if (!isSecured(endpoint.securityProtocol)) return undefined;
     const { config, threads, clock } = this.#options;
@@ -103,8 +107,8 @@ export class NodeTls {
   }
 
   /**
-   * Listeners and inter-node connections that share a keystore change together or not at all. Only the inter-broker
-   * connection can tell that the keystore has an untrusted issuer, and the listeners must not serve it either.
+   * Reloads each keystore for all of its users together, or for none of them. The users are listeners and inter-node connections.
+   * Only the inter-broker connection can detect that a new certificate has an untrusted issuer. In that case, the listeners must not serve the certificate either.
    */
   *#reloadSteps(): Generator<void> {
     const { config, logger } = this.#options;

@@ -147,7 +147,7 @@ export class BrokerTiering {
     const { signal } = this.#stopping;
     const { config, clock, logger } = this.#options;
     const { nodeId } = config.current;
-    // Every start of this node uses the same name for its probe object, so the check also deletes a probe object that a crash has left behind.
+    // The node uses the same name for its probe object at every start. So if a crash has left a probe object behind, the next check deletes it.
     const name = `${this.#options.clusterId}-${nodeId}`;
     let hasReported = false;
     for (let failures = 0; !signal.aborted; failures++) {

@@ -38,7 +38,7 @@ export function metadataTopicSettings(config: BrokerConfig): MetadataTopicSettin
   const topic = newCreatableTopic({
     name: REMOTE_LOG_METADATA_TOPIC,
     numPartitions: partitionCount,
-    // Default to the replication factor of the offsets topic. Both replication factors default to 3 in JVM Kafka, and a cluster with fewer brokers has already lowered that of the offsets topic.
+    // The default is the replication factor of the offsets topic. In JVM Kafka, both factors default to 3. A cluster with fewer than 3 brokers has already lowered the factor of the offsets topic, so it needs no second setting.
     replicationFactor: replicationFactor ?? config.get('offsets.topic.replication.factor'),
     configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
   });
