@@ -83,7 +83,11 @@ export class S3SinkTask implements SinkTask {
     void this.#wake();
   }
 
-  /** Waits briefly for uploads, and returns the offsets that are safe to commit. Open files are not closed, even before a revocation: the next owner reads their records again, so a rebalance creates no small files. */
+  /**
+   * Waits briefly for uploads, and returns the offsets that are safe to commit.
+   *
+   * Open files are not closed, even before a revocation, because every rebalance would then create small files. The next owner reads their records again.
+   */
   async flush(offsets: readonly PartitionOffset[], isLast: boolean): Promise<PartitionOffset[]> {
     const nowMs = this.#context.clock.nowMs();
     for (const position of offsets) this.#partitions.get(nameOf(position))?.files.advance(position.offset, nowMs);
@@ -126,7 +130,14 @@ export class S3SinkTask implements SinkTask {
     }
   }
 
-  /** Closes the largest files so that open files use at most half of the memory limit, and waits for uploads while the limit is exceeded. It does not wait if nothing is uploading: the memory then belongs to recovered plans, which can only finish by getting more records. */
+  /**
+   * Frees memory in two steps:
+   *
+   * 1. Closes the largest files, until open files use at most half of the memory limit.
+   * 2. Waits for uploads while the limit is exceeded.
+   *
+   * If nothing is uploading, it does not wait. The memory then belongs to files that are being rebuilt from a previous owner's plan, and these files need more records to finish.
+   */
   async #makeRoom(): Promise<void> {
     const maxSize = this.#layout.settings['s3.buffer.max.bytes'];
     const open = [...this.#partitions.values()].map(({ files }) => ({

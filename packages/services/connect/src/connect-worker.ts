@@ -42,7 +42,11 @@ import { clusterSettings, taskSettings, type WorkerSettings } from './worker-set
 
 /** The options that `ConnectWorker` and `ConnectServer` share. */
 export interface WorkerOptions extends OptionsOf<typeof taskSettings>, OptionsOf<typeof clusterSettings> {
-  /** Worker properties that are passed on to clients and plugins, such as `producer.*`, `value.converter.*` and `config.providers.*`. If they include `bootstrap.servers`, task clients are built from them alone, as on the JVM. Otherwise task clients use the brokers and credentials of `kafka`. */
+  /**
+   * Worker properties that are passed on to clients and plugins, such as `producer.*`, `value.converter.*` and `config.providers.*`.
+   *
+   * If the properties include `bootstrap.servers`, task clients are built from the properties alone, as on the JVM. Otherwise, task clients use the brokers and credentials of `kafka`.
+   */
   readonly properties?: Properties | undefined;
   /** Additional plugins, which run on the worker's thread. Each replaces a built-in plugin with the same class name. */
   readonly plugins?: readonly Plugin[] | undefined;

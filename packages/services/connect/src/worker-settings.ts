@@ -64,7 +64,7 @@ export const taskSettings = {
   fileDirectories: restricting(list('file.connectors.directory', [])),
   /** The directories and files that other settings of connectors may name, such as keystores, certificates and keytabs. File providers without `allowed.paths` read only these for connectors. */
   allowedPaths: restricting(list('connector.allowed.paths', [])),
-  /** The addresses that connectors may name, such as `https://api.example.com/v1`, `postgresql://db:5432` or `broker:9092`. A bucket at AWS is `https://s3.amazonaws.com/BUCKET`. By default, or with `*`, all are allowed, but only those that are listed get the worker's own credentials. */
+  /** The addresses that connectors may name, such as `https://api.example.com/v1`, `postgresql://db:5432` or `broker:9092`. A bucket at AWS is `https://s3.amazonaws.com/BUCKET`. By default, or with `*`, all addresses are allowed. The worker's own credentials are sent only to addresses that are listed explicitly. */
   allowedUrls: restricting(urls),
   /** The exact URLs that connectors may name in `sasl.oauthbearer.*`, or `*`. Those that `KAFKA_OPTS` allows are added. */
   allowedOauthUrls: restricting(list('connector.allowed.oauthbearer.urls', [])),

@@ -207,7 +207,7 @@ export class Member {
   }
 }
 
-/** Opens the configured storage engine. A stateless application falls back to memory if the state directory is unusable, because it needs the directory only to get its tasks back quickly after a crash. */
+/** Opens the configured storage engine. If the state directory is unusable, a stateless application falls back to memory. Such an application needs the directory only to get its tasks back quickly after a crash. */
 function openEngine(plan: Plan, config: StreamsConfig, context: ClientContext): Engine {
   const { engine, applicationId, stateDirectory } = config;
   try {

@@ -24,7 +24,12 @@ export function isRejection(error: unknown): error is KafkaError {
   return error instanceof KafkaError && (TOO_LARGE.includes(error.code) || INVALID.includes(error.code));
 }
 
-/** Whether this record caused the error, as opposed to failing along with its batch. The producer gives a wrapped error only to records that the broker named as invalid. For a size error, the first record to fail is the cause. */
+/**
+ * Whether this record caused the error, or merely failed along with its batch. There are two ways to tell:
+ *
+ * - If the broker names invalid records, the producer gives a wrapped error only to those records.
+ * - After a size error, the first record to fail is the cause.
+ */
 export function causedError(error: KafkaError, isFirst: boolean): boolean {
   return INVALID.includes(error.code) ? error.cause instanceof ClientError : TOO_LARGE.includes(error.code) && isFirst;
 }

@@ -110,7 +110,11 @@ export class StateManager {
     this.#closing.set(name, closing);
   }
 
-  /** Starts the next disk write, one at a time. Under memory pressure, it picks the state with the most unwritten bytes. Otherwise it picks the one with the oldest change, once `checkpointIntervalMs` has passed. */
+  /**
+   * Starts the next disk write. Only one write runs at a time.
+   *
+   * If memory is short, the state with the most unwritten bytes is written. Otherwise, the state with the oldest change is written once `checkpointIntervalMs` has passed.
+   */
   #maybeWrite(): void {
     if (this.#isWriting || this.#isClosed || (this.#writeTimer !== undefined && !this.cache.needsWrite)) return;
     const { clock, config } = this.#dependencies;

@@ -2,7 +2,13 @@
 import type { TaskRole } from '../core/runtime/assignment.ts';
 import type { TaskEvent } from '../core/task/task-ports.ts';
 
-/** `restoring`: an active task loads its state. `running`: it processes records, or a standby follows its changelogs. `closed`: the member no longer has it. */
+/**
+ * The phase of a task:
+ *
+ * - `restoring`: an active task loads its state.
+ * - `running`: an active task processes records, or a standby follows its changelogs.
+ * - `closed`: the member no longer has the task.
+ */
 export type TaskPhase = 'restoring' | 'running' | 'closed';
 
 /** The progress of restoring a store from one partition of its changelog. */

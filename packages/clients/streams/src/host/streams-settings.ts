@@ -5,18 +5,15 @@ const MAX_BYTES = Number.MAX_SAFE_INTEGER;
 
 /** The settings of a Streams application. */
 export const streamsSettings = {
-  /**
-   * With `exactly-once`, outputs, changelogs and offsets are committed in one transaction, so that a crash changes no result. With `at-least-once`, outputs
-   * are visible before the commit, and the records since the last commit count twice after a crash.
-   */
+  /** The processing guarantee. With `exactly-once`, outputs, changelogs and offsets are committed in one transaction, so a crash changes no result. With `at-least-once`, outputs are visible before the commit. After a crash, the records since the last commit then count twice. */
   guarantee: choice('processing.guarantee', 'exactly-once', ['exactly-once', 'at-least-once']),
-  /** The time between commits. Outputs wait for a commit with `exactly-once`, and so do the updates in the record cache. */
+  /** The time between commits. Updates in the record cache wait for the next commit. With `exactly-once`, outputs also become visible only then. */
   commitIntervalMs: integer('commit.interval.ms', 100),
-  /** How long a transaction may stay open. The tasks of a member that has crashed wait this long at most for its last one. */
+  /** How long a transaction may stay open. If a member crashes, its tasks wait at most this long for its last transaction to end. */
   transactionTimeoutMs: integer('transaction.timeout.ms', 10_000, 100),
   /** How long the group waits for this member to give up a task, before it removes the member. */
   rebalanceTimeoutMs: integer('max.poll.interval.ms', 300_000, 1),
-  /** Where an input starts if no offset was committed, or if that is not in the log any more. With `none`, the application fails instead. */
+  /** Where an input starts if it has no committed offset, or if the committed offset is no longer in the log. With `none`, the application fails instead. */
   autoOffsetReset: choice('auto.offset.reset', 'earliest', ['earliest', 'latest', 'none']),
   /** The replication factor of the internal topics. Default: that of the brokers. */
   replicationFactor: integer('replication.factor', undefined, 1, 0x7fff),

@@ -230,7 +230,7 @@ export class TaskLoop {
   }
 
   /**
-   * Commits all tasks that have done any work. Each one commits its offsets even if they have not changed, because only an offset commit lets the group coordinator fence a member that it has replaced.
+   * Commits all tasks that have done any work. A task commits its offsets even if they have not changed. The group coordinator needs an offset commit to fence a member that it has replaced.
    *
    * Walk: streams-record 7 — commits the outputs, changelogs and offsets of all tasks in one transaction, and only then the changes of their stores.
    */

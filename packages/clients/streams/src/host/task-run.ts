@@ -129,7 +129,7 @@ export class TaskRun {
     for (const assigned of this.#inputs) this.#dependencies.inputs.reader.assignment.remove(assigned);
   }
 
-  /** Runs task code, and makes its errors fatal, even user errors that have `retriable` set. The exceptions are corrupted state, which restoration fixes, and retriable schema registry errors. */
+  /** Runs task code, and makes its errors fatal. This includes user errors that have `retriable` set. Two kinds of error are not fatal: corrupted state, which a restoration fixes, and retriable schema registry errors. */
   #guarded<Result>(work: () => Result): Result {
     try {
       return work();

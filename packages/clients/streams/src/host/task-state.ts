@@ -20,7 +20,11 @@ export interface StoreState {
   readonly checkpoints: Map<number, Checkpoint>;
 }
 
-/** Returns the database table name for a store. The name includes the layout, so a changed layout forces a restoration. For a store without a changelog it includes the random `unique`, so that store always starts empty. */
+/**
+ * Returns the database table name for a store. The name includes the layout, so a changed layout forces a restoration.
+ *
+ * If the store has no changelog, the name also includes the random string `unique`. Such a store therefore always starts empty.
+ */
 export function tableOf({ name, layout, changelog }: StorePlan, unique: string): string {
   return `${name} ${changelog ?? unique} ${JSON.stringify(layout)}`;
 }

@@ -2,7 +2,11 @@ import { Buffer } from 'node:buffer';
 import type { ConsumerRecord, HeaderValue, Tracing } from '@skarab/client';
 import type { OutgoingRecord, TaskPorts } from '../core/task/task-ports.ts';
 
-/** Adds tracing to a task: a span for processing each input record, and a span for each output record. An output that is emitted later, from a cache or by `mapAsync`, stays in the trace because it keeps its input's headers. */
+/**
+ * Adds tracing to a task. There is one span for processing each input record, and one for each output record.
+ *
+ * A cache or `mapAsync` may emit an output later. The output still belongs to the trace, because it keeps the headers of its input.
+ */
 export function tracedPorts(
   ports: TaskPorts,
   tracing: Tracing,

@@ -24,7 +24,7 @@ export class CheckpointStore {
     return [...(this.#groups.get(group)?.values() ?? [])];
   }
 
-  /** Returns true, and remembers the checkpoint, if it should be emitted. A checkpoint moves backwards only if the group has rewound its upstream offset, or if the remote partition has lost records. */
+  /** Returns whether a checkpoint should be emitted, and if so, remembers it. A checkpoint may move backwards in only two cases: the group has rewound its upstream offset, or the remote partition has lost records. */
   advance(checkpoint: Checkpoint, ends: EndOffsets): boolean {
     if (!isWithinRemoteLog(checkpoint, ends)) return false;
     const last = this.#groups.get(checkpoint.group)?.get(nameOf(checkpoint));
@@ -37,7 +37,7 @@ export class CheckpointStore {
     return true;
   }
 
-  /** Returns a group's checkpoints that are ahead of its `committed` offsets in the target cluster, and not past the end of their remote partition. */
+  /** Returns the checkpoints of a group that are ahead of its `committed` offsets in the target cluster. Checkpoints past the end of their remote partition are left out. */
   ahead(group: string, committed: readonly PartitionOffset[], ends: EndOffsets): Checkpoint[] {
     const offsets = new Map(committed.map((one) => [nameOf(one), one.offset]));
     return this.of(group).filter(

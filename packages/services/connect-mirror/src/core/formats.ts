@@ -109,7 +109,11 @@ export function decodeCheckpoint(record: KeyAndValue): Checkpoint {
   return { ...names, upstreamOffset: value.integer(8), downstreamOffset: value.integer(8), metadata: value.string() };
 }
 
-/** Encodes runs as a record whose value is a JSON array of `[upstreamOffset, downstreamOffset, length]`. The key includes the first run's upstream offset, so compaction keeps only the latest record of a run that is still growing. */
+/**
+ * Encodes runs as a record whose value is a JSON array of `[upstreamOffset, downstreamOffset, length]`.
+ *
+ * The key includes the first run's upstream offset. A run that is still growing therefore keeps its key, and compaction keeps only its latest record.
+ */
 export function encodeRuns({ topic, partition, runs }: PartitionRuns): KeyAndValue {
   return {
     key: Buffer.from(JSON.stringify({ topic, partition, offset: runs[0]!.upstreamOffset })),

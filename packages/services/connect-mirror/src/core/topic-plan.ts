@@ -4,7 +4,7 @@ import type { Filter } from './selection.ts';
 
 export interface ConfigRules {
   readonly isExcluded: Filter;
-  /** Whether a configuration that the source topic does not set takes the source cluster's default, instead of the target's. */
+  /** Applies to configurations that the source topic does not set. If true, the remote topic gets the source cluster's default. If false, it gets the target cluster's default. */
   readonly usesSourceDefaults: boolean;
 }
 

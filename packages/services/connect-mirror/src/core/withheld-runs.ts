@@ -14,7 +14,7 @@
  */
 import { OffsetRuns, type Run } from './offset-runs.ts';
 
-/** A closed set of runs that are released when the task reaches `upstreamEndOffset`. Later runs go into the next set, so a producer that keeps writing to the remote topic cannot delay a run forever. */
+/** A closed set of runs. They are released when the task reaches `upstreamEndOffset`. Later runs go into the next set. Otherwise, a producer that keeps writing to the remote topic could delay a run forever. */
 interface SealedRuns {
   readonly runs: readonly Run[];
   readonly downstreamEndOffset: number;
@@ -22,7 +22,11 @@ interface SealedRuns {
 }
 
 export class WithheldRuns {
-  /** Bounds how far the remote partition can be ahead of this task: by at most its end offset minus `baseOffset` records. The bound stays valid as the task advances, so it is stored with the source offset (as `copyOffset`). */
+  /**
+   * Limits how far the remote partition can be ahead of this task. The limit, in records, is the remote partition's end offset minus `baseOffset`.
+   *
+   * The limit stays valid as the task advances. So `baseOffset` is stored with the source offset, as `copyOffset`.
+   */
   baseOffset = 0;
   readonly #limit: number;
   #downstreamEndOffset = 0;

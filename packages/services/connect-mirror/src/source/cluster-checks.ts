@@ -1,4 +1,9 @@
-/** Detects two misconfigurations with which a flow would run but write to the wrong cluster: source and target are the same, or the worker does not belong to the target. */
+/**
+ * Detects two misconfigurations with which a flow would run, but write to the wrong cluster:
+ *
+ * - The source and the target are the same cluster.
+ * - The worker does not belong to the target cluster.
+ */
 import type { Admin } from '@skarab/client';
 import type { MirrorContext } from '../clients.ts';
 

@@ -31,7 +31,7 @@ type Context = SourceTaskContext<typeof sourceSettings>;
 
 /** How many decoded records are passed to the worker at a time. */
 const MAX_RECORDS = 1000;
-/** How often the source end offsets are looked up. This keeps the lag metric current while a blocked target stops all fetches, and lets withheld runs be released. */
+/** How often the source end offsets are looked up. The lookups keep the lag metric current, even while a blocked target stops all fetches. They are also needed to release withheld runs. */
 const END_INTERVAL_MS = 1000;
 
 export class MirrorTask implements SourceTask {
@@ -52,7 +52,7 @@ export class MirrorTask implements SourceTask {
     for (const name of readAssignedNames(properties, PARTITIONS_PROPERTY)) {
       const dash = name.lastIndexOf('-');
       const [topic, partition] = [name.slice(0, dash), Number(name.slice(dash + 1))];
-      // Check again, because the task configuration may come from older settings, or from a JVM worker, which ignores regions.
+      // Check the topic's region again. The task configuration may come from older settings, or from a JVM worker, and JVM workers ignore regions.
       if (classify(topic) === 'confined') {
         context.logger.warn(
           { topic, partition },
@@ -141,7 +141,7 @@ export class MirrorTask implements SourceTask {
     );
   }
 
-  /** Seeks each partition to its stored offset or its initial position. Returns the initial positions that must be committed immediately, because a restart could otherwise choose later ones. */
+  /** Seeks each partition to its stored offset or its initial position. Returns the initial positions that must be committed immediately. Without that commit, a restart could choose later positions. */
   async #findPositions(): Promise<SourceItem[]> {
     const all = [...this.#partitions.values()];
     const stored = await this.#context.storedOffsets(all.map(({ key }) => key));

@@ -88,7 +88,7 @@ export class ChangeStream {
     return this.#transaction === undefined && this.#resume === undefined;
   }
 
-  /** Whether all transactions that committed before `lsn` have been emitted. It peeks at the `next` message, which may prove that. */
+  /** Whether all transactions that committed before `lsn` have been emitted. The `next` message is inspected too, because it may show that the stream is past `lsn`. */
   hasPassed(lsn: Lsn, next: Message | undefined): boolean {
     if (!this.isBetweenTransactions) return false;
     if (next?.kind === 'BEGIN' ? next.commitLsn >= lsn : next?.kind === 'MESSAGE' && next.lsn > lsn) this.#advance(lsn);
@@ -268,7 +268,11 @@ export class ChangeStream {
     return records;
   }
 
-  /** Appends the records of one change, skipping those that were already delivered. Only the last record gets the change's own offset. The others get the previous offset plus `partial_*` fields, so that Debezium, which ignores those fields, would repeat the whole change after a switch. */
+  /**
+   * Appends the records of one change. Records that were already delivered are skipped.
+   *
+   * Only the last record gets the change's own offset. The other records get the previous offset plus `partial_*` fields. Debezium ignores these fields. If it takes over in the middle of a change, it therefore repeats the whole change.
+   */
   #emit(records: readonly DraftRecord[], type: string, lsn: Lsn, out: SourceItem[]): void {
     const { length } = records;
     if (length === 0) return;

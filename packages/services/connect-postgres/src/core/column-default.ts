@@ -7,7 +7,7 @@ import { precisionAndScale } from './types/numbers.ts';
 const COMPUTED = /^\(?[\w.]+\(.*\)|^(current_(timestamp|time|date)|localtime(stamp)?)$/is;
 const LITERAL = /'([^']*(?:''[^']*)*)'/;
 
-/** For each group of types that supports defaults: a pattern for valid literals, and optionally the value to use for a computed default instead of the zero value. */
+/** The groups of types that support defaults. Each group has a pattern for valid literals. It may also have a value that stands in for a computed default; otherwise, the zero value is used. */
 const KINDS: readonly (readonly [types: RegExp, literal: RegExp, computed?: string])[] = [
   [/^int[248]$/, /^-?\d+$/],
   [/^float[48]$/, /^(-?[\d.]+(e[+-]?\d+)?|NaN|-?Infinity)$/],

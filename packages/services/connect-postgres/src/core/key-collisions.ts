@@ -12,7 +12,7 @@ import type { Table } from './table.ts';
 
 /** The maximum number of new keys tracked per table and transaction. Above it, every key that a row gives up is read again. */
 const MAX_TAKEN = 100_000;
-/** Filters are stored in every source offset, so they must stay small. Above this length, or with `MAX_PENDING` queued requests, the whole table is read instead. */
+/** The maximum length of a filter. Filters are stored in every source offset, so they must stay small. If a filter would be longer, the whole table is read instead. The same happens if `MAX_PENDING` requests are queued. */
 const MAX_FILTER_LENGTH = 2000;
 const MAX_PENDING = 20;
 

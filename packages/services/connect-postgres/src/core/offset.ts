@@ -1,7 +1,11 @@
 /**
  * The source offset, in Debezium's format. change-stream.ts explains it with an example.
  *
- * An offset holds the end of the last complete transaction (`lsn_commit`), and a position within the next one: the transaction ID (`txId`), the LSN of a change (`lsn`), and the number of changes so far with that LSN (`lsn_events_processed`).
+ * `lsn_commit` is the end of the last complete transaction. Three more fields give a position within the next transaction:
+ *
+ * - `txId`: the transaction's ID.
+ * - `lsn`: the LSN of a change.
+ * - `lsn_events_processed`: the number of changes so far that have this LSN.
  */
 import { PermanentError, type SourceKey } from '@skarab/connector';
 import type { Lsn } from './lsn.ts';
@@ -78,7 +82,7 @@ export function compact(value: bigint): number | bigint {
   return value <= 9_007_199_254_740_991n ? Number(value) : value;
 }
 
-/** Returns how many of a change's `length` records were already delivered at `resume`. Both must be in the same transaction, where LSNs never decrease. */
+/** Returns how many of a change's `length` records were already delivered at `resume`. The change and `resume` must be in the same transaction, because LSNs are ordered only within a transaction. */
 export function recordsSent(resume: ResumePoint, lsn: Lsn, count: number, length: number): number {
   if (lsn < resume.lsn || (lsn === resume.lsn && count < resume.count)) return length;
   if (lsn === resume.lsn && count === resume.count) return resume.isComplete ? length : 1;

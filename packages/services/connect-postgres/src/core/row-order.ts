@@ -1,7 +1,9 @@
 /**
- * A sort order for a table's rows that both the database and the task can compute. A snapshot uses it to resume after a given row, and the stream uses it to decide whether a changed row comes before or after that row.
+ * A sort order for a table's rows that both the database and the task can compute. A snapshot uses the order to resume after a given row. The stream uses it to decide whether a changed row comes before or after that row.
  *
- * Integers and UUIDs sort as in their index. All other values sort by the bytes of their text format, regardless of collation. A table without a key is sorted by row hashes, because whole rows may be too large for an offset, and may contain masked columns.
+ * - Integers and UUIDs sort as in their index.
+ * - All other values sort by the bytes of their text format, regardless of collation.
+ * - A table without a key is sorted by row hashes. Whole rows may be too large for an offset, and may contain masked columns.
  */
 import { Buffer } from 'node:buffer';
 import { crypto } from '@skarab/base';

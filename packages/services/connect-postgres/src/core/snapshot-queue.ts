@@ -16,7 +16,7 @@ export interface SnapshotProgress {
 
 const COLLECTIONS = 'incremental_snapshot_collections';
 
-/** Converts a request to Debezium's offset format. Only the table list is compatible, because Debezium stores its progress as serialized Java objects. After a switch in either direction, the current table restarts. */
+/** Converts a request to Debezium's offset format. Only the table list is compatible, because Debezium stores its progress as serialized Java objects. After a switch to or from Debezium, the snapshot of the current table therefore starts again. */
 const toDebezium = ({ table, filter, surrogateKey }: SnapshotRequest) => ({
   [`${COLLECTIONS}_id`]: table,
   [`${COLLECTIONS}_additional_condition`]: filter,

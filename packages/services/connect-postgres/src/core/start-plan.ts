@@ -86,7 +86,7 @@ function describeGap(offset: StoredOffset, slot: SlotState | undefined, walEnd: 
   if (slot.isLost) return 'was invalidated by the database, for example because of max_slot_wal_keep_size';
   if (offset.isExact && offset.lsn > walEnd)
     return `is in a database whose WAL ends at ${formatLsn(walEnd)}, as after a restore or a failover`;
-  // A Debezium offset without `lsn_commit` may point to a change below the slot's LSN whose transaction committed later. That is not a gap.
+  // A Debezium offset without `lsn_commit` may point to a change below the slot's LSN. This does not mean that changes were lost, because the change's transaction may have committed later.
   const isComparable = offset.isExact || offset.resume === undefined;
   return isComparable && slot.confirmedLsn > offset.lsn ? `has advanced to ${formatLsn(slot.confirmedLsn)}` : undefined;
 }

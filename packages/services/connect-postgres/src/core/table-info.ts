@@ -24,7 +24,11 @@ export interface TableInfo extends TableName {
   readonly isKeyDeferrable?: boolean;
 }
 
-/** Describes a table as it was at the time of a change. Columns and types come from the Relation message. The catalog entry (`current`) may be newer or missing, so it only adds keys, defaults and NOT NULL, and only to columns whose name and type still match. */
+/**
+ * Describes a table as it was at the time of a change. Columns and types come from the Relation message.
+ *
+ * The catalog entry (`current`) only adds keys, defaults and NOT NULL. It may be missing, or newer than the change. So it applies only to columns whose name and type still match.
+ */
 export function describeRelation(
   relation: Relation,
   current: TableInfo | undefined,

@@ -52,7 +52,11 @@ export class Table {
     );
   }
 
-  /** Returns a variant of this table whose value fields are all optional, and its key fields too if `isKeyAffected`. It is used for a row with a null that the current catalog forbids, such as a change from before `SET NOT NULL`. */
+  /**
+   * Returns a variant of this table whose value fields are all optional. If `isKeyAffected` is set, its key fields are optional too.
+   *
+   * The variant is used for a row with a null that the current catalog forbids, such as a change from before `SET NOT NULL`.
+   */
   lenient(isKeyAffected: boolean): Table {
     return getOrInsert(this.#lenient, isKeyAffected, () => {
       const columns = this.info.columns.map((column) => ({ ...column, isRequired: false, default: null }));

@@ -23,7 +23,7 @@ export class UnreadRows {
     this.#last = last;
   }
 
-  /** Returns what the stream must still emit for a change: the whole change, nothing, or only a delete of the old key if the row moved to an unread key. */
+  /** Returns what the stream must still emit for a change. This is usually the whole change or nothing. If the row has moved to an unread key, it is only a delete of the old key. */
   filterChange(table: Table, change: RowChange): RowChange | undefined {
     const next = this.#tableIds.has(table.info.id) ? withOldValues(change) : undefined;
     if (next === undefined) return change;

@@ -40,7 +40,7 @@ const OVERRIDES = 'snapshot.select.statement.overrides';
 /** The SQLSTATEs `undefined_table` and `undefined_column`. */
 const UNKNOWN_NAME = /^(42P01|42703)$/;
 
-/** Rows with equal sort keys must share a Kafka transaction, because an offset cannot point between them. Above this many, they are split and may be duplicated after a crash. */
+/** The maximum number of rows with equal sort keys that share a Kafka transaction. Such rows belong together, because an offset cannot point between them. A larger group is split, and may be duplicated after a crash. */
 const MAX_EQUAL_ROWS = 10_000;
 
 /** Detects a table that was rewritten after the snapshot began, by comparing its file node then and now. After TRUNCATE and some forms of ALTER TABLE, an older snapshot would see the table as empty. */
@@ -99,7 +99,9 @@ export class Snapshot {
   async unreadRows(): Promise<UnreadRows> {
     const ids: number[] = [];
     for (const table of await this.#tables()) {
-      // Never skip changes of a table with a custom query, which may omit any row. Nor of an empty table: it causes no duplicates, and an outbox's already deleted rows are its events.
+      // Never skip the changes of two kinds of table:
+      // - A table with a custom query, because the query may omit any row.
+      // - An empty table, because it causes no duplicates. It may also be an outbox, whose events are rows that are already deleted.
       if (this.#overrideOf(idOf(table)) !== undefined) continue;
       if ((await this.#connection.query(`select from ${quoteTable(table)} limit 1`)).length > 0) ids.push(table.id);
     }

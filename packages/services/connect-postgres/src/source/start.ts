@@ -153,7 +153,11 @@ async function prepareTables({ context, catalog }: TaskDependencies, session: Co
   warnOfUnpublished(tables, await catalog.published(session), logger);
 }
 
-/** Creates or reuses the slot, and returns the starting LSN and the snapshot, if one is due. With an existing slot, changes from before the snapshot are streamed first, because they may delete rows that an interrupted snapshot delivered. */
+/**
+ * Creates or reuses the slot, and returns the starting LSN. If a snapshot is due, it is returned too.
+ *
+ * With an existing slot, the changes from before the snapshot are streamed first. They may delete rows that an interrupted snapshot has delivered.
+ */
 async function prepareSlot(
   dependencies: TaskDependencies,
   connection: Connection,

@@ -54,7 +54,7 @@ export class StreamingTask implements SourceTask {
     this.#wakeup = resources.wakeup;
     this.#incremental = new IncrementalSnapshot(dependencies, resources.stream);
     dependencies.signal.addEventListener('abort', resources.wakeup.notify);
-    // Close the stream when this connection is lost. A database shutdown closes this one first and then waits for the stream to be confirmed, which must not depend on Kafka being available.
+    // Close the stream when this connection is lost. When the database shuts down, it closes this connection first, and then waits until the stream is confirmed. That wait must not depend on whether Kafka is available.
     void resources.session.lost.then((error) => this.#replication.fail(error));
     const { settings } = dependencies.context;
     if (settings['signal.enabled.channels'].includes('kafka'))
@@ -77,7 +77,7 @@ export class StreamingTask implements SourceTask {
         const message = this.#messages[this.#next];
         if (this.#hasReachedSnapshot(message)) yield* this.#deliverSnapshot();
         else if (this.#needsMaintenance() && !(hasRunMaintenance && message)) {
-          // Alternate with reading messages, so that maintenance that takes longer than its interval cannot starve the stream.
+          // Read messages before the next maintenance. Otherwise, maintenance that takes longer than its interval would starve the stream.
           hasRunMaintenance = true;
           yield* this.#runMaintenance();
         } else if (message === undefined) await this.#wakeup.wait();

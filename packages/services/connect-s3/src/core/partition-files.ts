@@ -1,7 +1,7 @@
 /**
  * Distributes the records of one partition to files, one per directory. All open files are closed together, so each set of files covers one contiguous offset range. core/plan.ts explains how this gives exactly-once delivery.
  *
- * Shape: pure state, with the time as an argument. The host uploads the sets in `closed`, in order, and removes them.
+ * This class does no I/O, and gets the time as an argument. The caller uploads the sets in `closed` in order, and removes them from that list.
  */
 import { Buffer } from 'node:buffer';
 import { DataError, type SinkRecord } from '@skarab/connector';
@@ -63,7 +63,7 @@ export class PartitionFiles {
     return size;
   }
 
-  /** Whether there are open files that `close` may rotate. Files that are rebuilt for a recovered plan close only at that plan's end. */
+  /** Whether there are open files that `close` may rotate. Files that are being rebuilt from the previous owner's plan do not count. They close only at the plan's last offset. */
   get canClose(): boolean {
     return this.#open !== undefined && this.#recovered === undefined;
   }
@@ -97,7 +97,7 @@ export class PartitionFiles {
     this.advance(offset + 1, isFull ? Number.POSITIVE_INFINITY : nowMs);
   }
 
-  /** Closes the open files if they are due for rotation, or if the consumer's position has reached the end of the recovered plan. */
+  /** Closes the open files if they are due for rotation. Files that are being rebuilt from the previous owner's plan are closed when the consumer's position reaches the plan's end. */
   advance(position: number, nowMs: number): void {
     if (this.#recovered !== undefined && position >= this.#recovered.plan.nextOffset)
       this.#finishRecoveredPlan(position);
@@ -127,7 +127,7 @@ export class PartitionFiles {
     this.#open = undefined;
   }
 
-  /** Finishes the recovered plan. If `position` is before the plan's end, the topic has different records now, so the plan's offset range is forgotten. */
+  /** Finishes the plan that the partition's previous owner has stored. If `position` is before the plan's end, the topic now has different records. The plan's offset range is then forgotten. */
   #finishRecoveredPlan(position: number): void {
     const { plan } = this.#recovered!;
     this.#finish(undefined);
@@ -155,10 +155,10 @@ export class PartitionFiles {
     this.#keep(file, record, location, nowMs);
   }
 
-  /** Handles a record that the recovered plan covers: adds it to its file if that is missing from the bucket, and otherwise skips it. */
+  /** Handles a record that the previous owner of the partition had already planned to upload. If the record's file is missing from the bucket, the record is added to the file. Otherwise, the record is skipped. */
   #replay({ plan, missing }: RecoveredPlan, record: SinkRecord, location: RecordLocation): void {
     const { settings, formats } = this.#layout;
-    // Do not look up a single file by directory: with wall-clock partitioning, a plan has one file, and its directory cannot be recomputed.
+    // If the plan has only one file, use that file without comparing directories. With wall-clock partitioning, a plan always has one file, and its directory cannot be computed again.
     const planned =
       plan.files.length === 1 ? plan.files[0] : plan.files.find((one) => one.directory === location.directory);
     if (record.origin.offset < plan.fromOffset || missing.length === 0 || (planned && !missing.includes(planned))) {
@@ -199,7 +199,7 @@ export class PartitionFiles {
     return timeMs - firstTimeMs >= intervalMs || (isNewDirectory && settings['rotate.file.on.partition.change']);
   }
 
-  /** Builds the object key without its extension. It uses the original topic name, so two topics that transforms route to one directory cannot overwrite each other's files. */
+  /** Builds the object key without its extension. The key contains the original topic name. Transforms may route two topics to one directory, and their files must not overwrite each other. */
   #buildStem({ origin }: SinkRecord, { directory }: RecordLocation): string {
     const { settings } = this.#layout;
     const offset = String(origin.offset).padStart(settings['filename.offset.zero.pad.width'], '0');

@@ -77,7 +77,7 @@ export function assign({ members, configured, previous, maxDelayMs, nowMs }: Ass
   return { assignments, owners, waitsUntilMs: isWaiting ? endMs : undefined };
 }
 
-/** Revokes jobs from members that have more than an even share. The most loaded members keep the remainder, so that as few jobs as possible move. */
+/** Revokes jobs from members that have more than an even share. If the jobs do not divide evenly, the most loaded members keep the extra jobs, so that as few jobs as possible move. */
 function revokeSurplus(assignments: readonly MemberAssignment[], isOfKind: (job: Job) => boolean, total: number): void {
   const loads = assignments.map((assignment) => ({ assignment, jobs: assignment.kept.filter(isOfKind) }));
   loads.sort((a, b) => b.jobs.length - a.jobs.length);

@@ -66,7 +66,7 @@ export class ConfigState {
     return connector !== undefined && (!isTask(job) || job.task < connector.tasks.length);
   }
 
-  /** Returns the task count of the last generation that was allowed to use transactions, which is how many producers must be fenced. */
+  /** Returns how many producers must be fenced. This is the task count of the last generation that was allowed to use transactions. */
   transactionalTasksOf(name: string): number {
     return this.#fencedCounts.get(name) ?? 0;
   }

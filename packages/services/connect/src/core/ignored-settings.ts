@@ -18,7 +18,7 @@ export function ignoredSettings(config: Properties, worker: Properties): string[
   });
 }
 
-/** Finds settings that look like include or exclude filters but that the plugin does not declare, and returns an error message for each. Ignoring them would copy columns, fields or topics that the user meant to exclude. */
+/** Returns an error message for each undeclared setting that looks like an include or exclude filter. Ignoring such a setting would copy columns, fields or topics that the user meant to exclude. */
 export function ignoredFilters(given: Properties, declared: readonly string[]): [name: string, message: string][] {
   const filters = declared.filter((name) => FILTER.test(name));
   return Object.entries(given).flatMap(([name, value]) => {

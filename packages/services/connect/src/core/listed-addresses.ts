@@ -14,7 +14,7 @@ function urlOf(address: string): URL | null {
   return URL.parse(BARE_ADDRESS.test(text) ? `tcp://${text}` : text);
 }
 
-/** Whether an entry covers a URL: the same scheme, host and port, and a path at or below the entry's. For a bare address, the host must match, and so must the port if it has one. */
+/** Whether an entry covers a URL. The URL must have the entry's scheme, host and port, and its path must be at or below the entry's path. For a bare address, only the host must match, and the port if one is given. */
 function isBelow(url: URL | null, entry: string): boolean {
   const allowed = urlOf(entry);
   if (url === null || allowed === null) return false;

@@ -19,7 +19,7 @@ export class LiteralSecrets {
     this.#placeholders = Array.from(providers, (name) => `\${${name}:`);
   }
 
-  /** Returns a predicate that says whether a setting of this connector or its tasks is secret, judging by its name, its PASSWORD type, or credentials in a URL. */
+  /** Returns a predicate that says whether a setting of this connector or its tasks is secret. The predicate looks at the setting's name, at the type PASSWORD, and for credentials in a URL. */
   secretPredicate(config: Properties): (name: string, value: string) => boolean {
     const passwordsOf = (plugin: PluginDescription | undefined, prefix: string): string[] =>
       Object.entries(plugin?.settings ?? {}).flatMap(([name, { type }]) => (type === 'PASSWORD' ? prefix + name : []));

@@ -4,7 +4,13 @@ import { codeOf, isRetriable } from './connect-error.ts';
 
 /** Why a connector or task failed. It is plain data, so it can be sent to another thread. */
 export interface Failure {
-  /** `retriable`: the external system is unavailable. `fenced`: Kafka fenced the task's producer or aborted its transaction. `permanent`: an operator must intervene. */
+  /**
+   * The kind of failure:
+   *
+   * - `retriable`: the external system is unavailable.
+   * - `fenced`: Kafka fenced the task's producer or aborted its transaction.
+   * - `permanent`: an operator must intervene.
+   */
   readonly kind: 'retriable' | 'fenced' | 'permanent' | 'other';
   readonly trace: string;
 }

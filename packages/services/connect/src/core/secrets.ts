@@ -49,7 +49,7 @@ export function createRedactor(secrets: Secrets): (text: string) => string {
   return replacing(new Map(variants), aroundSecret);
 }
 
-/** Splits a string at each occurrence of a secret. A secret that is a plain word matches only as a whole word, because `[hidden]ql` would reveal that the password is `postgres`. */
+/** Splits a string at each occurrence of a secret. A secret that is a plain word matches only as a whole word. Otherwise, the password `postgres` would turn `postgresql` into `[hidden]ql`, which reveals the password. */
 function aroundSecret(text: string, value: string): string[] {
   // The lookbehind treats a backslash or percent escape, such as `%3a`, as a word boundary.
   return text.split(PLAIN_WORD.test(value) ? new RegExp(`(?<!(?<![%\\\\]\\w?)[a-z])${value}(?![a-z])`) : value);

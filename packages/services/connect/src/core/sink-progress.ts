@@ -56,7 +56,13 @@ export class SinkProgress {
     return this.#offsets('safe', undefined);
   }
 
-  /** Filters the offsets that the task reported as durable. It drops those that are already committed, belong to unassigned partitions, or are past what the task has received. */
+  /**
+   * Filters the offsets that the task reported as durable. An offset is dropped in these cases:
+   *
+   * - It is already committed.
+   * - Its partition is not assigned.
+   * - It is past what the task has received.
+   */
   committable(durable: readonly PartitionOffset[]): PartitionOffset[] {
     return durable.flatMap(({ topic, partition, offset }) => {
       const { position = -1, committed } = this.#partitions.get(keyOf({ topic, partition })) ?? {};

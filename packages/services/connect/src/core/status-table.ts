@@ -49,7 +49,7 @@ export class StatusTable {
     return this.#entries.get(keyOf(job))?.status;
   }
 
-  /** Returns the status in the job's most recent record, which is the one that compaction keeps, even if it is stale. */
+  /** Returns the status in the job's most recent record, even if that status is stale. Compaction keeps only this record. */
   lastOf(job: Job): Status | undefined {
     return this.#entries.get(keyOf(job))?.last;
   }
@@ -66,7 +66,7 @@ export class StatusTable {
     return [...this.#topics.keys()];
   }
 
-  /** Call this after each rebalance. An expired group restarts its generations at 1, so statuses with a higher generation are demoted and cannot outrank new ones. */
+  /** Call this after each rebalance. When a group expires, its generations start again at 1. Old statuses with a higher generation are therefore demoted, so that they cannot outrank new statuses. */
   onGeneration(generation: number): void {
     this.#isInGroup = true;
     for (const entry of this.#entries.values())
@@ -89,7 +89,11 @@ export class StatusTable {
     return job;
   }
 
-  /** Whether a status was written by a previous owner of the job. Before this worker has joined the group, only UNASSIGNED can be judged stale, because old records may span a reset of the generations. */
+  /**
+   * Whether a status was written by a previous owner of the job.
+   *
+   * Before this worker has joined the group, only UNASSIGNED can count as stale. Other statuses cannot be compared yet, because the generations may have been reset between two old records.
+   */
   #isStale(status: Status, known: Status): boolean {
     if (status.workerId === known.workerId) return false;
     if (status.state === 'UNASSIGNED') return status.generation <= known.generation;

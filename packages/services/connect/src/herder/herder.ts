@@ -131,7 +131,13 @@ export class Herder {
     await this.#dependencies.stores.statuses.flush();
   }
 
-  /** Validates a configuration, and returns the errors per setting. It throws 400 only if the connector class is missing or unknown, a config provider fails, or `[hidden]` has no stored secret. */
+  /**
+   * Validates a configuration, and returns the errors per setting. It throws 400 only in these cases:
+   *
+   * - The connector class is missing or unknown.
+   * - A config provider fails.
+   * - A value is `[hidden]`, but there is no stored secret for it.
+   */
   async validate(given: Properties): Promise<Validation> {
     const { hosts } = this.#dependencies;
     const config = await this.restoreSecrets(given['name'] ?? '', given);
@@ -149,7 +155,7 @@ export class Herder {
     }
   }
 
-  /** Validates a configuration, and creates or replaces its connector. `[hidden]` keeps a stored secret. Only the leader can do that. */
+  /** Validates a configuration, and creates or replaces its connector. The value `[hidden]` keeps a stored secret. Only the leader can serve this call. */
   put(name: string, given: Properties, options: PutOptions = {}): Promise<{ isNew: boolean; info: ConnectorInfo }> {
     return this.#put(name, given, options);
   }
@@ -226,7 +232,7 @@ export class Herder {
     throw new WrongWorkerError(membership.isLeader ? membership.ownerUrl(job) : membership.leaderUrl);
   }
 
-  /** Restarts a connector, and optionally its tasks, on all workers. Returns their statuses, with RESTARTING for the affected ones. Only the leader can do that. */
+  /** Restarts a connector, and optionally its tasks, on all workers. Returns their statuses, with RESTARTING for the affected ones. Only the leader can serve this call. */
   restart(name: string, scope: RestartScope): Promise<ConnectorStatus> {
     return this.#leader.change(async (append) => {
       this.#leader.existing(name, `Unknown connector: ${name}`);
@@ -244,7 +250,7 @@ export class Herder {
     return this.#offsets.read(name);
   }
 
-  /** Alters the offsets of a stopped connector, or resets them all if `changes` is omitted. Returns the message for the user. Only the leader can do that. */
+  /** Alters the offsets of a stopped connector, or resets them all if `changes` is omitted. Returns the message for the user. Only the leader can serve this call. */
   changeOffsets(name: string, changes?: readonly ConnectorOffset[]): Promise<string> {
     return this.#offsets.change(name, changes);
   }

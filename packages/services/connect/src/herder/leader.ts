@@ -89,7 +89,7 @@ export class Leader {
     const { needsFencing, tasks, tasksRevision, config } = await this.change(async () => this.existing(name));
     if (!needsFencing) return;
     const previousCount = stores.config.transactionalTasksOf(name);
-    // No explicit fencing is needed from one task to one task: the new task has the same transactional ID, so it fences the old one itself.
+    // If the previous and the new generation each have one task, no explicit fencing is needed. The new task has the same transactional ID, so it fences the old task itself.
     if (previousCount > 0 && (previousCount > 1 || tasks.length !== 1))
       await this.#fenceProducers(name, config, previousCount);
     await this.change(async (append) => {

@@ -66,7 +66,7 @@ export class Supervisor {
       if (job.connector === connector && isInRestartScope(job, state, scope)) void this.restart(job);
   }
 
-  /** Rewrites a job's status if a previous owner has overwritten it, because compaction would keep that stale record. */
+  /** Rewrites a job's status if a previous owner has overwritten it. Otherwise, compaction would keep the previous owner's stale record. */
   repairStatus(job: Job): void {
     const { stores, workerId, membership } = this.#dependencies;
     const last = stores.statuses.table.lastOf(job);

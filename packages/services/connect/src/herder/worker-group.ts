@@ -41,7 +41,7 @@ export class WorkerGroup implements Membership {
   #assignment: Assignment | undefined;
   /** The last assignment plan that this worker computed as leader, with its generation. */
   #led: { readonly plan: Plan; readonly generation: number } | undefined;
-  /** That plan once its generation has completed, or undefined if this worker did not lead the current generation. */
+  /** The assignment plan of the current generation, once its rebalance has completed. Undefined if this worker did not lead the generation. */
   #plan: Plan | undefined;
   #delay: Timer | undefined;
   #watch: Timer | undefined;
@@ -171,8 +171,9 @@ export class WorkerGroup implements Membership {
     if (isMismatch) throw new StateError('the leader has not read as much of the config topic as another worker');
     this.offset = offset;
     this.#dependencies.onRebalanced();
-    // Rejoin after a revocation: other workers get those jobs only in the next rebalance.
-    // Also rejoin if our JoinGroup listed jobs that we have since stopped, because the leader does not reassign jobs that a worker reports as its own.
+    // Rejoin in two cases:
+    // - Jobs were revoked. Other workers get these jobs only in the next rebalance.
+    // - Our JoinGroup listed jobs that we have since stopped. The leader does not reassign jobs that a worker reports as its own.
     if (revoked.length > 0 || this.#isClaimStale) this.#worker.rejoin();
     else this.onConfigChanged();
   }

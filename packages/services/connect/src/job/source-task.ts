@@ -67,7 +67,7 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
   await withDeadline(scope.clock, worker.settings.stopTimeoutMs / 4, pumping, () => {});
 }
 
-/** Sets up the transactional producer, or returns undefined without exactly-once support. Source offsets may be read only after this, when all zombie tasks are fenced and can no longer change them. */
+/** Sets up the transactional producer, or returns undefined without exactly-once support. Read source offsets only after this call. Only then are all zombie tasks fenced, so that they can no longer change the offsets. */
 async function openTransactions(scope: JobScope) {
   const { job, config, worker } = scope.spec;
   const { cluster, settings } = worker;

@@ -117,7 +117,14 @@ function checkAwsCredentials(config: Properties, { allowedUrls }: TaskSettings):
   throw new ConfigError(setting, null, text, text);
 }
 
-/** Restricts config providers that have no allowlist of their own. File providers may read only the files that connectors may name, and the environment provider may read nothing. For anything else, `get` throws a ConfigError, whether it exists or not. */
+/**
+ * Restricts config providers that have no allowlist of their own:
+ *
+ * - File providers may read only the files that connectors may name.
+ * - The environment provider may read nothing.
+ *
+ * For any other file or variable, `get` throws a ConfigError, whether or not the file or variable exists.
+ */
 export function confinedProviders(providers: ConfigProviderFactory, settings: TaskSettings): ConfigProviderFactory {
   return (className, parameters) => {
     const provider = providers(className, parameters);

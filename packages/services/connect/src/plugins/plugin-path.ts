@@ -35,7 +35,13 @@ export async function discoverPlugins(
   return (await Promise.all(found)).flat();
 }
 
-/** Returns the package directories for one `plugin.path` entry, which may be a package, a directory in which `npm install` was run, or a directory of packages. */
+/**
+ * Returns the package directories for one `plugin.path` entry. The entry may be one of these:
+ *
+ * - A package.
+ * - A directory in which `npm install` was run.
+ * - A directory of packages.
+ */
 async function findPackages(entry: string, logger: Logger): Promise<string[]> {
   const skip = (directory: string): void =>
     logger.info(

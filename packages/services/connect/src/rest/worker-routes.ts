@@ -26,7 +26,11 @@ export function httpLeaderPort(security: HttpSecurity = {}, prefix = ''): Leader
   };
 }
 
-/** Returns the routes for internal requests to the leader. They skip HTTP authentication, because requests are signed with the session key; with `security.authentication`, the signature is mandatory. `prefix` may contain path parameters, which `herderOf` uses to select the worker. `herderOf` may throw a `ConnectError`. */
+/**
+ * Returns the routes for internal requests to the leader. They skip HTTP authentication, because the requests are signed with the session key. With `security.authentication`, the signature is mandatory.
+ *
+ * `prefix` may contain path parameters, which `herderOf` uses to select the worker. `herderOf` may throw a `ConnectError`.
+ */
 export function workerRoutes(
   herderOf: (request: HttpRequest) => Herder,
   security: HttpSecurity = {},

@@ -1,4 +1,4 @@
-/** The offsets of one source connector. They are in the worker's offset store, and also in the connector's own offsets topic if it has one, which then takes precedence. Source: ConnectorOffsetBackingStore. */
+/** The offsets of one source connector. They are kept in the worker's offset store. A connector may also have its own offsets topic, and the offsets in that topic then take precedence. Source: ConnectorOffsetBackingStore. */
 import type { Logger } from '@skarab/base';
 import { OnDemand } from '@skarab/service';
 import type { StringRecord } from '../core/config-records.ts';

@@ -85,7 +85,7 @@ export class WorkerStores {
       );
       this.#closers.unshift(() => opened.close());
       opened.log.failed.catch((error: Error) => this.#isClosed || this.#options.fail(error));
-      // Read only to the last stable offset here. A dead leader's open transaction ends only when the next leader fences it, and that may be this worker.
+      // Read only to the last stable offset here. A dead leader's open transaction ends only when the next leader fences it. This worker may be the next leader, so it must not wait for the transaction.
       if (kind !== 'offset') await opened.readToEnd('read_committed');
       return opened;
     };

@@ -12,7 +12,13 @@ export class DataError extends KafkaError {
   }
 }
 
-/** The external system is unavailable or busy, so the worker retries after a backoff. For a sink, it calls `put` again with the same records. For a source, it closes the task and restarts it from its stored offsets. For a converter or transform, it calls it again for as long as `errors.retry.timeout` allows. */
+/**
+ * The external system is unavailable or busy, so the worker retries after a backoff:
+ *
+ * - For a sink, it calls `put` again with the same records.
+ * - For a source, it closes the task and restarts it from its stored offsets.
+ * - For a converter or transform, it repeats the call for as long as `errors.retry.timeout` allows.
+ */
 export class RetriableError extends KafkaError {
   /** Always `RetriableError`. */
   override readonly name = 'RetriableError';

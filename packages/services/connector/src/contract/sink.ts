@@ -27,12 +27,14 @@ export interface SinkTask {
   /** Receives records, in order within each partition. The worker awaits the result, which provides backpressure. Errors: see `RetriableError`. */
   put(records: readonly SinkRecord[]): void | Promise<void>;
   /**
-   * Makes records durable before the worker commits. `offsets` are the positions after the last consumed records. Return nothing if all records are durable, and otherwise the offsets up to which they are. `isLast` means that these partitions are about to be revoked.
+   * Makes records durable before the worker commits. Without this method, records count as durable when `put` has finished.
    *
-   * If it throws a `RetriableError`, the worker revokes and reassigns all partitions, and redelivers the records since the last commit. Default: records are durable when `put` has finished.
+   * `offsets` are the positions after the last consumed records. `isLast` means that these partitions are about to be revoked. Return nothing if all records are durable. Otherwise, return the offsets up to which they are durable.
+   *
+   * If the method throws a `RetriableError`, the worker revokes and reassigns all partitions. It then redelivers the records since the last commit.
    */
   flush?(offsets: readonly PartitionOffset[], isLast: boolean): OffsetsOrNothing;
-  /** Called when partitions are revoked. The task should drop their records that are not durable. If the partitions were lost, no `flush` precedes it. */
+  /** Called when partitions are revoked. The task should drop those records of the partitions that are not durable. If the partitions were lost, `flush` is not called first. */
   onRevoked?(partitions: readonly TopicPartition[]): void | Promise<void>;
   /** Releases the task's resources. It is called once, also after a failure. */
   close?(): void | Promise<void>;

@@ -35,7 +35,7 @@ function ReadableRecords({ topic }: { readonly topic: TopicDetails }) {
   const { records, progress, failure, phase, restart } = search;
   useEffect(() => {
     if (from !== undefined) return;
-    // When the newest records are shown, repeat the search after a change, so that a record that the user has just produced appears.
+    // If the newest records are shown, repeat the search after each change. A record that the user has just produced then appears.
     events.addEventListener('change', restart);
     return () => events.removeEventListener('change', restart);
   }, [from]);

@@ -21,7 +21,7 @@ interface Section {
   readonly View: ComponentType;
   /** The detail view, shown when the next path segment names an item, such as one topic. */
   readonly Item?: ComponentType<{ readonly name: string }>;
-  /** For a section that needs an external service: the `ClusterSummary` flag that says it is configured, and the property that configures it. */
+  /** Set if the section needs an external service. The first element is the `ClusterSummary` flag that says whether the service is configured. The second is the property that configures the service. */
   readonly needs?: readonly [Exclude<keyof ClusterSummary, 'name'>, string];
 }
 

@@ -2,7 +2,13 @@ import type { Failure } from './common.ts';
 
 /** A record's key, value, or header value. Display `text` as it is, because parsing it as JSON would round long numbers. */
 export interface Field {
-  /** How `text` was derived. `schema` is JSON decoded with the schema registry, `int32` and `int64` are guessed from the size, and `bytes` is hexadecimal. */
+  /**
+   * How `text` was derived:
+   *
+   * - `schema`: JSON, decoded with the schema registry.
+   * - `int32` and `int64`: guessed from the size.
+   * - `bytes`: hexadecimal digits.
+   */
   readonly format: 'null' | 'text' | 'json' | 'schema' | 'int32' | 'int64' | 'bytes' | 'hidden';
   readonly text: string;
   readonly size: number;
@@ -49,7 +55,7 @@ export type SearchEvent = SearchProgress | ({ readonly type: 'failure' } & Failu
 export interface SearchProgress {
   /** The last event of a completed search has the type `end`. */
   readonly type: 'progress' | 'end';
-  /** In a live view, the newest matches since the last event, oldest first. Otherwise, the whole page so far, or undefined if that has not changed. */
+  /** In a live view, these are the newest matches since the last event, oldest first. In other searches, they are the whole page so far, or undefined if the page has not changed. */
   readonly records: readonly ShownRecord[] | undefined;
   /** The number of offsets scanned so far, out of at most `total`. A live view has no total. */
   readonly scanned: number;
@@ -87,8 +93,13 @@ export interface Produced {
 }
 
 /**
- * A progress event of `POST C/topics/TOPIC/redrive`, which sends the records of a DLQ back: with `{ to: TOPIC }` to that topic, and with `{ targets }` to the topics that their headers name. It continues after the last record that an earlier call has sent.
- * `GET` on the same path is a preview, whose last event has the `targets` to confirm. Both responses are NDJSON, with one of these events or a `failure` per line.
+ * A progress event of a redrive, which sends the records of a DLQ back. A redrive continues after the last record that an earlier redrive has sent. There are three requests to `C/topics/TOPIC/redrive`:
+ *
+ * - `GET` is a preview. Its last event has the `targets` to confirm.
+ * - `POST` with `{ targets }` sends the records to the topics that their headers name.
+ * - `POST` with `{ to: TOPIC }` sends all records to one topic.
+ *
+ * The responses are NDJSON. Each line has one of these events or a `failure`.
  */
 export interface RedriveProgress {
   readonly type: 'progress' | 'end';

@@ -7,7 +7,7 @@ export const MASK = '***';
 /** The lowercase names of the masked fields of one topic. */
 export type MaskedNames = ReadonlySet<string>;
 
-/** The syntax of a rule, `TOPIC:NAME`. It is strict, because any other character is more likely a mistake, such as a wrong separator, than part of a field name. */
+/** The syntax of a rule, `TOPIC:NAME`. It allows few characters. Any other character is probably a mistake, such as a wrong separator, and not part of a field name. */
 const RULE = /^([\w.*-]+)\s*:\s*([\p{L}\p{N}_.*$@-]*[\p{L}\p{N}*]_*)$/u;
 /** A longer field name always counts as masked, so that a crafted record cannot make the pattern matching slow. */
 const MAX_NAME_LENGTH = 500;
@@ -50,7 +50,12 @@ const patternOf = (leaf: string): string =>
     .map((sign) => (sign === '*' ? '.*' : `${escaped(sign)}_*`))
     .join('');
 
-/** Returns a predicate for field and header names. It may mask more than the rules ask for, but never less: `card.number` masks every `number`, and `email` also masks `customer.email` and `customer_email`, which the Flatten SMT produces. */
+/**
+ * Returns a predicate that says whether a field or header name is masked. It masks at least what the rules ask for, and sometimes more:
+ *
+ * - The rule `card.number` masks every field named `number`.
+ * - The rule `email` also masks `customer.email` and `customer_email`, which the Flatten SMT produces.
+ */
 export function maskTest(names: MaskedNames): (name: string) => boolean {
   if (names.size === 0) return () => false;
   const leaves = [...names].map((name) => patternOf(name.slice(name.lastIndexOf('.') + 1)));

@@ -3,7 +3,7 @@ import type { ShownRecord } from '../api/records.ts';
 
 type Placed = Pick<ShownRecord, 'partition' | 'offset' | 'timestamp'>;
 
-/** Merges two lists by timestamp, and returns the first `limit` records. Each list keeps its own order even if its timestamps are out of order, so that a page never skips a record of a partition. */
+/** Merges two lists by timestamp, and returns the first `limit` records. Each list keeps its own order, even if its timestamps are out of order. Otherwise, a page could skip a record of a partition. */
 export function mergeByTimestamp<Item extends Placed>(
   a: readonly Item[],
   b: readonly Item[],

@@ -1,4 +1,10 @@
-/** The pool of worker threads that evaluates the CEL filters of all searches. A thread starts on demand. It is terminated when it has been idle for a while, exceeds its time or memory limit, or its search is stopped. */
+/**
+ * The pool of worker threads that evaluates the CEL filters of all searches. A thread starts on demand. It is terminated in these cases:
+ *
+ * - It has been idle for a while.
+ * - It exceeds its time or memory limit.
+ * - Its search is stopped.
+ */
 import { Buffer } from 'node:buffer';
 import { type Clock, ConcurrencyLimit, startThread, type Timer } from '@skarab/base';
 import { CallableThread } from '@skarab/threads/calls';

@@ -20,7 +20,7 @@ const PROBE_OPTIONS = { isolationLevel: 'read_uncommitted', fetchMaxWaitMs: 1, m
 
 export const kindOf = ({ type = 'Classic' }: GroupListing): GroupKind => type.toLowerCase() as GroupKind;
 
-/** Whether a group consumes topics. A classic group with another protocol type, such as a schema registry's, does not, even if it commits offsets. */
+/** Whether a group consumes topics. A classic group with another protocol type does not count, even if it commits offsets. A schema registry's group is an example. */
 export const isConsuming = (group: GroupListing): boolean =>
   kindOf(group) !== 'classic' || ['', 'consumer'].includes(group.protocolType);
 
@@ -63,7 +63,12 @@ export function withEnd(position: Position, ends: ReadonlyMap<string, number>): 
   return { ...position, endOffset, lag, lagMs: lag === 0 ? 0 : undefined };
 }
 
-/** Sets `lagMs` of lagging positions by fetching the first unread record of each, for up to `MAX_PROBES` distinct offsets. If there is no such record, as when only a transaction marker is left, the lag becomes 0. A position is left unchanged if the user may not read its topic, or if time runs out. */
+/**
+ * Sets `lagMs` of the lagging positions. For each position, it fetches the first unread record. At most `MAX_PROBES` distinct offsets are fetched.
+ *
+ * - If no unread record exists, the lag becomes 0. This happens when only a transaction marker is left.
+ * - If the user may not read the topic, or time runs out, the position is left unchanged.
+ */
 export async function probeTimeLag(view: ClusterView, positions: readonly Position[]): Promise<void> {
   const wanted = new Map<string, Map<number, Position[]>>();
   let count = 0;

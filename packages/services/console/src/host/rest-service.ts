@@ -54,7 +54,7 @@ export class RestService {
     const content = /^\s*[[{]/.test(response.text()) ? response.json() : undefined;
     if (ok) return { status, headers: response.headers, content: content as Result };
     const { message, errorMessage } = (content ?? {}) as { message?: string; errorMessage?: string };
-    // Most statuses become 502. In particular, a 401 would send the user to the login page, although it is the console's own credentials that were rejected.
+    // Report most statuses as 502. A 401 in particular must not be passed on. It means that the console's own credentials were rejected, but it would send the user to the login page.
     throw new ConsoleError(
       [400, 404, 409].includes(status) ? status : 502,
       `${this.#title} responds: ${redact(String(message ?? errorMessage ?? status))}`,

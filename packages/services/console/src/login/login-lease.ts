@@ -1,4 +1,4 @@
-/** Rechecks a session's password periodically, so that the session ends when the password is changed or deleted. That also protects clusters to which the password is never passed. */
+/** Rechecks a session's password periodically, so that the session ends when the password is changed or deleted. The recheck also protects clusters that never see the password. */
 import type { Clock } from '@skarab/base';
 import { ConsoleError } from '../host/console-error.ts';
 

@@ -13,7 +13,7 @@ import type { Login } from './sessions.ts';
 const MARGIN_MS = 20_000;
 const library = () => import('openid-client');
 
-/** Authenticates the console at the token endpoint, by default with HTTP Basic. It replaces the library's implementation, which percent-encodes even `-` and `.`, and not every provider decodes those. */
+/** Authenticates the console at the token endpoint, by default with HTTP Basic. The library's own implementation is not used. It percent-encodes even `-` and `.`, and some providers do not decode them. */
 const clientAuthentication =
   (secret: string | undefined): ClientAuth =>
   ({ token_endpoint_auth_methods_supported: methods }, { client_id: id }, body, headers) => {

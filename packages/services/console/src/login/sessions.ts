@@ -59,7 +59,7 @@ export class Sessions {
     return caller;
   }
 
-  /** Ends the request's session. Resolves with the `set-cookie` value that clears the cookie, the provider's logout URL, and the user's name if there was a session. */
+  /** Ends the request's session. The result has the `set-cookie` value that clears the cookie, and the provider's logout URL. If there was a session, it also has the user's name. */
   async close(
     request: HttpRequest,
   ): Promise<{ cookie: string; location: string | undefined; user: string | undefined }> {

@@ -10,7 +10,7 @@ const STALL_MS = 15_000;
 
 export interface Step {
   readonly records: readonly ConsumerRecord[];
-  /** The number of offsets that this step has advanced. It includes transaction markers, and aborted and compacted records, so that a range ends even if its last offset has no record. */
+  /** The number of offsets that this step has advanced. Transaction markers, aborted records and compacted records count too. A range therefore ends even if its last offset has no record. */
   readonly passed: number;
 }
 

@@ -55,7 +55,7 @@ export class RecordDecoder {
     return !this.#hidesParts(record) && headers.length === 0 && !mayBeCoded(keyBytes) && !mayBeCoded(valueBytes);
   }
 
-  /** Returns the record with its raw bytes for a CEL filter, whose thread guesses their format. Returns undefined if the record needs masking or a schema, and so `decode`. */
+  /** Returns the record with its raw bytes for a CEL filter. The filter's thread guesses their format. Returns undefined if the record needs masking or a schema; the caller must then use `decode`. */
   undecoded(record: ConsumerRecord): FilterRecord | undefined {
     const { partition, offset, timestamp, keyBytes: key, valueBytes: value } = record;
     if (this.#hidesParts(record) || namesSchema(record, key, true) || namesSchema(record, value, false))
@@ -118,7 +118,7 @@ export class RecordDecoder {
     return this.#masked(field, part === 'value' || field.format === 'bytes' || field.note !== undefined);
   }
 
-  /** Masks a field, or hides all of it if it is not JSON but might contain a masked field. `mayHaveFields` says to assume that for any non-JSON content. */
+  /** Masks a field. A field that is not JSON is hidden completely if it might contain a masked field. With `mayHaveFields`, every field that is not JSON is assumed to contain one. */
   #masked(field: Field, mayHaveFields: boolean): Field {
     if (this.#masks.size === 0) return field;
     const unreadable = hidden(field, 'This topic has masked fields, and the console cannot find them in this format.');

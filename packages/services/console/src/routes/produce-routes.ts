@@ -128,7 +128,7 @@ export function redriveRoutes({ route, jobs }: Api): Route[] {
     route('POST /topics/:topic/redrive', 'Sends dead letters back', { body: REDRIVE }, async (context, { body }) => {
       const { to, targets } = await body();
       const redrive = new Redrive(context.view, context.cluster.masks, context.param('topic'), to);
-      // `details` is a function, so that the first audit entry shows what the user has confirmed, and the second also what was sent.
+      // `details` is a function, so it is evaluated for each audit entry. The first entry shows what the user has confirmed. The second entry also shows what was sent.
       const details = () => ({ to, confirmed: targets, sent: redrive.targets });
       return respond(context, redrive, (scanner) =>
         context.change(details, () => runAlone(context, redrive, scanner, targets ?? [])),

@@ -52,7 +52,11 @@ export async function describeAuthorized(
   return chosen;
 }
 
-/** Resolves with each partition's offset range from `start` to its end. So that a search never omits records silently, it fails for an offline partition, and counts in `withheld` what open transactions hide. */
+/**
+ * Resolves with each partition's offset range from `start` to its end.
+ *
+ * A search must never omit records silently. So this fails if a partition is offline. Offsets that open transactions hide are counted in `withheld`.
+ */
 export async function listRanges(
   context: RequestContext,
   start: OffsetSpec,
@@ -74,7 +78,7 @@ export async function listRanges(
       { isolationLevel: fetchOptions(isStable).isolationLevel },
     );
   const [starts, highs] = await Promise.all([listed(start, isCommitted), listed('latest', false)]);
-  // Read the last stable offsets after the high watermarks, so that a record that arrives in between does not seem to be withheld.
+  // Read the last stable offsets after the high watermarks. In the opposite order, a record that arrives between the two requests would seem to be withheld.
   const ends = isCommitted ? await listed('latest', true) : highs;
   return ends.map(({ partition, offset: to }, index) => ({
     partition,

@@ -20,7 +20,7 @@ const CLIENT_DEFAULTS = {
   'max.request.size': String(32 << 20),
 };
 
-/** The settings by which an additional cluster can be more restricted than the console as a whole, but never less. */
+/** The settings that restrict one additional cluster further. They cannot lift a restriction that applies to the whole console. */
 const CLUSTER_RESTRICTIONS = {
   isReadOnly: { ...consoleSettings.isReadOnly, fallback: false },
   masks: consoleSettings.masks,

@@ -61,7 +61,7 @@ export const clusterSettings = {
   bootstrapServers: text('bootstrap.servers', 'localhost:9092'),
   /** The name of the first cluster, in the UI and in its URLs. */
   name: text('cluster.name', 'kafka'),
-  /** The SASL mechanism with which the console authenticates to this cluster as the logged-in user. With `login.method=KAFKA`, the password is passed on with PLAIN or SCRAM. An OIDC user is passed on with OAUTHBEARER, or with SCRAM and a delegation token. With NONE, all users have the permissions of the console's own principal. */
+  /** The SASL mechanism with which the console authenticates to this cluster as the logged-in user. With `login.method=KAFKA`, choose PLAIN or SCRAM, which pass the password on. With OIDC, choose OAUTHBEARER, or SCRAM, which uses a delegation token. With NONE, all users have the permissions of the console's own principal. */
   userMechanism: restricting(
     optionalChoice('user.mechanism', ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER', 'NONE']),
   ),

@@ -64,7 +64,7 @@ export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites)
       idempotencyKey: String(idempotencyKey),
       topic,
       records,
-      // Hash the records before serialization, so that a retry is recognized even if the topic has a new schema by then.
+      // Hash the records before serialization. A retry then has the same hash, even if the topic has got a new schema in the meantime.
       request: records === given ? undefined : await finishInTurns(requestHash(given), context.clock),
     });
     const response = json(200, isList ? { records: written } : written[0]);

@@ -1,9 +1,16 @@
 /**
- * Produces the records of a request with an idempotency key, in one transaction with the record that stores the request's result.
+ * Produces the records of a request with an idempotency key. They share a transaction with the record that stores the request's result.
  *
- * A client that gets no response retries, perhaps at another gateway node, while the first attempt may still be running. Checking for the key is not enough, because both nodes could find nothing and both produce.
+ * A client that gets no response retries, perhaps at another gateway node. The first attempt may still be running then. Checking for the key is not enough, because both nodes could find nothing and both produce.
  *
- * So each key hashes to a slot: one partition of the key log, with a transactional ID that all nodes share. For example, a key belongs to slot 3, and node A stalls with its transaction open. The client retries at node B, which takes the slot over by initializing the transactional ID `_skarab_idempotency_keys-3`. That fences A. B then reads partition 3 to its end. If A's transaction was committed, B finds the result and returns the original offsets. Otherwise it was aborted, and B produces the records. Consumers with `read_committed` see them once in either case.
+ * So each key hashes to a slot. A slot is one partition of the key log, with a transactional ID that all nodes share. For example, a key belongs to slot 3:
+ *
+ * 1. Node A stalls with its transaction open. The client retries at node B.
+ * 2. B takes the slot over by initializing the transactional ID `_skarab_idempotency_keys-3`. This fences A.
+ * 3. B reads partition 3 to its end.
+ * 4. If A's transaction was committed, B finds the result and returns the original offsets. If it was aborted, B produces the records.
+ *
+ * In both cases, consumers with `read_committed` see the records once.
  */
 import { backoffMs, type Clock, type Random, sleep } from '@skarab/base';
 import type { Kafka, OpenTransaction, Producer } from '@skarab/client';

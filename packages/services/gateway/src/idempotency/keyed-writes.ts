@@ -90,7 +90,7 @@ export class KeyedWrites {
       }
   }
 
-  /** Forwards the request to the node that last used the slot if possible, because taking the slot over would abort that node's transaction. */
+  /** If possible, forwards the request to the node that last used the slot. Taking the slot over instead would abort the other node's transaction. */
   async #route(keyed: KeyedRequest): Promise<KeyedResponse> {
     const { nodes, clock } = this.#context;
     const { log, slots } = await this.#slots.get();

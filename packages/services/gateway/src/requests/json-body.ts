@@ -77,7 +77,7 @@ function* parseInSteps(body: Uint8Array): Steps<unknown> {
   return withRecords(parse(outline), records);
 }
 
-/** Yields the byte range of each object in a top-level list, which is the body itself or one of its fields. It also yields empty ranges regularly, so that the caller can yield to the event loop. */
+/** Yields the byte range of each object in a top-level list. The list is either the body itself or one of its fields. Empty ranges are yielded regularly too, so that the caller can let the event loop run. */
 function* recordsIn(body: Uint8Array): Generator<readonly [start: number, end: number]> {
   /** The opening brackets of the two outermost open values. */
   const openers: (number | undefined)[] = [];

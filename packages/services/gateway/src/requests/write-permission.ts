@@ -44,7 +44,7 @@ export class WritePermission {
   }
 }
 
-/** Whether the caller may write to the topic. Kafka reports no permissions for a missing topic; producing would create it, so the permission to create it decides instead. */
+/** Whether the caller may write to the topic. For a missing topic, Kafka reports no permissions. Producing would create the topic, so the permission to create it decides instead. */
 async function mayWrite(admin: Admin, topic: string): Promise<boolean> {
   try {
     const { authorizedOperations } = await admin.describeTopics(topic, { includeAuthorizedOperations: true });

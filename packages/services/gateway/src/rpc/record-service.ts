@@ -98,7 +98,7 @@ async function validateRecords(context: RpcContext, caller: Caller, request: Pro
   const checkPermission = () => new WritePermission(admin, topic).checkTopic();
   const records = (await context.topicSchemas?.encode(topic, given, checkPermission)) ?? given;
   if (idempotencyKey === '') await new PartitionCheck(admin(), topic).check(records);
-  // Hash the records before serialization, so that a retry is recognized even if the topic has a new schema by then.
+  // Hash the records before serialization. A retry then has the same hash, even if the topic has got a new schema in the meantime.
   const needsHash = idempotencyKey !== '' && records !== given;
   return { records, request: needsHash ? await finishInTurns(requestHash(given), context.clock) : undefined };
 }

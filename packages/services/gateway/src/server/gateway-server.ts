@@ -33,8 +33,9 @@ export interface GatewayOptions extends ServiceOptions {
   /** Passes the bearer tokens of callers on to Kafka with OAUTHBEARER. Default: false. */
   readonly passesTokens?: boolean | undefined;
   /**
-   * Authenticates to Kafka with delegation tokens and this mechanism for callers whose credentials are not passed on, such as mTLS callers. The gateway needs the CreateTokens permission on their users.
-   * Default: such callers share the credentials of `kafka`, or are rejected if the credentials of other callers are passed on.
+   * The mechanism for authenticating to Kafka with delegation tokens. Tokens are used for callers whose credentials are not passed on, such as mTLS callers. The gateway needs the CreateTokens permission on their users.
+   *
+   * Without this option, such callers share the credentials of `kafka`. If the credentials of other callers are passed on, they are rejected instead.
    */
   readonly tokenMechanism?: TokenMechanism | undefined;
   /** The settings of the REST Proxy's consumer instances. */

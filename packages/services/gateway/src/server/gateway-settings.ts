@@ -12,7 +12,7 @@ export const gatewaySettings = {
   registryUser: secret(text('schema.registry.basic.auth.user.info', undefined)),
   /** With `SASL`, the gateway authenticates to Kafka with each caller's password or token, using the mechanism in `client.sasl.mechanism`. */
   propagation: restricting(choice('confluent.rest.auth.propagate.method', 'NONE', ['NONE', 'SASL'])),
-  /** The SASL mechanism with which the gateway authenticates to Kafka with delegation tokens, on behalf of callers whose credentials it does not pass on. */
+  /** The SASL mechanism for delegation tokens. The gateway uses a token to act for a caller whose credentials it does not pass on to Kafka. */
   tokenMechanism: restricting(optionalChoice('delegation.token.mechanism', ['SCRAM-SHA-256', 'SCRAM-SHA-512'])),
   /** A JSON file with the webhooks to receive and to send. */
   webhooksFile: text('webhooks.file', undefined),

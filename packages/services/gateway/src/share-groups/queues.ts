@@ -1,10 +1,11 @@
 /**
- * Queues for clients without a Kafka connection. A client acquires records of a share group with one request, and acknowledges them with another, at any gateway node.
+ * Queues for clients without a Kafka connection. A client acquires records of a share group with one request, and acknowledges them with another. The two requests may go to different gateway nodes:
  *
- * ```
- * acquire ──► node A ── share session ──► broker         receipt = A.lease
- * acknowledge(receipt) ──► node B ── message ──► node A ── acknowledgement ──► broker
- * ```
+ * 1. The client asks node A for records. A acquires them in its share session with the broker.
+ * 2. A returns a receipt for each record. The receipt names A and the record's lease.
+ * 3. The client sends the receipt to node B. B forwards it to A.
+ * 4. A acknowledges the record to the broker.
+ *
  * A share session belongs to the node that has opened it. If that node stops, the brokers give its records to other members.
  */
 

@@ -1,12 +1,7 @@
 /**
- * Tails a topic: one consumer reads the newest records into a buffer, for all streams that have caught up.
+ * Tails a topic. One consumer reads the newest records into a buffer in memory.
  *
- * ```
- *                       first        next
- * log      ─────────────┤ in memory ├──► consumer
- * streams      ▲ ▲            ▲    ▲
- *              └─┴ read the log themselves, until they arrive at `first`
- * ```
+ * All streams that have caught up read from this buffer. A stream that lags reads the log itself, until it reaches the first record in the buffer.
  */
 import { type Clock, KafkaError, type Timer } from '@skarab/base';
 import type { Admin, Consumer, Kafka } from '@skarab/client';

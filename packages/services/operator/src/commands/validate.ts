@@ -38,7 +38,11 @@ const CHECKS: Readonly<Record<string, (resource: never) => readonly Notice[] | u
 
 export const isRejection = (line: string): boolean => line.startsWith('Rejected: ');
 
-/** Formats a validation error for the report, and rethrows any other error. A TypeError counts as a validation error: the operator's code assumes that a resource matches its CRD, but the API server has not validated a local file. */
+/**
+ * Formats a validation error for the report, and rethrows any other error.
+ *
+ * A TypeError counts as a validation error too. The operator's code assumes that a resource matches its CRD. A local file may not match, because the API server has not validated it.
+ */
 export function formatRejection(error: unknown): string[] {
   if (error instanceof InvalidResourceError) return [`Rejected: ${error.message}`];
   if (!(error instanceof TypeError)) throw error;

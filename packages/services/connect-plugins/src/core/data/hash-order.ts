@@ -1,7 +1,4 @@
-/**
- * The order of a java.util.HashMap. The JVM keeps objects without a schema in such maps, and so their order decides the bytes of a key, and with them
- * its partition.
- */
+/** Reproduces the order of a java.util.HashMap. The JVM keeps objects without a schema in such maps. The order of their fields determines the bytes of a key, and those bytes determine the key's partition. */
 import { grownCapacity, sortByBucket, tableSizeFor, valueHashCode } from '@skarab/base/java';
 import { type Fields, setField } from './values.ts';
 

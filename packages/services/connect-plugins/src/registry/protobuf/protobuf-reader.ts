@@ -33,7 +33,7 @@ interface MappedValue {
   read(reader: BinaryReader): unknown;
 }
 
-/** The reader of one message field. A field can occur several times, so `read` receives its own previous result. `finish` turns the last result, or undefined if the field was absent, into the value. */
+/** The reader of one message field. A field can occur several times, so `read` receives its own previous result. `finish` turns the last result into the value. It receives undefined if the field was absent. */
 interface FieldReader {
   readonly number: number;
   readonly schema: Schema;

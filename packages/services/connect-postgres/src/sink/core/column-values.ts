@@ -67,7 +67,7 @@ const DATE: Mapping = ['date', formatDate];
 const MILLI_TIME: Mapping = ['time', (time: number) => formatTime(time, 3)];
 const MILLI_TIMESTAMP: Mapping = ['timestamp', timestampFormatter(3)];
 
-/** The column type and formatter for each logical type. A key is the Connect schema type and the schema name without the prefix `io.debezium.`, such as `int32 time.Date`. */
+/** The column type and formatter for each logical type. A key, such as `int32 time.Date`, consists of the Connect schema type and the schema name. The name lacks the prefix `io.debezium.`. */
 const LOGICAL_TYPES: Readonly<Record<string, Mapping>> = {
   [`int32 ${LogicalType.date}`]: DATE,
   [`int32 ${LogicalType.time}`]: MILLI_TIME,

@@ -107,7 +107,7 @@ function buildUpdate({ target: { shape, names }, literals }: Row): string {
   return `update ${shape.table} set ${(others.length > 0 ? others : key).join(',')} where ${key.join(' and ')}`;
 }
 
-/** Builds the write for a row with TOAST placeholders. It updates first and inserts only if no row matched, because ON CONFLICT would check the omitted columns' constraints even for an existing row. */
+/** Builds the write for a row with TOAST placeholders. It updates first, and inserts only if no row matched. ON CONFLICT cannot be used, because it would check the constraints of the omitted columns even for an existing row. */
 function buildPartialWrite(row: Row, mode: 'insert' | 'upsert'): string {
   const { shape, names } = row.target;
   const present = names.filter((_, index) => row.literals[index] !== undefined);

@@ -23,7 +23,7 @@ type Selection =
   | { readonly pattern: RegExp }
   | { readonly partitions: readonly TopicPartition[] };
 
-/** Opens a consumer. With `hasPattern`, it must use the consumer group protocol, in which brokers evaluate the pattern, because a malicious pattern could block this event loop. */
+/** Opens a consumer. With `hasPattern`, the consumer must use the consumer group protocol, in which brokers evaluate the pattern. If the gateway evaluated it, a malicious pattern could block the event loop. */
 export type OpenConsumer = (options: { readonly hasPattern: boolean }) => Consumer;
 
 export interface ReadLimits {

@@ -83,7 +83,7 @@ function addOwnerRoutes(owner: ConfigOwner, routes: V3Routes): void {
     validateOnly = false,
   ): Promise<void> => {
     const resource = await resourceOf(call);
-    // For the defaults of all brokers, Kafka lists only the names that are set, so a name to set cannot be checked.
+    // The names to set cannot be checked for the defaults of all brokers, because Kafka lists only the defaults that are already set.
     const names = [...Object.keys(owner === ALL_BROKERS ? {} : (change.set ?? {})), ...(change.delete ?? [])];
     await checkKnown(call, resource, names);
     await call.admin.alterConfigs({ ...resource, ...change }, { validateOnly });
@@ -147,7 +147,7 @@ function configResource(
   });
 }
 
-/** Rejects unknown configuration names, because Kafka accepts misspelled ones except when a topic's value is set. Errors: RestError 404. */
+/** Rejects unknown configuration names. Kafka itself rejects a misspelled name only when a topic's value is set. Errors: RestError 404. */
 async function checkKnown(
   { admin, resources }: V3Call,
   resource: ConfigResource,

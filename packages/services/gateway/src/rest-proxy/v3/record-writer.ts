@@ -49,7 +49,7 @@ export class RecordWriter {
     this.#partitions = new PartitionCheck(call.admin, call.param('topic'));
   }
 
-  /** Starts producing a record, and resolves once it is queued in the producer. Await that before the next call, to keep the order while schemas load. Neither promise rejects. */
+  /** Starts producing a record, and resolves once the record is queued in the producer. Await this before the next call, so that records keep their order while schemas load. Neither this promise nor the promise in its result rejects. */
   async start(given: NewRecord): Promise<{ readonly result: Promise<Report> }> {
     const { partition, headers, timestamp } = given;
     const { resources, param } = this.#call;

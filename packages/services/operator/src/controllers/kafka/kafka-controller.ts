@@ -17,11 +17,17 @@ import { readClusterState } from '../../host/stored-state.ts';
 import { DEPLOYMENT, OWNED_KINDS, observe, observePods } from './observe.ts';
 import { perform } from './perform.ts';
 
-/** Requeue intervals: when the cluster is ready (to keep the PodDisruptionBudget current), while waiting for a change, and after a failed step. */
+/**
+ * How long to wait before the next reconciliation:
+ *
+ * - `READY_MS`: the cluster is ready. The reconciliation keeps the PodDisruptionBudget current.
+ * - `WAITING_MS`: the operator is waiting for a change.
+ * - `FAILED_MS`: a step has failed.
+ */
 const [READY_MS, WAITING_MS, FAILED_MS] = [5000, 1000, 10_000];
 /** The maximum age of the Kafka state on which a decision is based. */
 const LIVE_MS = 1000;
-/** A step that is decided this often in one reconciliation evidently has no effect yet, so the operator waits instead of repeating it. */
+/** How often one reconciliation may decide on the same step. A step that keeps coming up has had no effect yet, so the operator waits instead of repeating it. */
 const MAX_REPEATS = 5;
 
 export const kafkaController: Controller<KafkaResource> = {
