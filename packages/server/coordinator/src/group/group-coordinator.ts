@@ -194,7 +194,7 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
     shareGroupStates(this.#router, groupId, (result) => this.#emitStates(token, result), nowMs);
   }
 
-  /** Starts to delete a group; a 'shareStates' effect lists the states that must be deleted first (none unless it is a share group). */
+  /** Starts to delete a group. A 'shareStates' effect follows, and lists the share states that must be deleted first. The list is empty unless the group is a share group. */
   beginShareGroupDeletion(groupId: string, token: number, nowMs: number): void {
     deleteShareGroupStates(this.#router, groupId, (result) => this.#emitStates(token, result), nowMs);
   }
@@ -209,7 +209,7 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
     beginShareOffsetsDeletion(this.#router, request, (begun) => this.#emitStates(token, begun), nowMs);
   }
 
-  /** Call when the share coordinator has deleted the states of topics; a 'shareStates' effect with NONE or an error follows. */
+  /** Called when the share coordinator has deleted the share states of topics. A 'shareStates' effect follows, with NONE or an error code. */
   endShareOffsetsDeletion(forgotten: ForgottenTopics, token: number, nowMs: number): void {
     endShareOffsetsDeletion(this.#router, forgotten, (errorCode) => this.#emitStates(token, errorCode), nowMs);
   }

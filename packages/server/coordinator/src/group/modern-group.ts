@@ -39,7 +39,11 @@ export abstract class ModernGroup<M> {
     this.#metadataEpoch = null;
   }
 
-  /** Whether the group's topics must be checked for changes. That is the case if a check was requested, or if the group epoch that resulted from the last check has been reverted. */
+  /**
+   * True if the group's topics must be checked for changes. There are two reasons for a check:
+   * - A check was requested.
+   * - The last check produced a group epoch, and that epoch has since been reverted.
+   */
   get needsMetadataRefresh(): boolean {
     return this.#metadataEpoch === null || this.groupEpoch < this.#metadataEpoch;
   }

@@ -1,7 +1,7 @@
 /**
  * Finds, creates and removes the groups of replayed records.
  *
- * Compaction always keeps the last record of each key, and may keep any of the earlier records. So a record may be replayed onto a state that differs from the state in which it was written, such as a group of another type whose tombstones are gone. The record then takes precedence, because it is newer.
+ * Compaction always keeps the last record of each key, and may keep any of the earlier records. So during replay, a record may meet a different state than when it was written. For example, a group of another type may still exist under the same ID, because its tombstones are gone. In such a conflict the record wins, because it is newer.
  */
 import type { Timeline } from '../runtime/timeline.ts';
 import type { Group } from './group.ts';

@@ -24,13 +24,13 @@ export interface ShardDependencies {
   readonly groupConfigs: GroupConfigs;
   /** The configured assignors by name. The first is the default. */
   readonly assignors: ReadonlyMap<string, Assignor>;
-  /** Soft state: when the running initialization of a share group's states was requested, by group ID. */
+  /** For each share group whose states are being initialized, the time at which the initialization was requested. This map is not persisted. */
   readonly initializationsSinceMs: Map<string, number>;
   readonly random: Random;
   readonly logger: Logger;
   /** Runs when the session of a classic member expires. */
   readonly onClassicSessionExpired: (groupId: string, memberId: string, nowMs: number) => Decision<null, GroupRecord>;
-  /** Runs when a timer of a consumer group member expires; fences the member if `isStillDue` returns true. */
+  /** Called when a timer of a consumer group member expires. Fences the member if `isStillDue` returns true. */
   readonly onConsumerMemberOverdue: (
     groupId: string,
     memberId: string,

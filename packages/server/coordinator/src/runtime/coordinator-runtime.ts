@@ -49,7 +49,7 @@ export class CoordinatorRuntime<S extends CoordinatorShard<U>, U> {
     if (context.state === 'failed' || context.state === 'closed') context.startLoad();
   }
 
-  /** Called when this broker has lost the leadership of a partition in `leaderEpoch`. Null means that it has lost the leadership in any epoch. */
+  /** Called when this broker has lost the leadership of a partition in `leaderEpoch`. If `leaderEpoch` is null, the resignation applies regardless of the epoch. */
   onResigned(partition: number, leaderEpoch: number | null, nowMs: number): void {
     const context = this.#contexts.get(partition);
     if (context === undefined || (leaderEpoch !== null && context.leaderEpoch >= leaderEpoch)) return;

@@ -25,17 +25,17 @@ export abstract class Coordinator<S extends CoordinatorShard<U>, U, E> {
     this.#effects.push(effect);
   }
 
-  /** This broker became the leader of a partition of the coordinator's topic in `leaderEpoch`. A 'load' effect follows. */
+  /** Called when this broker has become the leader of a partition of the coordinator's topic, in `leaderEpoch`. A 'load' effect follows. */
   onElected(partition: number, leaderEpoch: number): void {
     this.runtime.onElected(partition, leaderEpoch);
   }
 
-  /** Called when this broker has lost the leadership of a partition in `leaderEpoch`. Null means that it has lost the leadership in any epoch. Pending requests fail with NOT_COORDINATOR. */
+  /** Called when this broker has lost the leadership of a partition in `leaderEpoch`. If `leaderEpoch` is null, the resignation applies regardless of the epoch. Pending requests fail with NOT_COORDINATOR. */
   onResigned(partition: number, leaderEpoch: number | null, nowMs: number): void {
     this.runtime.onResigned(partition, leaderEpoch, nowMs);
   }
 
-  /** The batch of an 'append' effect is in the log; `nextOffset` is the offset after its last record. */
+  /** Called when the batch of an 'append' effect is in the log. `nextOffset` is the offset after the batch's last record. */
   onAppended(partition: number, appendId: number, nextOffset: number, nowMs: number): void {
     this.runtime.onAppended(partition, appendId, nextOffset, nowMs);
   }

@@ -11,7 +11,10 @@ export interface Decision<R, U> {
   readonly records: readonly U[];
   /** Passed to the caller once the records, and everything written before them, are committed. */
   readonly response: R;
-  /** Whether the records are replayed when they are appended. False if the decider has already changed the state and the record is only a checkpoint of that state, as for classic group metadata. `onWritten` must then repair the state if the write fails. */
+  /**
+   * True if the records change the state by being replayed when they are appended.
+   * False if the decider has already changed the state, and the record is only a checkpoint of it. Classic groups work this way. If the write of a checkpoint fails, `onWritten` must repair the state.
+   */
   readonly replayRecords: boolean;
   /** Whether all records must go into one batch. */
   readonly isAtomic: boolean;

@@ -1,12 +1,18 @@
 /**
  * One partition of a coordinator: its state machine, the batch under construction, and the writes that await their commit.
  *
- * ```
- *   decide ─► replay ─► open batch ─► 'append' effect ─► in flight ─► onAppended ─► onCommitted ─► onWritten, response
- *                            └──────── onAppendFailed: state is reverted to the batch's base offset, dependent writes fail
- * ```
- * Invariant: the newest state is the result of replaying the log up to `timeline.nextOffset`, provided that all appends in flight succeed. Every
- * completed append compares the log's offsets with the expected ones; a difference reloads the partition. Called by CoordinatorRuntime only.
+ * A write takes these steps:
+ * 1. A decider returns records.
+ * 2. The records are replayed into the state, and added to the open batch.
+ * 3. The batch goes to the host in an 'append' effect, and is then in flight.
+ * 4. The host calls `onAppended`, and later `onCommitted`.
+ * 5. The decision's `onWritten` is called, and the response is sent.
+ *
+ * If the host calls `onAppendFailed` instead, the state is reverted to the batch's base offset, and all writes that depend on the batch fail.
+ *
+ * Invariant: if all appends in flight succeed, the newest state equals a replay of the log up to `timeline.nextOffset`. After each append, the log's offsets are compared with the expected offsets. If they differ, the partition is reloaded.
+ *
+ * Only `CoordinatorRuntime` uses this class.
  * Source: org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime.CoordinatorContext.
  */
 import { assert, type Logger, stackOf } from '@skarab/base';
@@ -126,7 +132,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     this.#activate(nowMs);
   }
 
-  /** Starts serving once everything that was loaded is committed. Until then, this leader may not know of all commits that the previous leader acknowledged, so it could return older state than clients have already seen. */
+  /** Starts serving the partition once all loaded records are committed. Serving earlier could return older state than clients have already seen, because this leader may not yet know which records the previous leader committed. */
   #activate(nowMs: number): void {
     if (this.#load !== null || this.#timeline.committedOffset < this.#timeline.nextOffset) return;
     this.#state = 'active';
@@ -274,7 +280,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     };
   }
 
-  /** Completes a decision now if everything written so far is committed. Otherwise completes it once the last record written so far is committed. */
+  /** Completes a decision once all records written so far are committed. If they already are, completes it immediately. */
   #defer<R>(decision: Decision<R, U>, complete: Completion<R>, nowMs: number): void {
     const listener = this.#listenerOf(decision, complete);
     const offset = this.#timeline.nextOffset;

@@ -11,7 +11,7 @@ interface Entry<T> {
   deadlineMs: number;
   /** Orders timers with equal deadlines by the time at which they were scheduled. */
   sequence: number;
-  /** The heap is ordered by `heapDeadlineMs` and `heapSequence`. They lag behind `deadlineMs` and `sequence` after the timer has been postponed, and are never later. */
+  /** The heap is ordered by `heapDeadlineMs` and `heapSequence`, which are copies of `deadlineMs` and `sequence`. Postponing a timer does not update the copies, so they may be earlier than the originals, but never later. */
   heapDeadlineMs: number;
   heapSequence: number;
   isCancelled: boolean;

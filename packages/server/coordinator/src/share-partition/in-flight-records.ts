@@ -25,7 +25,7 @@ export interface SharePartitionSettings {
   readonly renewAcknowledgeEnable: boolean;
 }
 
-/** The offset range in which the batches loaded from the persisted state may have gaps. Gaps from `startOffset` on can be acquired until a record after `endOffset` is acquired. */
+/** The offset range in which the persisted state may have gaps between its batches. The offsets in a gap can still be acquired, from `startOffset` on. The window closes once a record after `endOffset` has been acquired. */
 export interface GapWindow {
   readonly endOffset: number;
   startOffset: number;
@@ -152,7 +152,7 @@ export class InFlightRecords {
     return state !== undefined && !state.isChanging && isTerminal(state.state);
   }
 
-  /** Returns the last offset of the completed records at the beginning (-1: none), and how many of them are at or after the start offset. */
+  /** Finds the run of completed records at the beginning of the in-flight batches. Returns the last offset of that run, or -1 if the run is empty. Also returns how many of its records are at or after the start offset. */
   #completedPrefix(): { lastOffset: number; count: number } {
     let lastOffset = -1;
     let count = 0;

@@ -76,7 +76,10 @@ export class InFlightState {
     return true;
   }
 
-  /** Ends a pending change: confirms it if it was persisted, else reverts it. If the lock has expired since, a reverted record is released. */
+  /**
+   * Ends a pending change. The change is confirmed if it was persisted, and reverted otherwise.
+   * If the change is reverted and the acquisition lock has expired meanwhile, the record is released.
+   */
   endChange(isPersisted: boolean): void {
     const before = this.#before;
     this.#before = null;

@@ -1,10 +1,8 @@
 /**
  * One topic partition as seen by one share group: which member has acquired which records, until when, and how much of that state is persisted.
  *
- * ```
- *   empty ─initialize─► initializing ─onRead─► active ─fence─► fenced
- *                            └─ the state cannot be read ─► failed
- * ```
+ * A share partition starts empty. `initialize` makes it initializing, and `onRead` makes it active, or failed if the persisted state cannot be read. `fence` makes an active partition fenced.
+ *
  * A state change is visible immediately, but the record is not delivered again until the change is persisted. If persisting fails, the change is reverted. The broker creates an instance per leader epoch; a new leader starts from the persisted state. Shape: reactor.
  * Source: kafka.server.share.SharePartition (KIP-932).
  */
@@ -32,7 +30,11 @@ export interface WriteStateEffect {
   readonly type: 'write';
   readonly writeId: number;
   readonly stateEpoch: number;
-  /** The start offset before these changes. The changes move the start offset only once they are persisted, so the next write is the first to contain the new value. The persisted start offset therefore depends on how acknowledgements were batched. `deliveryCompleteCount` compensates for that when the group's lag is computed. */
+  /**
+   * The start offset before these changes.
+   *
+   * The changes move the start offset only once they are persisted, so the new value first appears in the next write. As a result, the persisted start offset can lag behind, depending on how acknowledgements were batched. The group's lag is still correct, because `deliveryCompleteCount` makes up the difference.
+   */
   readonly startOffset: number;
   readonly deliveryCompleteCount: number;
   readonly stateBatches: readonly StateBatch[];
@@ -124,7 +126,7 @@ export class SharePartition {
     this.#effects.push({ type: 'read' });
   }
 
-  /** Accepts the persisted state, or the problem with reading it. Returns null if the partition is now active, else why it failed. */
+  /** Called with the persisted state, or with the problem that occurred while reading it. Returns null if the partition is now active. Otherwise returns why it failed. */
   onRead(result: PersistedState | ShareProblem): ShareProblem | null {
     if (this.#status !== 'initializing') return null;
     const problem = 'error' in result ? persisterProblem(result) : this.#fill(result);

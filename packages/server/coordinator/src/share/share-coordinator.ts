@@ -160,7 +160,7 @@ export class ShareCoordinator extends Coordinator<ShareStateShard, ShareRecord, 
     this.#nextSnapshotMs = isEnabled ? nowMs + coldPartitionSnapshotIntervalMs : null;
   }
 
-  /** Called when this broker has lost the leadership of a partition in `leaderEpoch`. Null means that it has lost the leadership in any epoch. Pending requests fail with NOT_COORDINATOR. */
+  /** Called when this broker has lost the leadership of a partition in `leaderEpoch`. If `leaderEpoch` is null, the resignation applies regardless of the epoch. Pending requests fail with NOT_COORDINATOR. */
   override onResigned(partition: number, leaderEpoch: number | null, nowMs: number): void {
     this.#pruned.delete(partition);
     super.onResigned(partition, leaderEpoch, nowMs);

@@ -28,7 +28,7 @@ export interface SharePartitionState {
   /** The highest leader epoch and state epoch seen; requests with lower epochs are fenced. The state epoch is null until there is a snapshot. */
   readonly leaderEpoch: number;
   readonly stateEpoch: number | null;
-  /** The number of updates since the last snapshot that was written because the limit of updates per snapshot was reached. */
+  /** The number of updates that count towards the limit of updates per snapshot. Reaching the limit causes a snapshot, which resets the count. Snapshots that are written for other reasons do not reset it. */
   readonly updateCount: number;
 }
 

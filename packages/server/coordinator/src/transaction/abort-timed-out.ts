@@ -11,7 +11,10 @@ import type { TransactionDependencies } from './transaction-dependencies.ts';
 import { NO_TIMEOUT_MS } from './transaction-metadata.ts';
 import type { TransactionView } from './transaction-store.ts';
 
-/** Fences the producers of timed-out transactions and aborts those transactions. Also starts the markers of transactions whose decision was committed only after its write had timed out. */
+/**
+ * Fences the producers of timed-out transactions, and aborts those transactions.
+ * This function also handles a commit or abort decision whose write timed out but was committed later. Nothing has started the markers of such a transaction, so they are started here.
+ */
 export function abortTimedOut(deps: TransactionDependencies, nowMs: number): Decision<null, TransactionRecord> {
   startAllMarkers(deps, nowMs);
   const records: TransactionRecord[] = [];

@@ -47,7 +47,7 @@ function startMarkers(deps: TransactionDependencies, transactionalId: string, no
   const { store, markers } = deps;
   const metadata = store.getCommitted(transactionalId);
   if (metadata === undefined || !isPrepared(metadata.state) || markers.has(transactionalId, metadata)) return;
-  // If the newest state differs, the record that completes the transaction is already in the log. Once that record is committed, a further marker could end the producer's next transaction.
+  // If the newest state differs, the record that completes this transaction is already in the log. No further marker may be written then, because it could end the producer's next transaction.
   if (store.getNewest(transactionalId) !== metadata) return;
   store.dropFailedFence(transactionalId);
   markers.begin(transactionalId, metadata);
@@ -55,7 +55,11 @@ function startMarkers(deps: TransactionDependencies, transactionalId: string, no
   else markers.send(transactionalId);
 }
 
-/** Starts the markers of all prepared transactions that need them. That is needed after a load, and for decisions that were committed after their write had timed out. */
+/**
+ * Starts the markers of all prepared transactions whose markers are not being written yet. There are two such cases:
+ * - The partition has just been loaded.
+ * - The write of a commit or abort decision timed out, but was committed later.
+ */
 export function startAllMarkers(deps: TransactionDependencies, nowMs: number): void {
   for (const [transactionalId, { metadata }] of deps.store.entries())
     if (isPrepared(metadata.state)) startMarkers(deps, transactionalId, nowMs);

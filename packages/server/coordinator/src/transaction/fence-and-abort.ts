@@ -1,7 +1,10 @@
 /**
  * Decides the abort of an open transaction on behalf of the coordinator. A higher epoch fences the producer.
  *
- * Without epoch bump (before transaction version 2), the epoch is raised just to fence the producer, and it stays raised in memory even if it cannot be written. With epoch bump, ending the transaction raises the epoch anyway, and assigns a new producer ID if the epochs are exhausted. Shape: decider.
+ * - Before transaction version 2, the epoch is raised only to fence the producer. The raised epoch stays in memory even if it cannot be written.
+ * - From transaction version 2 on, every end of a transaction raises the epoch anyway. If the epochs are exhausted, the producer gets a new ID.
+ *
+ * Shape: decider.
  * Source: TransactionMetadata.prepareFenceProducerEpoch, TransactionCoordinator.endTransaction (isFromClient = false).
  */
 import { ErrorCode } from '@skarab/protocol';

@@ -52,7 +52,12 @@ function created(deps: TransactionDependencies, timeoutMs: number, nowMs: number
   return producerId === null ? null : newTransactionMetadata(producerId, timeoutMs, nowMs);
 }
 
-/** True if the producer ID that the request expects is the current ID, or the previous ID whose epochs were exhausted. Also true if the transactional ID has no producer epoch yet. */
+/**
+ * Returns true if the request comes from this transactional ID's own producer. That is the case if any of these holds:
+ * - The request expects the current producer ID.
+ * - The request expects the previous producer ID, whose epochs were exhausted.
+ * - The transactional ID has no producer epoch yet.
+ */
 function isOwnProducer(metadata: TransactionMetadata, expected: ProducerIdAndEpoch): boolean {
   return (
     metadata.producerEpoch === NO_PRODUCER_EPOCH ||

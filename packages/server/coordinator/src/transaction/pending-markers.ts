@@ -1,12 +1,11 @@
 /**
  * The transactions of a shard that are prepared and whose markers are being written.
  *
- * ```
- *   prepared, committed ─► 'writeMarkers' ─► results ─► all written: the transaction completes
- *                               ▲              ├─► some failed: retried after MARKER_RETRY_MS
- *                               └──────────────┘
- * ```
- * Soft state: after a load, all prepared transactions start again, so markers may be written twice.
+ * 1. Once the prepared state is committed, a 'writeMarkers' effect asks the host to write the markers.
+ * 2. Markers that failed are retried after `MARKER_RETRY_MS`.
+ * 3. When all markers are written, the transaction completes.
+ *
+ * This progress is not persisted. After a load, all prepared transactions start again, so markers may be written twice.
  * Source: kafka.coordinator.transaction.TransactionMarkerChannelManager.
  */
 import type { PartitionSet, TopicPartition } from './partition-set.ts';
@@ -39,7 +38,7 @@ export class PendingMarkers {
     this.#options = options;
   }
 
-  /** Whether the markers of this transaction are being written, as opposed to the markers of an earlier transaction with the same transactional ID. */
+  /** Returns true if the markers of this transaction are being written. Markers of an earlier transaction with the same transactional ID do not count. */
   has(transactionalId: string, metadata: TransactionMetadata): boolean {
     return this.#byId.get(transactionalId)?.metadata === metadata;
   }

@@ -16,7 +16,7 @@ export const NO_TIMEOUT_MS = 0x7fffffff;
 
 export interface TransactionMetadata {
   readonly producerId: number;
-  /** The producer ID before the last change; identifies a repeated EndTxn after the ID was replaced. */
+  /** The producer ID that was in use before the last change. If the ID has been replaced, this value still lets the coordinator recognize a repeated EndTxn. */
   readonly previousProducerId: number;
   /** If the epochs of the current producer ID are exhausted, this is the ID that replaces it when the transaction completes. Otherwise it is -1. */
   readonly nextProducerId: number;

@@ -1,11 +1,10 @@
 /**
  * The states of a transaction, by the names that tools display and filter by, and their IDs in the log.
  *
- * ```
- *   Empty ─► Ongoing ─► PrepareCommit ─► CompleteCommit ─┐
- *     ▲         └─────► PrepareAbort ──► CompleteAbort ──┤   InitProducerId returns to Empty,
- *     └──────────────────────────────────────────────────┘   the next transaction to Ongoing
- * ```
+ * 1. A transactional ID starts as Empty, and becomes Ongoing when a transaction begins.
+ * 2. A commit leads to PrepareCommit, then CompleteCommit. An abort leads to PrepareAbort, then CompleteAbort.
+ * 3. After a completed transaction, the next transaction leads to Ongoing, and InitProducerId leads to Empty.
+ *
  * Source: org.apache.kafka.coordinator.transaction.TransactionState.
  */
 

@@ -1,11 +1,11 @@
 /**
  * Writes staged batches without blocking the event loop, for disks that are slower than the appends.
  *
- * ```
- *  staged ─► begin ─► another thread writes ─► complete: in the indexes, the written end advances
- *                          └── `writeStaged` supersedes it, for an operation that needs the file up to date: nothing is left to complete
- * ```
- * A superseded write still finishes later, and writes the same bytes to the same position. So the log must not be truncated until that write has finished.
+ * 1. `beginWrite` takes the staged batches.
+ * 2. Another thread writes them to the file.
+ * 3. When the write has ended, the batches are added to the indexes and the written end offset advances.
+ *
+ * If an operation needs the file up to date during step 2, `writeStaged` writes the same batches synchronously, and step 3 has nothing left to do. The background write still finishes later, and writes the same bytes to the same position. So the log must not be truncated until the background write has finished.
  */
 import { holdMemory, releaseMemory } from '@skarab/base';
 import type { BackgroundWrite, LogState } from './log-state.ts';

@@ -46,7 +46,7 @@ export class BatchScan {
     return this.#next;
   }
 
-  /** False if the bytes at the scan's start position cannot be a batch between the segment's base offset and `offset`. The index entry that gave the position was then wrong. */
+  /** Checks the index entry that gave this scan its start position. The position must hold a batch that begins between the segment's base offset and `offset`. Returns false if it does not, which means that the index entry is wrong. */
   beginsAtOrBefore(offset: number, segmentBaseOffset: number): boolean {
     const position = this.#next;
     if (position === 0) return true;

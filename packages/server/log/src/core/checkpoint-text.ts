@@ -1,7 +1,7 @@
 /**
  * Encodes and decodes the text files of a log directory: offset and epoch checkpoints, `partition.metadata`, `.kafka_cleanshutdown`.
  *
- * Shape of a checkpoint: version 0, the number of entries, then one entry per line with fields separated by a space.
+ * A checkpoint file contains version 0, the number of entries, then one entry per line with fields separated by a space.
  * Source: org.apache.kafka.server.common.CheckpointFile, OffsetCheckpointFile, LeaderEpochCheckpointFile, PartitionMetadata,
  * CleanShutdownFileHandler.
  */

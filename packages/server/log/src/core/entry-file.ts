@@ -112,7 +112,10 @@ export class EntryFile {
     this.writePending();
   }
 
-  /** Like `reset`, but the file changes only with the next `writePending`, which overwrites it. So the file keeps its disk blocks. Freeing them can block on the disk, and recovery would have to do so for every log. */
+  /**
+   * Like `reset`, but does not truncate the file. The next `writePending` overwrites the file instead, so the file keeps its disk blocks.
+   * This matters during recovery, which starts the indexes of every log over, because freeing disk blocks can block the event loop.
+   */
   startOver(): void {
     this.#invalidateBlock();
     this.#count = 0;

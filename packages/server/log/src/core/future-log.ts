@@ -28,7 +28,7 @@ export function checkSameTopic(log: PartitionLog, other: PartitionLog): void {
 }
 
 /**
- * True if a log is more recent than another log of the same partition: it has a later epoch, or more records in the same epoch. If an epoch is unknown, only the records count.
+ * Returns true if a log is more recent than another log of the same partition. The log with the later leader epoch is more recent. If the epochs are equal or one is unknown, the log with more records is more recent.
  *
  * After a crash or a directory failure during a move, the result shows which of the two logs was replaced or incompletely copied.
  */
@@ -39,7 +39,11 @@ export function isAhead({ state, isEmpty }: PartitionLog, { state: other }: Part
   return state.writtenEndOffset > other.writtenEndOffset && !(isEmpty && epoch === null);
 }
 
-/** True if `log` has, or has deliberately deleted, every record of `other`. That is the case if `other` is empty, or if `log` reaches the end of `other` and the last record of `other` has the same leader epoch in both logs. Unknown epochs prove nothing. */
+/**
+ * Returns true if every record of `other` is in `log`, or was deliberately deleted from `log`. That holds if `other` is empty. Otherwise it requires both of these:
+ * - `log` reaches the end of `other`.
+ * - The last record of `other` has the same leader epoch in both logs, and that epoch is known.
+ */
 export function includes({ state }: PartitionLog, { state: other }: PartitionLog): boolean {
   const endOffset = other.writtenEndOffset;
   if (other.segments.sizeInBytes === 0 || other.logStartOffset >= endOffset) return true;
@@ -61,14 +65,14 @@ export function keepBounds(log: PartitionLog, replaced: PartitionLog): void {
 export function alignFuture(future: PartitionLog, log: PartitionLog): void {
   const endOffset = Math.min(future.logEndOffset, log.logEndOffset);
   const commonEndOffset = future.state.epochs.commonEndOffset(log.state.epochs, endOffset);
-  // If the log has records in remote storage only, the future log always starts over, because a power loss may have destroyed the future log's producer state for those records.
+  // The future log always starts over if some of the log's records are only in remote storage. A power loss may have destroyed the future log's producer state for those records.
   const hasRemote = log.localStartOffset > log.logStartOffset;
   if (commonEndOffset <= future.logStartOffset || hasRemote) future.truncateFullyAndStartAt(log.logStartOffset);
   else if (commonEndOffset < future.logEndOffset) future.truncateTo(commonEndOffset);
   future.followStart(log);
 }
 
-/** True if a future log contains everything that was written to the current log, and the visible records are at least as durable in the future log. */
+/** Returns true if a future log can replace the current log. It must contain everything that was written to the current log. The records that clients can see must also be at least as durable as in the current log. */
 export function isComplete({ state: future }: PartitionLog, { state: log }: PartitionLog): boolean {
   const hasAll = future.writtenEndOffset === log.writtenEndOffset && future.staged.isEmpty && log.staged.isEmpty;
   return hasAll && future.logEnd.offset >= log.logEnd.offset && future.recoveryPoint >= promisedDurable(log);

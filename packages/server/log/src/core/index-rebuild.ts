@@ -1,7 +1,7 @@
 /**
  * Rebuilds the indexes of a segment, with entries at the same distances as during appends.
  *
- * Recovery rebuilds the indexes while it validates every batch. `indexBatches` reads only the batch headers. It is for an index that turns out to be wrong while the log is being served, and costs little compared to serving records from the wrong position.
+ * Recovery rebuilds the indexes while it validates every batch. `indexBatches` reads only the batch headers. It is used when an index turns out to be wrong while the log is being served. Without the rebuild, reads would return records from the wrong position.
  */
 import type { StorageFile } from '@skarab/storage';
 import { BatchScan } from './batch-scan.ts';

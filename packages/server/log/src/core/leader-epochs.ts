@@ -49,7 +49,11 @@ export class LeaderEpochs {
     if (this.#assign({ epoch, startOffset })) this.#onChange();
   }
 
-  /** Corrects the entries with a batch that recovery has read. The checkpoint may lack the epoch of the batch. The checkpoint may also still have a later epoch that was truncated before the crash, and a leader with such an entry would make its followers truncate the same records again and again. */
+  /**
+   * Corrects the entries with a batch that recovery has read. The checkpoint can be wrong in two ways:
+   * - It lacks the batch's epoch.
+   * - It still has a later epoch that was truncated before the crash. A leader with such an entry would make its followers truncate the same records again and again.
+   */
   recover(epoch: number, baseOffset: number, lastOffset: number): void {
     if (this.epochAt(lastOffset) === epoch) return;
     const earlier = this.#entries.filter((entry) => entry.epoch <= epoch && entry.startOffset < baseOffset);
@@ -71,7 +75,7 @@ export class LeaderEpochs {
     return { epoch: floor?.epoch ?? requestedEpoch, endOffset: higher.startOffset };
   }
 
-  /** Returns the offset, at most `endOffset`, up to which two logs have the same records. That is the greatest offset whose preceding record has the same epoch in both logs. */
+  /** Returns the offset up to which two logs have the same records, but at most `endOffset`. The logs are equal up to the last record that has the same offset and the same epoch in both. */
   commonEndOffset(other: LeaderEpochs, endOffset: number): number {
     let common = endOffset;
     while (common > 0) {

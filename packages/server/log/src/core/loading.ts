@@ -1,10 +1,13 @@
 /**
  * Loads a log from its directory: finishes interrupted segment swaps, recovers segments that may not be durable, and restores producer state.
  *
- * ```
- *  remove .deleted and .cleaned ─► complete or undo swaps ─► open segments ─► recover from the recovery point on (unclean shutdown only)
- *      ─► adjust epochs and start offset ─► restore producers from the newest snapshot
- * ```
+ * 1. Remove the `.deleted` and `.cleaned` files.
+ * 2. Complete or undo interrupted swaps.
+ * 3. Open the segments.
+ * 4. After an unclean shutdown, recover the segments from the recovery point on.
+ * 5. Adjust the leader epochs and the log start offset.
+ * 6. Restore the producer state from the newest snapshot.
+ *
  * After a clean shutdown, only the names and sizes of the files and the end of the last segment are read. The last segment must end with a complete batch.
  * Source: org.apache.kafka.storage.internals.log.LogLoader.
  */
@@ -91,7 +94,7 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   state.setHighWatermark(state.logStartOffset);
 }
 
-/** True if a log was initialized from remote storage and has lost the producer snapshot that it got from there. The caller then drops the log's epochs, which makes the follower initialize the log again. */
+/** Returns true if a log was initialized from remote storage, and has since lost the producer snapshot that it downloaded. The caller then drops the log's leader epochs. A follower without epochs initializes its log from remote storage again. */
 function hasLostProducers({ config, segments, snapshots }: LogState, { logStartOffset }: LoadOptions): boolean {
   if (!config.isTiered || segments.isEmpty || segments.sizeInBytes > 0) return false;
   const { baseOffset } = segments.first!;
@@ -184,7 +187,10 @@ function* openSegments(
   }
 }
 
-/** Quarantines each segment whose offsets all lie within an earlier segment. Such segments are old files that have been restored next to the merged segment that compaction made of them. If they stayed, reads would skip the records that only the merged segment has. */
+/**
+ * Quarantines each segment whose offsets all lie within an earlier segment.
+ * This happens when compaction has merged several segments, and someone then restores one of the old files. If the old file stayed, reads would skip the records that only the merged segment has.
+ */
 function quarantineCoveredSegments(state: LogState): void {
   let endOffset = 0;
   const covered = state.segments.all().filter((segment) => {
@@ -318,7 +324,8 @@ function* recoverOne(
     removedBytes += recovered.removedBytes;
     isSparse = recovered.isSparse;
     isDone = !recovered.mustRepeat;
-    // Take a snapshot, because the next segment starts with this producer state. JVM Kafka also takes a snapshot after the last segment and reloads it, but a snapshot has only each producer's last batch. Skarab keeps the recovered state instead, which also identifies the earlier batches that clients may resend after a crash.
+    // Take a snapshot, because the next segment starts with this producer state.
+    // Unlike JVM Kafka, do not take and reload a snapshot after the last segment. A snapshot has only each producer's last batch. The recovered state also has the earlier batches, which clients may resend after a crash.
     if (isDone && !isLast) snapshots.take(producers);
   }
   segment.closeFiles();

@@ -157,7 +157,10 @@ export class LogSegment {
     return timestamp !== undefined && timestamp >= 0 ? timestamp : Number.POSITIVE_INFINITY;
   }
 
-  /** Returns a value that `RecentWrites.total` had before the bytes at `position` were written; -Infinity if they were written before this segment was opened. */
+  /**
+   * Returns a value of `RecentWrites.total` from before the bytes at `position` were written. `RecentWrites` uses it to estimate whether those bytes are still in the page cache.
+   * Returns -Infinity if the bytes were written before this segment was opened.
+   */
   writesBefore(position: number): number {
     if (position < this.#existingSize) return Number.NEGATIVE_INFINITY;
     return this.#writesBefore + position - this.#existingSize;
@@ -255,7 +258,7 @@ export class LogSegment {
     this.txnIndex.entries.writePending();
   }
 
-  /** Writes pending index entries for tools that read the files, then closes those files; returns whether there were any entries. */
+  /** Writes the pending index entries, so that tools can read them, and then closes the index files. Returns true if any entries were pending. */
   exposeIndexes(): boolean {
     const pending = this.#indexes.filter(({ entries }) => entries.hasPending);
     for (const { entries } of pending) {

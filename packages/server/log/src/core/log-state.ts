@@ -78,9 +78,9 @@ export class LogState {
   highestRemoteOffset: number | 'unknown' = 'unknown';
   /** Local retention deletes the segments below this offset as soon as the store has confirmed their copies. */
   dueOffset = 0;
-  /** If tiering was disabled since the log was loaded: the end offset of the remote records that were dropped as a result. */
+  /** The end offset of the remote records that were dropped when tiering was disabled. It is 0 if tiering has not been disabled since the log was loaded. */
   disabledRemoteEnd = 0;
-  /** The base offset of the latest segment that survives a power loss together with its producer snapshot. The recovery point alone does not guarantee this for a segment that begins exactly at the recovery point. */
+  /** The base offset of the latest segment that is known to survive a power loss, together with its producer snapshot. The recovery point cannot replace this field, because a segment that begins exactly at the recovery point may not be durable yet. */
   durableBaseOffset = 0;
   /** The visible end of the log and its position. */
   logEnd: LogOffsetMetadata = { offset: 0, segmentBaseOffset: 0, position: 0 };
@@ -94,7 +94,7 @@ export class LogState {
   isClosed = false;
   /** True if the log has lost records before its end. See missing-records.ts. */
   hasMissingRecords = false;
-  /** If the log has lost records at its end and no operator has accepted the loss yet, this is the offset after the committed records that it had. Otherwise it is 0. */
+  /** Normally 0. If the log has lost committed records at its end, this is the offset after the last lost record. It returns to 0 when an operator accepts the loss. */
   lostEndOffset = 0;
   /** True during the last step of a move to another log directory. No further records become visible, so that the copy can catch up. */
   isPaused = false;
@@ -145,7 +145,7 @@ export class LogState {
     return baseName(this.directory).endsWith('-future');
   }
 
-  /** Whether written records become visible only once the storage has completed their writes. False for the metadata log, which has its own rule: its records count only once they are synced. */
+  /** True if written records become visible only after the storage has completed the write. False for the metadata log, whose records must be synced before they count. */
   get waitsForStorage(): boolean {
     return this.#allowsBackgroundWrites;
   }

@@ -3,7 +3,7 @@
  *
  * A log whose segment or `.txnindex` has disappeared still looks valid, because compaction leaves gaps too, and most segments have no aborted transactions. JVM Kafka ignores `.skarab_logs` and does not update it. So the file counts only if its broker epoch matches the one in `.kafka_cleanshutdown`.
  *
- * Shape: `{"version":0,"brokerEpoch":17,"logs":{"orders-0":[1048576,34,0]}}`.
+ * Example: `{"version":0,"brokerEpoch":17,"logs":{"orders-0":[1048576,34,0]}}`.
  */
 import { Buffer } from 'node:buffer';
 import type { LogState } from './log-state.ts';

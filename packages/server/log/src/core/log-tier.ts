@@ -134,7 +134,7 @@ export class LogTier {
     });
   }
 
-  /** Returns whether the log can tell where an epoch ends. After the log has lost its leader epoch checkpoint, it knows only the epochs of its local records, until `restoreEpochs` has added the earlier epochs. */
+  /** Returns whether the log can tell where an epoch ends. A log that has lost its leader epoch checkpoint knows only the epochs of its local records. `restoreEpochs` adds the earlier epochs again. */
   knowsEpoch(epoch: number): boolean {
     const { epochs, logStartOffset, localStartOffset } = this.#state;
     const { earliest } = epochs;

@@ -55,7 +55,7 @@ export class OffsetIndex {
     return slot < 0 ? 0 : this.entries.int32(slot, 4);
   }
 
-  /** Returns an offset that is certainly after `position`, not necessarily the smallest one; null if the index has none. */
+  /** Returns an offset whose record certainly lies after `position` in the file. It is not necessarily the first such offset. Returns null if the index has no such entry. */
   upperBoundOffset(position: number): number | null {
     const slot = this.entries.lastSlotWhere((candidate) => this.entries.int32(candidate, 4) < position);
     return slot + 1 < this.entries.count ? this.#offsetAt(slot + 1) : null;

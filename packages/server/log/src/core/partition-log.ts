@@ -277,7 +277,11 @@ export class PartitionLog {
     this.state.onStorage(() => roll(this.state));
   }
 
-  /** Deletes segments according to retention; returns their number. Local retention of a tiered log stops at `confirmedOffset`, the offset up to which the store has just confirmed its copies. Errors: `StorageError`. */
+  /**
+   * Deletes segments according to retention, and returns how many were deleted.
+   * `confirmedOffset` applies only to a tiered log: the object store has just confirmed its copies up to this offset, and local retention stops there.
+   * Errors: `StorageError`.
+   */
   deleteOldSegments(confirmedOffset = 0): number {
     const count = this.state.onStorage(() => deleteOldSegments(this.state, confirmedOffset));
     if (count > 0) this.#onFuture((future) => future.followStart(this));
@@ -384,7 +388,7 @@ export class PartitionLog {
     });
   }
 
-  /** Closes the log without writing: it must be durable or being deleted, or its log directory offline. */
+  /** Closes the log without writing anything. Call this method only if the log is durable, if it is being deleted, or if its log directory is offline. */
   abandon(): void {
     const { state } = this;
     state.isClosed = true;

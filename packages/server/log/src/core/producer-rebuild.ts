@@ -1,5 +1,8 @@
 /**
- * Restores the producer state as of an offset. It loads the newest snapshot up to that offset, adds the recent batches that the snapshot lacks (`recallBatches`), and applies the batches after the snapshot.
+ * Restores the producer state as of an offset:
+ * 1. Loads the newest snapshot up to that offset.
+ * 2. Adds the recent batches that the snapshot lacks (`recallBatches`).
+ * 3. Applies the batches after the snapshot.
  *
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog (rebuildProducerState).
  */
@@ -24,7 +27,7 @@ interface RebuildTarget {
 interface RebuildOptions extends Partial<RebuildTarget> {
   /** True if a log without snapshots is known to have no producers. */
   readonly isCleanReload?: boolean;
-  /** True to remove expired producers whether they come from a snapshot or from the batches; otherwise only those from a snapshot are removed. */
+  /** If true, all expired producers are removed. If false, expired producers are removed only if they come from a snapshot, and are kept if they come from batches. */
   readonly removesExpired?: boolean;
 }
 

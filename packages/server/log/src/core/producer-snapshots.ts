@@ -109,7 +109,7 @@ export class ProducerSnapshots {
     this.#lastSnapshotOffset = 0;
   }
 
-  /** Deletes snapshots that belong to no segment, except for the newest one if it is after the last segment's base offset. */
+  /** Deletes the snapshots whose offset is not the base offset of a segment. The newest such snapshot is kept if it lies after the last segment's base offset. */
   deleteStray(segmentBaseOffsets: readonly number[]): void {
     const bases = new Set(segmentBaseOffsets);
     const lastBase = segmentBaseOffsets.at(-1) ?? -1;

@@ -1,11 +1,10 @@
 /**
  * Plans a read: finds the segment and the byte range, and decides where the bytes come from.
  *
- * ```
- *  startOffset ─► segment ─► position of its batch (tail cache, or index and header scan)
- *  upper bound ─► end position
- *  all bytes in one range of the tail cache ─► a view of them, otherwise a slice of the file
- * ```
+ * 1. Find the segment and the position of the batch at the start offset. The tail cache is tried first, then the index and a scan of the batch headers.
+ * 2. Find the position of the upper bound.
+ * 3. If one range of the tail cache has all the bytes, return a view of that range. Otherwise return a slice of the file.
+ *
  * Source: org.apache.kafka.storage.internals.log.LocalLog (read), LogSegment (read).
  */
 import { Buffer } from 'node:buffer';
@@ -48,7 +47,7 @@ function planWholeRead(state: LogState, options: ReadOptions): ReadResult {
   if (startOffset < state.logStartOffset || startOffset > state.stagedEndOffset) {
     return newResult(state, ErrorCode.OFFSET_OUT_OF_RANGE, unknownPlace(startOffset));
   }
-  // The offset is beyond the visible end, so the reader got the preceding records from another replica. Those records are already staged and will soon be visible here too, so the offset is not out of range.
+  // The offset is beyond the records that this replica has made visible, so the reader got the preceding records from another replica. This replica has already staged those records and will soon make them visible. So the offset is not out of range.
   if (upperBound !== 'written' && startOffset > state.logEnd.offset)
     return noRecords(state, unknownPlace(startOffset), upperBound);
   const bound = boundOffset(state, upperBound);

@@ -25,7 +25,7 @@ export class RecentWrites {
     this.#total += size;
   }
 
-  /** True if the bytes that were written after the `total` getter returned this value are probably still in the page cache. */
+  /** `total` is an earlier value of the `total` getter. Returns true if the bytes written since then are probably still in the page cache. */
   isRecent(total: number): boolean {
     return this.#total - total <= this.#capacity;
   }

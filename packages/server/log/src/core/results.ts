@@ -22,7 +22,12 @@ export interface AppendOptions {
   readonly verificationGuard?: VerificationGuard;
   /** `transaction.version` of the coordinator that sends a marker; default 0. */
   readonly transactionVersion?: number;
-  /** The result of an earlier inspection of the batch. Pass null if the caller can wait for an inspection: a batch whose validation would block the event loop is then not appended, and the result has `needsInspection` set. The caller then repeats the append with the result of `BatchInspector`. If undefined, the batch is always validated synchronously. */
+  /**
+   * Controls how an expensive batch is validated:
+   * - undefined: the batch is always validated synchronously.
+   * - null: if validation would block the event loop, the batch is not appended and the result has `needsInspection` set. The caller then has `BatchInspector` inspect the batch, and repeats the append.
+   * - An inspection: the result of `BatchInspector` for this batch, which replaces the validation.
+   */
   readonly inspection?: Inspection | null;
 }
 
@@ -59,8 +64,11 @@ export interface LogOffsetMetadata {
 }
 
 /**
- * The end of the readable range: everything visible (`logEnd`), everything replicated (`highWatermark`), or everything before the first open
- * transaction as well (`lastStable`). `written` includes records that are not synced yet, for copying a log.
+ * How far a read may go:
+ * - `written`: all written records, even those that are not synced yet. This is for copying a log.
+ * - `logEnd`: all visible records.
+ * - `highWatermark`: all replicated records.
+ * - `lastStable`: the replicated records before the first open transaction.
  */
 export type UpperBound = 'written' | 'logEnd' | 'highWatermark' | 'lastStable';
 
@@ -75,7 +83,13 @@ export interface ReadOptions {
 }
 
 export interface ReadResult {
-  /** NONE, OFFSET_OUT_OF_RANGE, OFFSET_MOVED_TO_TIERED_STORAGE below the local start offset, or CORRUPT_MESSAGE for a damaged segment. */
+  /**
+   * One of:
+   * - NONE.
+   * - OFFSET_OUT_OF_RANGE.
+   * - OFFSET_MOVED_TO_TIERED_STORAGE, if the offset is below the local start offset.
+   * - CORRUPT_MESSAGE, if the segment is damaged.
+   */
   readonly errorCode: ErrorCode;
   /** Starts with the batch that contains the start offset; the last batch may be truncated. Must be released. */
   readonly records: RecordsPayload;

@@ -35,7 +35,7 @@ export function deleteOldSegments(state: LogState, confirmedOffset: number): num
   const [bytes, ms] = config.copiesToRemote
     ? [config.localRetentionBytes, config.localRetentionMs]
     : [config.retentionBytes, config.retentionMs];
-  // If the log no longer copies to remote storage, deleting a local segment raises the log start offset past all remote segments. So retention by time is skipped, because the age of a local segment says nothing about the age of the remote segments.
+  // Skip retention by time if the log has remote segments but no longer copies to remote storage. Deleting a local segment would also drop all remote segments, because it raises the log start offset past them. The local segment's age does not show that they have expired too.
   const passesRemote = !config.copiesToRemote && state.localStartOffset > state.logStartOffset;
   const bySize = deleteBeyondSize(state, bytes, confirmedOffset);
   return deleted + bySize + (passesRemote ? 0 : deleteOlder(state, ms, confirmedOffset));
@@ -84,7 +84,7 @@ function deleteBeyondSize(state: LogState, retentionBytes: number, confirmedOffs
 function deleteOlder(state: LogState, retentionMs: number, confirmedOffset: number): number {
   if (retentionMs < 0) return 0;
   const nowMs = state.environment.clock.nowMs();
-  // In a tiered log, use the file's modification time if the segment's timestamp lies in the future. Such a timestamp would keep all later segments on disk, although they are in remote storage (KAFKA-20609).
+  // In a tiered log, use the file's modification time if the segment's timestamp lies in the future. Otherwise this segment would not expire, and would keep all later segments on the local disk too (KAFKA-20609).
   const timeOf = (segment: LogSegment): number =>
     state.config.copiesToRemote && segment.largestTimestamp > nowMs ? segment.modifiedMs : segment.largestTimestamp;
   const isExpired = (segment: LogSegment): boolean => nowMs - timeOf(segment) > retentionMs;

@@ -40,7 +40,7 @@ export interface RecoveredSegment {
   readonly removedBytes: number;
   /** True if a batch that was already applied turned out to have a wrong offset. That batch has been removed, and the segment must be recovered again. */
   readonly mustRepeat: boolean;
-  /** True if offsets are missing between or within the batches from the log start offset on, as compaction leaves them. */
+  /** True if offsets are missing between or within batches, which is typical of a compacted log. Gaps before the log start offset do not count. */
   readonly isSparse: boolean;
 }
 
@@ -133,7 +133,7 @@ class OffsetOrder {
     return baseOffset > this.#lastOffset;
   }
 
-  /** Takes a batch that is out of order. If the batch fits into the gap before the previous batch, the previous batch had the wrong offset, and the start of that gap is returned. */
+  /** Called for a batch that is out of order, to find out which batch has the wrong offset. If this batch fits into the offset gap before the previous batch, the previous batch is the wrong one. In that case, returns the start of the gap. */
   gapBefore({ baseOffset }: RecordBatch): { readonly position: number; readonly offset: number } | null {
     return this.#gap !== null && baseOffset >= this.#gap.offset ? this.#gap : null;
   }

@@ -4,7 +4,11 @@
  * ```
  *  0.log [0 … 2^31+5 …]     ─►     0.log.cleaned [0 …]   2147483653.log.cleaned [2^31+5 …]
  * ```
- * All bytes are copied unchanged, including those after the last complete batch, which recovery will truncate. The first new segment has the base offset of the old segment, even if it receives no batch. The reason is that the swap replaces the segments in the offset range of the new files, so that range must include the old segment. This file only writes the new segments; the callers swap them in. Shape: steps.
+ * All bytes are copied unchanged, including those after the last complete batch, which recovery will truncate.
+ *
+ * The first new segment keeps the old segment's base offset, even if it receives no batch. A swap replaces only the segments within the offset range of the new files, so that range must include the old segment.
+ *
+ * This file only writes the new segments; the callers swap them in. Shape: steps.
  * Source: org.apache.kafka.storage.internals.log.LocalLog (splitOverflowedSegment).
  */
 import { readSaturatedInt64 } from '@skarab/base';

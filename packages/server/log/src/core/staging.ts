@@ -1,10 +1,11 @@
 /**
  * Stages an append: validates it completely before anything is changed.
  *
- * ```
- *  leader    validate, assign offsets ─► check size ─► check producers ─► roll if needed ─► stage
- *  follower  check CRCs, epochs and offsets of complete batches ─► check producers ─► roll if needed ─► stage
- * ```
+ * 1. A leader validates the batch, assigns its offsets and checks its size. A follower checks the CRCs, epochs and offsets of all complete batches.
+ * 2. The producer state is checked.
+ * 3. A new segment is started if necessary.
+ * 4. The batches are staged.
+ *
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog (append, analyzeAndValidateRecords).
  */
 import { CorruptDataError } from '@skarab/base';
@@ -85,7 +86,10 @@ function isHanging({ environment, directory }: LogState): boolean {
   return backlog !== undefined && backlog.waitedMs >= HANGING_MS && backlog.bytes >= MAX_HANGING_BYTES;
 }
 
-/** Returns the batch with its offsets, or the validation failure; null if validation would block the event loop and the caller can wait. */
+/**
+ * Returns the batch with its offsets assigned, or the validation failure.
+ * Returns null if validation would block the event loop, provided that the caller can wait for an inspection.
+ */
 function validate(
   state: LogState,
   bytes: Uint8Array,

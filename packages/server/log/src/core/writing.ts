@@ -1,11 +1,9 @@
 /**
  * Writes staged batches and makes them visible.
  *
- * The log writer calls `writeStaged` for every log with staged batches, then `publish`. With `flush.messages`, publishing waits for a sync:
- * ```
- *  stage ─► write ─► fewer than flush.messages not synced? ── yes ─► visible
- *                       └── no ─► flush ─► synced up to the written end at the start of the flush ─► visible up to there
- * ```
+ * The log writer calls `writeStaged` for every log with staged batches, then `publish`. Publishing normally makes the written records visible immediately.
+ *
+ * If `flush.messages` or more records are not synced yet, publishing flushes the log first. Only the records that were written before the flush began then become visible.
  */
 import type { StorageFile } from '@skarab/storage';
 import { PARTITION_METADATA } from './file-names.ts';

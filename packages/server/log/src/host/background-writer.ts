@@ -12,7 +12,7 @@ import type { PartitionLog } from '../core/partition-log.ts';
 
 /** How many threads of the pool may wait for the disk at a time. The other threads stay free for syncs, reads and name resolution. */
 const MAX_WRITES = 2;
-/** Only `MAX_WRITES` writes finish per event-loop turn. So once this many logs are queued, another log is accepted only if it has at least `CROWD_MIN_BYTES` staged. */
+/** Once this many logs are queued, another log is accepted only if it has at least `CROWD_MIN_BYTES` staged. A long queue drains slowly, because only `MAX_WRITES` writes finish per event-loop turn. */
 const CROWD_LOGS = 16;
 const CROWD_MIN_BYTES = 32 * 1024;
 /** The maximum number of staged bytes that may wait for this writer. Above it, the caller must write synchronously, which slows clients down. */

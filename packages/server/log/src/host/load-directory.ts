@@ -55,7 +55,7 @@ export async function loadDirectory(
   const configOf = (topic: string): LogConfig => {
     return getOrInsert(configs, topic, () => options.configFor(topic));
   };
-  // Ignore the checkpoints for a log with the stale checkpoints marker, unless the shutdown was clean and so rewrote them.
+  // Ignore the checkpoints of a log that has the stale checkpoints marker. After a clean shutdown they can still be used, because a clean shutdown rewrites them.
   const checkpointed = (path: string, log: string): CheckpointedOffsets =>
     directory.wasClean || host.storage.status(markerOf(path)) === null ? offsetsOf(log) : NOT_CHECKPOINTED;
   const prepare = ({ path, topic, partition }: PartitionDirectory) => {

@@ -81,7 +81,10 @@ export class LogDirectories {
     return candidates.reduce((a, b) => (countIn(b.path) < countIn(a.path) ? b : a));
   }
 
-  /** Returns a function that gives the offset up to which a log was committed and durable at the last clean shutdown, according to the high watermark and recovery point checkpoints. The function gives 0 if that offset is unknown. The first call of this method releases the checkpoints from memory. */
+  /**
+   * Returns a lookup of each log's committed offset: the offset up to which the log was both committed and durable at the last clean shutdown. The lookup uses the high watermark and recovery point checkpoints, and returns 0 if the offset is unknown.
+   * Only the first call of this method has the checkpoints, because that call releases them from memory.
+   */
   takeCommittedOffsets(): (topicPartition: TopicPartition) => number {
     const lookups = this.online().flatMap(({ closedOffsets }) => closedOffsets ?? []);
     for (const directory of this.all) directory.closedOffsets = undefined;

@@ -1,9 +1,11 @@
 /**
  * Makes logs durable, with at most one flush per log at a time. Requests that arrive during a flush share the next flush.
  *
- * ```
- *  flush ─► write what is only in memory ─► epochs settled, files synced, directory synced ─► recovery point, visible end ─► callbacks
- * ```
+ * A flush has these steps:
+ * 1. Write everything that is only in memory.
+ * 2. Wait until the leader epoch checkpoint is written and the files and the directory are synced.
+ * 3. Advance the recovery point, and make the synced records visible.
+ * 4. Call the callbacks.
  */
 
 import { ConcurrencyLimits, StorageError } from '@skarab/base';

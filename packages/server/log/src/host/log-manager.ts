@@ -1,10 +1,10 @@
 /**
  * Manages all logs of a broker: loads, creates, moves and deletes them, and runs their periodic maintenance.
  *
- * ```
- *  open ─► lock, identify, load every log directory ─► get, create, delete, move logs ─► close: flush, checkpoint, mark as clean
- *                                          └─► start: periodic maintenance, compaction
- * ```
+ * 1. `open` locks, identifies and loads every log directory. From then on, logs can be looked up, created, deleted and moved.
+ * 2. `start` begins the periodic maintenance and compaction.
+ * 3. `close` flushes the logs, writes the checkpoints, and marks the shutdown as clean.
+ *
  * Loading deletes no records because of a topic's configuration. Only retention and compaction do, and they wait for `start`.
  * Excludes KRaft's metadata log. Source: kafka.log.LogManager.
  */

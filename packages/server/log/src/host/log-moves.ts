@@ -1,10 +1,14 @@
 /**
  * Moves logs to other log directories: copies each log, replaces it with the copy, and resolves what a crash during a move has left (KIP-113).
  *
- * ```
- *  begin ─► copy … copy ─► settle ─► copy … ─► catchUp ─► maybeReplace ─► the copy becomes the log, the old one is deleted
- *             └─► delete: cancelled
- * ```
+ * 1. `begin` creates an empty copy.
+ * 2. `copy` is called repeatedly, until the copy has caught up.
+ * 3. `settle` flushes the copy. Copying continues afterwards.
+ * 4. `catchUp` pauses the log and copies the rest.
+ * 5. `maybeReplace` makes the copy the partition's log, and deletes the old log.
+ *
+ * `delete` cancels a move.
+ *
  * The rules between a log and its copy are in `core/future-log.ts`. Source: kafka.log.LogManager (replaceCurrentWithFutureLog, abandonFutureLog).
  */
 import { StateError, StorageError, type Uuid } from '@skarab/base';
@@ -98,7 +102,9 @@ export class LogMoves {
   }
 
   /**
-   * Pauses the log, and makes its copy at least as complete and as durable as the records that clients have seen. Appends continue, but are not acknowledged until `maybeReplace` or `delete` is called, and the caller must call one of the two. Without the pause, a busy log would always be ahead of a copy on a disk with slow syncs.
+   * Pauses the log and lets its copy catch up. Afterwards the copy has all records that clients have seen, and they are as durable as in the log.
+   *
+   * During the pause, appends continue but are not acknowledged. The caller must end the pause by calling `maybeReplace` or `delete`. The pause is needed because a copy on a disk with slow syncs would never catch up with a busy log.
    *
    * Errors: rejects with `StateError`, `StorageError`.
    */
@@ -196,9 +202,10 @@ export class LogMoves {
   }
 
   /**
-   * Resolves an interrupted move. A crash may have undone the renames of the directories, so the records decide. If the copy is more recent than the log, the copy had already replaced the log. Otherwise the move can continue from the records that the log and the copy have in common.
-   *
-   * A copy without a log is complete only if the metadata assigns the replica to the copy's directory. Otherwise the disk of the log is gone.
+   * Resolves a move that a crash has interrupted. The crash may have undone directory renames, so the records decide which log is current:
+   * - If the copy is more recent than the log, the copy had already replaced the log.
+   * - Otherwise the move continues from the records that the log and the copy have in common.
+   * - If only the copy exists, it counts as complete only if the metadata assigns the replica to the copy's directory. With any other assignment, the log's disk is gone.
    */
   async #resolveFuture(future: PartitionLog, isAssigned: IsAssigned): Promise<void> {
     const { directories, partitionDirectories, current } = this.#deps;

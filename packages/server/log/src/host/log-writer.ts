@@ -1,13 +1,13 @@
 /**
  * Writes the batches staged in one event-loop turn with one gathered write per log, then makes them visible.
  *
- * ```
- *  turn:   append a ─ append b ─ append a ─ … ─ soon: write a (both appends), write b ─ publish a, publish b
- * ```
- * Large amounts of data are written as soon as the current caller returns, while the data is in the CPU cache and before the next request takes another buffer.
- * While the disk is too slow for synchronous writes, large amounts are left to the `BackgroundWriter`.
- * With several log directories, the storage itself writes in the background, and batches become visible when the storage has written them.
- * If a write fails, its log directory goes offline and the other logs in that directory are skipped; the remaining logs are written.
+ * For example, if logs A, B and A again get an append in one turn, the writer writes A once, then writes B, and then publishes both.
+ *
+ * Special cases:
+ * - Large amounts of data are written as soon as the current caller returns. The data is then still in the CPU cache, and the next request has not yet taken another buffer.
+ * - While the disk is too slow for synchronous writes, large amounts are left to the `BackgroundWriter`.
+ * - With several log directories, the storage itself writes in the background. Batches become visible when the storage has written them.
+ * - If a write fails, its log directory goes offline. The other logs in that directory are skipped, and the logs in other directories are still written.
  */
 
 import { realTimers, StorageError } from '@skarab/base';

@@ -1,10 +1,12 @@
 /**
  * Splits segments whose offsets are out of range for their indexes, during loading and during compaction.
  *
- * ```
- *  write .cleaned ─► sync ─► rename to .swap, from the last to the first ─► sync the directory ─► load again, which completes the swap
- *                      └── if the log is in use: `CleaningPlan.commitSplit` replaces the old segment
- * ```
+ * 1. Write the new segments as `.cleaned` files, and sync them.
+ * 2. Rename the files to `.swap`, from the last segment to the first, and sync the directory.
+ * 3. Load the log again, which completes the swap.
+ *
+ * If the log is in use, `CleaningPlan.commitSplit` replaces the old segment instead of steps 2 and 3.
+ *
  * If the process crashes before the last rename to `.swap`, the next start keeps the old segment. If it crashes later, the next start keeps the new segments (see `loading.ts`).
  */
 

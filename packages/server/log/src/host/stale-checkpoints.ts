@@ -10,7 +10,7 @@ import type { LogHost } from './log-host.ts';
 
 export class StaleCheckpoints {
   readonly #host: LogHost;
-  /** A promise for each deleted log, by log directory and log name. It resolves once the checkpoints no longer describe the deleted log, and the marker of its successor is gone. */
+  /** A promise for each deleted log, keyed by log directory and log name. The promise resolves once the checkpoints no longer list the deleted log. If a new log has the same name, its marker file is gone by then too. */
   readonly #pending = new Map<string, Promise<void>>();
 
   constructor(host: LogHost) {

@@ -3,7 +3,7 @@
  *
  * Images contain tens of thousands of topics, and the topics change one at a time. Copying a Map for each change would take a millisecond; an update here takes about a microsecond. Iteration follows the hashes; maps with equal contents may iterate differently.
  *
- * Shape: a hash trie with 32 slots per level; `bitmap` marks the existing slots, `slots` contains them without gaps.
+ * The map is a hash trie with 32 slots per level; `bitmap` marks the existing slots, `slots` contains them without gaps.
  *
  *     node { bitmap: 0b…0101, slots: [leaf a, node { … }] }
  *

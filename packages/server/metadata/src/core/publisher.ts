@@ -9,7 +9,7 @@ import type { MetadataImage } from './image/metadata-image.ts';
 
 /** Origin of an update. */
 export interface LoaderManifest {
-  /** `snapshot` for the first update of a publisher, which contains everything, and after loading a snapshot. */
+  /** `snapshot` if the update contains all metadata. That is the case for a publisher's first update, and after a snapshot was loaded. */
   readonly kind: 'log' | 'snapshot';
   /** Size of the log records in the update; 0 for snapshots. */
   readonly sizeInBytes: number;

@@ -47,7 +47,8 @@ export function assignUniformHomogeneous(group: GroupSpec): GroupAssignment | nu
     let takesExtra = extraCount > 0;
     const kept = keep(old, subscribed, minimumQuota + Number(takesExtra), unassigned);
     let { remainingQuota } = kept;
-    // If the partitions cannot be divided evenly, `extraCount` members take one extra partition. This member does not own enough partitions to fill its quota, so it leaves the extra partition to a later member, unless every remaining member must take one.
+    // If the partitions cannot be divided evenly, `extraCount` members take one extra partition.
+    // This member owns too few partitions to fill its quota, so it leaves the extra partition to a later member. The exception is when every remaining member must take an extra partition.
     if (remainingQuota > 0 && takesExtra && members.length - index > extraCount) {
       remainingQuota--;
       takesExtra = false;

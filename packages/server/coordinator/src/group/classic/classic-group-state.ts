@@ -1,14 +1,12 @@
 /**
  * The states of a classic group, and the transitions between them.
  *
- * ```
- *            members join                all joined, or timed out           leader's assignment committed
- *   Empty ─────────────► PreparingRebalance ─────────────► CompletingRebalance ─────────────► Stable
- *     ▲                    │  ▲         ▲                          │                             │
- *     └── none joined ─────┘  │         └── a member joins, leaves, expires, or never syncs ─────┘
- *                             └──────────────── the same ──────────┘
- *   any ──► Dead: the shard was unloaded
- * ```
+ * - Empty becomes PreparingRebalance when a member joins.
+ * - PreparingRebalance becomes CompletingRebalance when all members have joined, or when the rebalance times out. It becomes Empty if no member has joined.
+ * - CompletingRebalance becomes Stable when the leader's assignment is committed.
+ * - CompletingRebalance and Stable become PreparingRebalance when a member joins, leaves, expires or never syncs.
+ * - Any state becomes Dead when the shard is unloaded.
+ *
  * Source: org.apache.kafka.coordinator.group.classic.ClassicGroupState.
  */
 

@@ -1,7 +1,9 @@
 /**
  * A classic group: its members, which choose the protocol and the assignment among themselves, and their current generation.
  *
- * Soft state: members and state change in memory while requests are decided, because a rebalance need not survive a change of coordinator. A finished generation is checkpointed as one record, from which the next coordinator continues (`fromRecord`). Only the group's existence is on the timeline. The deciders are in the other files of this directory. Source: org.apache.kafka.coordinator.group.classic.ClassicGroup.
+ * The members and the group's state change directly in memory, without records, because a rebalance need not survive a change of coordinator. Only a finished generation is written to the log, as one checkpoint record. The next coordinator continues from that record (`fromRecord`).
+ *
+ * The timeline, which reverts failed writes, tracks only whether the group exists. The deciders are in the other files of this directory. Source: org.apache.kafka.coordinator.group.classic.ClassicGroup.
  */
 import { assert } from '@skarab/base';
 import { inHashOrder } from '@skarab/base/java';
@@ -180,7 +182,10 @@ export class ClassicGroup implements Group {
     this.#park(member, reply);
   }
 
-  /** Removes a member, or a member ID that was assigned to a client that has not joined with it yet. The member's parked requests fail, so that a live client joins again. */
+  /**
+   * Removes a member. Its parked requests fail, which makes a live client join again.
+   * `memberId` may also be a pending ID: one that a client has received but has not yet used to join.
+   */
   remove(memberId: string): void {
     const member = this.members.get(memberId);
     if (member !== undefined) {
@@ -213,7 +218,7 @@ export class ClassicGroup implements Group {
     return replacement;
   }
 
-  /** Replaces the parked JoinGroup of a member. An earlier parked JoinGroup can only come from a connection that is closed by now. */
+  /** Parks a member's JoinGroup, replacing any earlier one. Replacing it is safe, because the connection of the earlier JoinGroup must be closed by now. */
   #park(member: ClassicMember, reply: Reply<JoinGroupResponse> | null): void {
     const { memberId, awaitingJoin } = member;
     this.#awaitingJoinCount += Number(reply !== null) - Number(awaitingJoin !== null);
@@ -242,7 +247,7 @@ export class ClassicGroup implements Group {
     return reply !== null;
   }
 
-  /** If the leader has not rejoined, makes a member that has rejoined the leader. Returns false if no member has rejoined. */
+  /** Chooses a new leader if the current leader has not rejoined. The new leader is one of the members that have rejoined. Returns false if no member has rejoined. */
   maybeElectNewJoinedLeader(): boolean {
     if (this.leaderId === null) return false;
     if (this.member(this.leaderId).awaitingJoin !== null) return true;

@@ -65,7 +65,7 @@ export class ClassicMember {
     return protocol.metadata;
   }
 
-  /** Whether the member needs no heartbeat because it has a parked request. A new member can be removed even while its JoinGroup is parked. */
+  /** True if the member need not send heartbeats, because it has a parked request. New members are an exception: they can be removed even while their JoinGroup is parked. */
   get hasSatisfiedHeartbeat(): boolean {
     return !this.isNew && (this.awaitingJoin !== null || this.awaitingSync !== null);
   }

@@ -97,7 +97,9 @@ function awaitFirstMembers(
 /**
  * Ends the join phase: removes dynamic members that have not joined, and sends the new generation to the members that have.
  *
- * Static members that have not joined stay until their session expires. If no member has joined at all, the phase continues for another rebalance timeout. The generation of an empty group is checkpointed immediately.
+ * - Static members that have not joined stay until their session expires.
+ * - If members remain but none has joined, the phase continues for another rebalance timeout.
+ * - If the group is empty, its generation is checkpointed immediately.
  */
 export function completeJoinPhase(
   deps: RebalanceDependencies,

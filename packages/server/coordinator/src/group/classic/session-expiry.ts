@@ -8,7 +8,7 @@ import type { GroupRecord } from '../records/group-record.ts';
 import type { ClassicGroup } from './classic-group.ts';
 import { completeJoinPhase, maybePrepareRebalance, type RebalanceDependencies } from './rebalance.ts';
 
-/** Ends the expired session of a member, or of a member ID that was assigned to a client that has not joined with it. */
+/** Ends an expired session. The session belongs either to a member, or to a client that has received a member ID but has not yet joined with it. */
 export function expireSession(
   deps: RebalanceDependencies,
   groupId: string,

@@ -25,7 +25,7 @@ export function renewSession(
   startSession(deps, group, member.memberId, member.sessionTimeoutMs, nowMs);
 }
 
-/** Starts or renews the session of a member, or of a member ID that was assigned to a client that has not joined with it yet. */
+/** Starts or renews a session. The session belongs either to a member, or to a client that has received a member ID but has not yet joined with it. */
 export function startSession(
   deps: SessionDependencies,
   { groupId }: ClassicGroup,

@@ -162,7 +162,10 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
     this.#subscriptionType.set(type);
   }
 
-  /** Removes a member's instance ID from the static members, unless another member has the same instance ID. Two members can have it during replay if compaction has removed the earlier member's tombstone. */
+  /**
+   * Removes a member's instance ID from the static members, unless the ID now belongs to another member.
+   * Two members can have the same instance ID during replay, if compaction has removed the earlier member's tombstone.
+   */
   #forgetInstance(instanceId: string, { memberId }: ConsumerMember): void {
     if (this.staticMembers.get(instanceId) === memberId) this.staticMembers.delete(instanceId);
   }
@@ -220,7 +223,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
     return epoch > member.memberEpoch ? staleEpochError(member) : ErrorCode.NONE;
   }
 
-  /** A commit with an older member epoch is accepted only if that epoch is not older than the epoch in which the partition was assigned to the member. */
+  /** Validates one partition of a commit that has an older member epoch. The partition is accepted only if it was assigned to the member in that epoch or earlier. */
   validatePartitionCommit(origin: CommitOrigin, topicId: Uuid, partition: number): ErrorCode {
     const { generationIdOrMemberEpoch: epoch, memberId } = origin;
     const member = this.members.get(memberId);

@@ -1,14 +1,11 @@
 /**
- * The steps of a member from its current to its target assignment: it revokes partitions, advances to the target's epoch, and waits for partitions
- * that other members have not revoked.
+ * Moves a member from its current assignment to its target assignment, in these steps:
  *
- * ```
- *                    ┌── nothing to revoke ────────────────────────────────────┐
- *   STABLE ── target ┤                                                         ├─► STABLE, at the target's epoch
- *      ▲             └─► UNREVOKED_PARTITIONS ── no longer owns them ──────────┤
- *      │                 (keeps its epoch)                                     └─► UNRELEASED_PARTITIONS, at the target's epoch
- *      └────────────────────────────── all are released ───────────────────────────┘
- * ```
+ * 1. If the member must give up partitions, it enters UNREVOKED_PARTITIONS. It keeps its epoch until it no longer owns those partitions.
+ * 2. The member advances to the epoch of the target assignment.
+ * 3. If other members still own some of its target partitions, it waits in UNRELEASED_PARTITIONS until they have released them.
+ * 4. The member becomes STABLE.
+ *
  * Source: org.apache.kafka.coordinator.group.modern.consumer.CurrentAssignmentBuilder.
  */
 import type { Uuid } from '@skarab/base';

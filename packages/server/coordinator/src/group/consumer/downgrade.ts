@@ -1,5 +1,5 @@
 /**
- * Converts a consumer group to a classic group when its last member of the consumer protocol leaves, or is replaced by a classic member with the same instance ID.
+ * Converts a consumer group to a classic group once no member uses the consumer protocol. That happens when the last such member leaves, or when a classic member with the same instance ID replaces it.
  *
  * The classic group takes effect immediately, because its members may have to rejoin. Its record is only a checkpoint of that state. If the write fails, the consumer group is restored. Source: GroupMetadataManager (validateOnlineDowngrade…, convertToClassicGroup), ClassicGroup.fromConsumerGroup.
  */

@@ -1,7 +1,12 @@
 /**
  * Decides ConsumerGroupHeartbeat, with which members join a group, stay in it and leave it (KIP-848).
  *
- * A heartbeat takes three steps, each of which may add records: it updates the member and perhaps the group epoch, computes the target assignment of a new epoch, and takes the member one step towards its target. Source: GroupMetadataManager.consumerGroupHeartbeat.
+ * A heartbeat has three steps, and each step may add records:
+ * 1. Update the member, and the group epoch if necessary.
+ * 2. If the group epoch is new, compute its target assignment.
+ * 3. Move the member one step towards its target assignment.
+ *
+ * Source: GroupMetadataManager.consumerGroupHeartbeat.
  */
 import { randomUuid } from '@skarab/base';
 import { stringSetOrder } from '@skarab/base/java';
@@ -104,7 +109,12 @@ function memberAfter(
   };
 }
 
-/** Builds the response. It includes the assignment if the member is joining, if the assignment has changed, or if the request sets all its fields, which a member does when it does not know its assignment. */
+/**
+ * Builds the response. It includes the member's assignment in three cases:
+ * - The member is joining.
+ * - The assignment has changed.
+ * - The request sets all its fields, which a member does when it does not know its assignment.
+ */
 function responseOf(
   request: ConsumerGroupHeartbeatRequest,
   before: ConsumerMember,

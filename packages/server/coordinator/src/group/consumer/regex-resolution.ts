@@ -51,7 +51,7 @@ export function isResolving({ timers }: Pick<ShardDependencies, 'timers'>, group
   return timers.isScheduled(keyOf(groupId));
 }
 
-/** Starts a resolution. It finds only the topics that `mayDescribe` allows, which is the permission check of the member that has caused the resolution. */
+/** Starts matching the group's regular expressions against the topics. Only topics that `mayDescribe` allows can match. `mayDescribe` checks the permissions of the member that triggered the resolution. */
 export function startResolving(
   deps: ResolutionDependencies,
   groupId: string,

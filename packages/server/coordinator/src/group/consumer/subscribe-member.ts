@@ -99,7 +99,12 @@ function stayStatic(
   return rejection ?? existing;
 }
 
-/** Validates the epoch that a member reports. Besides the current epoch, it accepts epoch 0, with which a member starts again. It also accepts the previous epoch, because the response with the current epoch may have been lost. */
+/**
+ * Validates the epoch that a member reports. Three epochs are accepted:
+ * - The current epoch.
+ * - Epoch 0, with which a member starts again.
+ * - The previous epoch, because the response with the current epoch may have been lost.
+ */
 function validateEpoch(
   member: ConsumerMember,
   received: number,

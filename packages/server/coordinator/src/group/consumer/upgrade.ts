@@ -50,7 +50,7 @@ export function upgradeClassicGroup(
   if ('kind' in group) return group;
   records.push(...classic.tombstones(), ...recordsOf(group));
   for (const { memberId, classic: metadata } of group.orderedMembers()) {
-    // Cancel any member timers that remain from before an earlier downgrade. A downgrade leaves the timers running, because the consumer group is restored if the downgrade's write fails.
+    // Cancel the member's timers, which may still run if this group was a consumer group before. A downgrade does not cancel them, because they are needed again if its write fails.
     endTimers(deps, groupId, memberId);
     renewConsumerSession(deps, groupId, memberId, metadata!.sessionTimeoutMs, nowMs);
   }

@@ -1,9 +1,14 @@
 /**
  * Hashes that show whether the topics of a group have changed.
  *
- * Shape of a topic's hash: magic 0 | ID as two longs | name | partition count | per partition its index and its sorted racks, each with its length.
- * Numbers are little-endian; a string is its UTF-16 code units followed by their count. Shape of a group's hash: the topics' hashes by topic name;
- * 0 without topics. Source: org.apache.kafka.coordinator.group.Utils.computeTopicHash, computeGroupHash.
+ * A topic's hash covers these fields, in order:
+ * - The magic byte 0.
+ * - The topic ID, as two longs.
+ * - The name and the partition count.
+ * - For each partition, its index and its sorted racks. Each rack comes with its length.
+ *
+ * Numbers are little-endian. A string is its UTF-16 code units, followed by their count.
+ * A group's hash covers the hashes of its topics, ordered by topic name. It is 0 if the group has no topics. Source: org.apache.kafka.coordinator.group.Utils.computeTopicHash, computeGroupHash.
  */
 import { Buffer } from 'node:buffer';
 import { uuidToBytes } from '@skarab/base';

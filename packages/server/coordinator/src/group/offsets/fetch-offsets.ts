@@ -1,7 +1,11 @@
 /**
  * Handles OffsetFetch for one group.
  *
- * With `requireStable`, the fetch reads the newest state, rejects partitions with an open transaction, and responds once the writes that it has read are committed. Without `requireStable`, it reads the committed state. An unknown group has no offsets, which is not an error.
+ * With `requireStable`, the fetch reads the newest state, which may not be committed yet. So it responds only once that state is committed. Partitions with an open transaction are rejected.
+ *
+ * Without `requireStable`, the fetch reads the committed state.
+ *
+ * An unknown group has no offsets, which is not an error.
  * Source: OffsetMetadataManager.fetchOffsets, fetchAllOffsets.
  */
 import { type Uuid, ZERO_UUID } from '@skarab/base';

@@ -1,7 +1,12 @@
 /**
  * Prepares an OffsetFetch for the coordinator, and converts the responses of its groups to the client's version.
  *
- * The request has three forms. Versions 1 to 7 name one group and its topics, and from version 2 on a null list means all topics. Versions 8 and 9 name several groups with topic names. Version 10 names several groups with topic IDs. Source: KafkaApis.handleOffsetFetchRequest, OffsetFetchRequest.groups, OffsetFetchResponse.Builder.
+ * The request has three forms:
+ * - Versions 1 to 7 name one group and its topics. From version 2 on, a null list means all topics.
+ * - Versions 8 and 9 name several groups, with topic names.
+ * - Version 10 names several groups, with topic IDs.
+ *
+ * Source: KafkaApis.handleOffsetFetchRequest, OffsetFetchRequest.groups, OffsetFetchResponse.Builder.
  */
 import { ZERO_UUID } from '@skarab/base';
 import {
@@ -71,7 +76,7 @@ export function planOffsetFetch(
     : planSomeTopics(group, group.topics, hasTopicIds, view, mayDescribe);
 }
 
-/** Plans a fetch of all topics. The response includes only authorized topics and, in versions with topic IDs, only existing ones. */
+/** Plans a fetch of all topics. The response omits topics for which the client is not authorized. In versions with topic IDs, it also omits topics that no longer exist. */
 function planAllTopics(
   group: OffsetFetchRequestGroup,
   hasTopicIds: boolean,

@@ -38,7 +38,7 @@ export function combined(a: ByTopic, b: ByTopic): ByTopic {
   return union;
 }
 
-/** Returns the subscribed partitions that have no share state. Partitions whose state is being initialized are included if the initialization is taking too long. */
+/** Returns the subscribed partitions that have no share state. A partition whose state is still being initialized counts as having none once the initialization takes too long. */
 export function missingStates(
   states: ShareStatePartitions,
   topicNames: Iterable<string>,

@@ -1,7 +1,12 @@
 /**
  * Decides StreamsGroupHeartbeat, with which members join a group, stay in it and leave it (KIP-1071).
  *
- * A heartbeat takes several steps, each of which may add records: it updates the member, the topology and the group epoch, computes the target assignment of a new epoch, and takes the member one step towards its target. Source: GroupMetadataManager.streamsGroupHeartbeat.
+ * A heartbeat has three steps, and each step may add records:
+ * 1. Update the member, the topology and the group epoch.
+ * 2. If the group epoch is new, compute its target assignment.
+ * 3. Move the member one step towards its target assignment.
+ *
+ * Source: GroupMetadataManager.streamsGroupHeartbeat.
  */
 import {
   ErrorCode,

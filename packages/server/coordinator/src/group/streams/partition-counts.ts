@@ -1,5 +1,8 @@
 /**
- * Decides the number of partitions of a topology's internal topics. A repartition topic has as many partitions as the largest input topic of the subtopologies that write to it. Topics that are joined have the same number of partitions. A changelog topic has one partition per task.
+ * Decides the number of partitions of a topology's internal topics:
+ * - A repartition topic is written by one or more subtopologies. It gets as many partitions as their largest input topic has.
+ * - Topics that are joined get the same number of partitions.
+ * - A changelog topic gets one partition per task.
  *
  * Source: org.apache.kafka.coordinator.group.streams.topics.RepartitionTopics, CopartitionedTopicsEnforcer, ChangelogTopics.
  */
@@ -66,7 +69,7 @@ function mustCount(topic: string, countOf: (topic: string) => number | undefined
   return count;
 }
 
-/** Decides the partition counts of repartition topics. A topic without a fixed count gets the count of the largest source topic of any subtopology that writes to it. */
+/** Decides the partition counts of the repartition topics that have no fixed count. For each such topic, finds the subtopologies that write to it. The topic gets as many partitions as their largest source topic has. */
 function repartitionCounts(
   subtopologies: readonly Subtopology[],
   existing: (topic: string) => number | undefined,

@@ -190,7 +190,7 @@ class StickyAssignment {
     return isGiven;
   }
 
-  /** Returns the least loaded of some members; undefined if the process of the first one already has `task`. */
+  /** Returns the least loaded member in `members`. Returns undefined if the first member's process already has `task`. */
   #leastLoaded(members: readonly AssignedMember[], task: Task | null): AssignedMember | undefined {
     const [first, ...others] = members;
     if (first === undefined) return undefined;

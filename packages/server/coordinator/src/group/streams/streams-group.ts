@@ -115,7 +115,7 @@ export class StreamsGroup extends ModernGroup<StreamsMember> implements Group {
     return epoch > member.memberEpoch ? ErrorCode.STALE_MEMBER_EPOCH : ErrorCode.NONE;
   }
 
-  /** A commit with an older member epoch is accepted only if that epoch is not older than the epoch in which the partition's task was assigned to the member. */
+  /** Validates one partition of a commit that has an older member epoch. The partition is accepted only if its task was assigned to the member in that epoch or earlier. */
   validatePartitionCommit(origin: CommitOrigin, _topicId: Uuid, partition: number, topic: string): ErrorCode {
     const { generationIdOrMemberEpoch: epoch, memberId } = origin;
     const member = this.members.get(memberId);

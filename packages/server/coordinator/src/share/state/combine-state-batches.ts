@@ -1,5 +1,5 @@
 /**
- * Merges old and new state batches into a list without overlaps, without offsets below the start offset, and with adjacent equal batches joined.
+ * Merges old and new state batches into one list without overlaps. Offsets below the start offset are dropped, and adjacent batches with the same state are joined.
  *
  * Where two batches overlap, the one with the later state wins:
  * ```

@@ -3,13 +3,12 @@
  *
  * Compaction must not remove what a consumer or a producer still depends on. Suppose that key K has a value at offset 5 and a tombstone at offset 9. The first cleaning removes offset 5, but keeps the tombstone: a consumer that has already read the value must still learn of its deletion. A cleaning that runs at least `delete.retention.ms` later removes the tombstone too.
  *
- * ```
- *  data     of an aborted transaction? ── yes ─► all records are removed
- *              └── no ─► a record is retained if it is the last of its key, and has a value or is a tombstone before its delete horizon
- *  markers  data of the transaction was seen? ── yes ─► retained
- *              └── no ─► retained until the delete horizon
- *  no record retained: the batch is dropped, unless it is the last one of an active producer or of the cleaning; then it is emptied
- * ```
+ * The rules are:
+ * - All records of an aborted transaction are removed.
+ * - Any other record is retained only if it is the last record of its key. A tombstone is retained only until its delete horizon.
+ * - A transaction marker is retained if the cleaning has seen data of its transaction. Otherwise it is retained until its delete horizon.
+ * - A batch without retained records is dropped. But the last batch of an active producer, and the last batch of the cleaning, are kept as empty batches.
+ *
  * The delete horizon is `delete.retention.ms` after the first cleaning that found a tombstone, or a marker without data. It is stored in the batch.
  * Source: org.apache.kafka.storage.internals.log.Cleaner (cleanInto), MemoryRecords (filterTo); KIP-534.
  */
@@ -36,7 +35,7 @@ interface Retained {
 export class BatchFilter {
   /** True to retain tombstones of older formats, which cannot store a delete horizon. Set for each segment. */
   retainsLegacyTombstones = true;
-  /** True if a tombstone below the cleaner checkpoint turned out never to have been cleaned. The log may then still have earlier values for the tombstone's key. */
+  /** True if the cleaning found a tombstone that was never cleaned, although it lies below the cleaner checkpoint. The log may then still have earlier values for the tombstone's key. */
   hasFoundUncleaned = false;
   readonly #firstDirtyOffset: number;
   readonly #map: OffsetMap;

@@ -1,10 +1,11 @@
 /**
  * Prepares the cleaning of a log as a task, and swaps the resulting segments into the log.
  *
- * ```
- *  plan ─► clean a group, elsewhere, while the log is in use ─► log not truncated, same segments? ── no ─► abort
- *                                                                 └── yes ─► .cleaned → .swap, old ones → .deleted, .swap → final
- * ```
+ * 1. The plan selects the segments to clean.
+ * 2. Each group of segments is cleaned into `.cleaned` files, while the log stays in use.
+ * 3. If the log was truncated or its segments have changed meanwhile, the cleaning is aborted.
+ * 4. Otherwise the `.cleaned` files are renamed to `.swap`, the old files to `.deleted`, and the `.swap` files to their final names.
+ *
  * Compaction changes the log only here, and synchronously, so that readers never see a partial swap. After a crash, loading completes or undoes a partial swap (see `loading.ts`).
  * Source: org.apache.kafka.storage.internals.log.LocalLog (replaceSegments).
  */

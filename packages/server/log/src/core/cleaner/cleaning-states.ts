@@ -1,11 +1,11 @@
 /**
  * Tracks which logs are being cleaned, and for which ones cleaning is paused.
  *
- * ```
- *  (none) ── start ─► running ── finish ─► (none)
- *      │                 │ cancel: must not change the log any more, and ends soon
- *      └─ pause ─► paused n times ─ resume n times ─► (none)        a log is both running and paused until the cancelled cleaning has ended
- * ```
+ * - A cleaning is running from its start until it finishes.
+ * - A cancelled cleaning must not change the log any more. It ends by itself soon afterwards.
+ * - Pauses are counted: a log that was paused n times must be resumed n times.
+ * - Pausing cancels a running cleaning. Until that cleaning has ended, the log is both running and paused.
+ *
  * Source: org.apache.kafka.storage.internals.log.LogCleanerManager and LogCleaningState.
  */
 import { assert, getOrInsert } from '@skarab/base';

@@ -1,11 +1,11 @@
 /**
  * Determines how dirty a log is, and whether it needs cleaning.
  *
- * ```
- *  start ..... firstDirtyOffset ..... upperBoundOffset ..... end
- *     clean            cleanable          uncleanable: from the first segment on that contains the last stable offset, is younger than
- *                                         min.compaction.lag.ms, or is active
- * ```
+ * A log has three sections:
+ * - The clean section ends at `firstDirtyOffset`.
+ * - The cleanable section reaches from `firstDirtyOffset` to `upperBoundOffset`.
+ * - The uncleanable section is the rest. It begins at the first segment that is active, contains the last stable offset, or is younger than `min.compaction.lag.ms`.
+ *
  * Source: org.apache.kafka.storage.internals.log.LogCleanerManager (cleanableOffsets, calculateCleanableBytes), LogToClean.
  */
 import type { LogSegment } from '../log-segment.ts';

@@ -2,7 +2,7 @@
  * Iterates over the records of a batch, decoding only what compaction needs: the offset, the key, and whether there is a value.
  *
  * The rest of each record, including its headers, is skipped.
- * Shape: see `record.ts` of the records package.
+ * For the layout of a record, see `record.ts` in the records package.
  */
 import { CorruptDataError } from '@skarab/base';
 import { decompress, type RecordBatch } from '@skarab/records';

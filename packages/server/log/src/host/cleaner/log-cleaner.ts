@@ -1,10 +1,11 @@
 /**
  * Compacts a broker's logs in the background: the dirtiest one first, as many concurrently as there are threads.
  *
- * ```
- *  assess all compacted logs ─► does one need cleaning? ── no ─► apply retention, wait log.cleaner.backoff.ms ─► repeat
- *                                       └── yes ─► plan ─► clean elsewhere, commit group by group ─► checkpoint ─► repeat
- * ```
+ * The cleaner repeats these steps:
+ * 1. Assess all compacted logs.
+ * 2. If a log needs cleaning, plan the cleaning, clean and commit one group of segments after the other, and update the checkpoint.
+ * 3. If no log needs cleaning, apply retention and wait for `log.cleaner.backoff.ms`.
+ *
  * Operations on a log never wait for its cleaning: a cancelled cleaning no longer changes the log, and ends by itself.
  * A log whose cleaning fails is not tried again. Source: org.apache.kafka.storage.internals.log.LogCleaner, LogCleanerManager.
  */

@@ -59,7 +59,7 @@ export class ThreadRunner implements CleaningRunner {
     }
   }
 
-  /** Cleans on the event loop. Returns null if a batch was too large or damaged and nothing has been committed yet. The caller must then clean the log in a thread. */
+  /** Tries to clean on the event loop. Returns null if it meets a batch that is too large or damaged before it has committed any segment. The caller must then clean the log in a thread. */
   async #runSmall(task: CleaningTask, commit: CommitCleaned, signal: AbortSignal): Promise<CleaningOutcome | null> {
     const limits = { ...task.limits, batchBytes: ONE_TURN.decompressedBytes };
     let hasCommitted = false;

@@ -62,7 +62,14 @@ export class BatchInspector {
     });
   }
 
-  /** Runs `find`, which searches by timestamp from an offset on (`offsetForTimestamp`). If that search stops at a large batch that may contain the record, searches the batch in slices, and calls `find` again after the batch if necessary. Errors: `CorruptDataError`, and those of `find`. */
+  /**
+   * Searches by timestamp without blocking the event loop:
+   * 1. Calls `find`, which searches from an offset on (`offsetForTimestamp`).
+   * 2. If `find` stops at a large batch that may contain the record, searches that batch in slices.
+   * 3. If the record is not in the batch, calls `find` again after the batch.
+   *
+   * Errors: `CorruptDataError`, and those of `find`.
+   */
   async locate<Found extends TimestampAndOffset | number | null>(
     find: (fromOffset: number) => Found,
   ): Promise<Found | TimestampAndOffset | null> {

@@ -27,7 +27,10 @@ interface Session extends BrokerIdAndEpoch {
   /** The time of the first heartbeat. Undefined for a session that the controller started without a heartbeat when it became active. */
   readonly firstContactMs?: number;
   lastContactMs: number;
-  /** Whether this controller has received a heartbeat in this session. False for a session that the controller started without a heartbeat when it became active. Also false after the broker has been suspected, until its next heartbeat. */
+  /**
+   * True if this controller has received a heartbeat in this session, and has not suspected the broker since.
+   * When a controller becomes active, it starts sessions without a heartbeat. Those sessions are unconfirmed at first.
+   */
   isConfirmed: boolean;
 }
 

@@ -180,7 +180,13 @@ export class ClusterControl {
     return null;
   }
 
-  /** Whether the broker's previous process must have ended, so that a restarted broker need not wait until its old session has expired. A running process keeps its log directories locked, so the previous process has ended if the new process has all of those directories. This conclusion is not drawn while the previous process is confirmed, that is, while this controller has received a heartbeat from it and has not suspected it since. */
+  /**
+   * Returns true if the broker's previous process must have ended. The restarted broker then need not wait for its old session to expire.
+   *
+   * Two conditions must hold:
+   * - The new process has all log directories of the previous process. A running process would still have them locked.
+   * - The previous process is not confirmed as alive: either this controller has received no heartbeat from it, or has suspected it since the last heartbeat.
+   */
   #isSuccessor({ logDirs }: BrokerRegistrationRequest, existing: BrokerRegistration): boolean {
     const { directories } = existing;
     const hasAllDirectories = directories.length > 0 && directories.every((directory) => logDirs.includes(directory));

@@ -57,7 +57,7 @@ type EffectiveByTopic = Map<ReadonlyMap<string, string>, Map<string, EffectiveCo
 export class ConfigurationControl {
   readonly #state: ControllerState;
   readonly #options: ConfigurationOptions;
-  /** The cached effective topic configurations of one image. The cache key is the topic's map of its own configurations, which is the same empty map for most topics. */
+  /** Caches the effective topic configurations for one image. The key is the map of a topic's own overrides. Most topics have no overrides and share one empty map, so they also share one cache entry. */
   #effective: { readonly configs: ConfigurationsImage | null; readonly byTopic: EffectiveByTopic } = {
     configs: null,
     byTopic: new Map(),

@@ -20,7 +20,7 @@ interface TokenDescriptionOptions {
   readonly mayDescribe: (token: DelegationToken) => boolean;
 }
 
-/** Returns the tokens of the requested owners and renewers, or all tokens, limited to those that the requester may see. */
+/** Returns the tokens of the requested owners and renewers, or all tokens if the request names none. Tokens that the requester may not see are left out. */
 export function describeDelegationTokens(
   image: DelegationTokensImage,
   { owners }: DescribeDelegationTokenRequest,

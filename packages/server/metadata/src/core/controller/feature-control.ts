@@ -159,7 +159,7 @@ export class FeatureControl {
     return null;
   }
 
-  /** Returns Kafka's message if this node, a broker or a controller doesn't support the level, or a controller has not registered. */
+  /** Returns why the cluster cannot use a feature level, in Kafka's words. Either a node (this one, a broker or a controller) does not support the level, or a controller has not registered yet. */
   #reasonNotSupported(name: string, level: number): string | null {
     const { nodeId, supported, quorumNodeIds } = this.#quorum;
     const local = reasonNotSupported(level, `Local controller ${nodeId}`, supported.get(name) ?? DISABLED_RANGE);

@@ -25,7 +25,12 @@ import {
 import { containsAll, sameReplicas, without } from '../replicas.ts';
 import { tryCompleteReassignment } from './reassignment.ts';
 
-/** The kind of a leader election. `preferred` elects the first replica if it is in the ISR. `online` elects any replica in the ISR. `unclean` elects any active replica if no in-sync replica can lead. */
+/**
+ * The kind of a leader election:
+ * - `preferred` elects the first replica if it is in the ISR.
+ * - `online` elects any replica in the ISR.
+ * - `unclean` elects any active replica if no in-sync replica can lead.
+ */
 type Election = 'preferred' | 'online' | 'unclean';
 
 /** Target state of the partition; absent lists remain unchanged. */

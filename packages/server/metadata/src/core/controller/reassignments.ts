@@ -142,7 +142,7 @@ function reassignmentOf(partition: PartitionRegistration): ReassignmentReplicas 
   return { removing: removingReplicas, adding: addingReplicas, replicas };
 }
 
-/** Returns an error if `target` would change the replication factor that the partition has after the current reassignment. */
+/** Returns an error if `target` would change the partition's replication factor. If a reassignment is in progress, `target` is compared with the replication factor after that reassignment. */
 function reasonFactorChanges(partition: PartitionRegistration, target: readonly number[]): ErrorValue | null {
   const settled = new Set([...partition.replicas, ...partition.addingReplicas]);
   for (const id of partition.removingReplicas) settled.delete(id);

@@ -58,7 +58,14 @@ function withHostsAsRacks(brokers: readonly UsableBroker[]): readonly UsableBrok
   return brokers.map((broker) => ({ ...broker, rack: String(broker.host ?? broker.id) }));
 }
 
-/** If a replica shares its host with an earlier replica of the same partition, moves it to a host that has no replica of that partition, if there is such a host. Replicas can share a host when a partition has more replicas than there are racks. For the new broker, unfenced brokers are preferred, then brokers in the same rack, then the broker with the fewest replicas in `assignments`. */
+/**
+ * Moves replicas so that a partition does not have two replicas on one host. That can happen when a partition has more replicas than there are racks.
+ *
+ * The later of the two replicas moves to a host without a replica of the partition, if there is such a host. Its new broker is chosen by these preferences, in order:
+ * 1. An unfenced broker.
+ * 2. A broker in the same rack.
+ * 3. The broker with the fewest replicas in `assignments`.
+ */
 function spreadOverHosts(assignments: readonly number[][], brokers: readonly UsableBroker[]): void {
   if (brokers.every(({ host }) => host === undefined)) return;
   const byId = new Map(brokers.map((broker) => [broker.id, { ...broker, host: broker.host ?? broker.id, load: 0 }]));
@@ -162,7 +169,8 @@ class RackList {
 
   /** Returns the replicas of the next partition; requires an unfenced broker and at least `replicationFactor` brokers. */
   place(replicationFactor: number): number[] {
-    // Reshuffle after a full round of partitions, which also resets the epoch. With a single unfenced broker, the epoch must keep growing instead, because a broker list restarts only in a new epoch.
+    // Reshuffle the brokers after a full round of partitions. Reshuffling also resets the epoch.
+    // Do not reshuffle if only one broker is unfenced. The epoch must keep growing then, because a broker list restarts only in a new epoch.
     if (this.#epoch === this.unfencedCount && this.unfencedCount > 1) {
       this.#shuffle();
       this.#epoch = 0;

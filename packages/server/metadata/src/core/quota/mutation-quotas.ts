@@ -1,7 +1,10 @@
 /**
  * The quota of partition mutations, `controller_mutation_rate`, enforced by the active controller.
  *
- * For newer request versions the quota is strict: requests are rejected while no permits are left, but a request that starts while a permit is left may exceed the quota. Requests of older versions are always processed, and throttled afterwards. Shape: state, times as arguments.
+ * - For newer request versions, the quota is strict: a request is rejected if no permits are left. A request that starts with at least one permit left may still exceed the quota.
+ * - Requests of older versions are always processed, and the client is throttled afterwards.
+ *
+ * Shape: state, times as arguments.
  * Source: KIP-599, org.apache.kafka.server.quota.ControllerMutationQuotaManager, StrictControllerMutationQuota, PermissiveControllerMutationQuota.
  */
 import { SampledRate } from '@skarab/network';
