@@ -46,8 +46,9 @@ export class TransportError extends KafkaError {
 }
 
 /**
- * An invalid configuration value. The message names the option, the value and the valid values. For a rule about several options, `text` replaces the
- * message, and `option` is the first of those options or ''.
+ * An invalid configuration value. The message names the option, its value and the valid values.
+ *
+ * If the violated rule involves several options, `text` replaces the whole message. `option` is then the first of those options, or an empty string.
  */
 export class ConfigError extends KafkaError {
   override readonly name = 'ConfigError';

@@ -40,7 +40,8 @@ export function privateDirectory(name: string, { holdsCode = false } = {}): stri
 }
 
 /**
- * Checks who owns a configured path, such as `/tmp/kafka-logs`, following every symbolic link in it. With `claim`, the path is a directory, and a component that is missing in a shared directory is created for this user alone.
+ * Checks who owns each component of a configured path, such as `/tmp/kafka-logs`. Symbolic links are followed.
+ * With `claim`, the path must be a directory. If one of its components is missing in a shared directory, that component is created, accessible only to this user.
  *
  * @throws StateError if a component of the path is in a shared directory and belongs to another user.
  */

@@ -1,9 +1,12 @@
 /**
  * Reference counting for buffers that are recycled. The count is kept per buffer, not per view.
  *
- * ```
- *  taken from the pool ─► held by the receiver (1) ─► a log stages a view (2) ─► request completed (1) ─► written (0) ─► returned to the pool
- * ```
+ * For example, a request buffer goes through these steps:
+ * 1. The receiver takes it from the pool, with a count of 1.
+ * 2. A log stages a view of it, which raises the count to 2.
+ * 3. The request completes, which lowers the count to 1.
+ * 4. The log writes the view. The count drops to 0, and the buffer returns to the pool.
+ *
  * Code that keeps a view longer than the call that passed it must call `holdMemory`, and `releaseMemory` when done. Both do nothing for views of
  * ordinary memory, so callers do not need to know the origin of a view.
  */
@@ -43,7 +46,7 @@ export function holdMemory(view: Uint8Array): void {
   registered.get(view.buffer)?.hold();
 }
 
-/** Releases one hold, by `holdMemory` or by the pool that handed out the view. The caller must not use the view afterwards. */
+/** Releases one hold on a view's buffer. The hold was taken either by `holdMemory`, or by the pool that handed out the view. The caller must not use the view afterwards. */
 export function releaseMemory(view: Uint8Array): void {
   registered.get(view.buffer)?.release();
 }

@@ -5,7 +5,7 @@
  */
 import type { Context, Script } from 'node:vm';
 
-/** A computation counts as having had the CPU if it got this share of the wall-clock timeout as CPU time. The share is below 1 because even on an idle machine, a computation does not get the CPU all the time. */
+/** The share of the wall-clock timeout that a computation must have received as CPU time for the timeout to count. The share is below 1, because even an idle machine does not give a computation the CPU all the time. */
 const MIN_CPU_SHARE = 0.8;
 
 /** These objects are created on first use, because they take memory and few processes need them. */

@@ -6,7 +6,10 @@ type Properties = ReadonlyMap<string, string>;
 
 const ALLOWED_PROVIDERS = 'org.apache.kafka.automatic.config.providers';
 
-/** Returns a factory that throws ConfigError for provider classes that the system properties don't list. Without such a list, all classes are allowed. The providers in the operator's own configuration `file` are always allowed, but only with the parameters given in that file. */
+/**
+ * Returns a provider factory that accepts only the classes listed in the system properties, and throws ConfigError for others. Without such a list, all classes are allowed.
+ * The providers in the operator's own configuration `file` are always allowed, but only with the parameters given in that file.
+ */
 export function allowedProviders(
   providerFor: ConfigProviderFactory,
   systemProperties: Properties,

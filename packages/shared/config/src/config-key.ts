@@ -50,8 +50,8 @@ export interface ConfigKey {
   readonly sensitive: boolean;
   readonly updateMode: UpdateMode;
   /**
-   * The broker configurations that provide this configuration's value, in order of precedence. For a broker configuration, the list has all names with the same meaning,
-   * including its own name. The list is empty if the configuration has no synonyms.
+   * The broker configurations that provide this configuration's value, in order of precedence. The list is empty if there are no synonyms.
+   * For a broker configuration that has synonyms, the list also includes its own name.
    */
   readonly synonyms: readonly ConfigSynonym[];
 }

@@ -26,7 +26,7 @@ export interface Setting<T> {
   readonly parse: (text: string) => unknown;
   /** Whether the value must not appear in errors and logs. */
   readonly isSecret?: true;
-  /** Whether the setting restricts access, or what the service may change. A service does not start if such a name is misspelled. */
+  /** True if the setting restricts access, or limits what the service may change. A service does not start if the name of such a setting is misspelled. */
   readonly isRestricting?: true;
 }
 

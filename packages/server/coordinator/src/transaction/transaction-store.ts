@@ -1,7 +1,7 @@
 /**
  * The transactional IDs of a shard. Requests are decided on the committed state; an ID with an uncommitted change is pending.
  *
- * Hard state changes only in replay, with one exception that JVM Kafka has too. Without epoch bump (before transaction version 2), an epoch that fences a producer stays in force in memory even if it cannot be written. The producer then remains fenced, and the next attempt to abort uses the same epoch.
+ * The state changes only when records are replayed, with one exception that JVM Kafka has too. Before transaction version 2, an epoch that fences a producer stays in memory even if its write fails. The producer then remains fenced, and the next attempt to abort uses the same epoch.
  */
 import type { Timeline } from '../runtime/timeline.ts';
 import { TimelineMap } from '../runtime/timeline-map.ts';

@@ -4,11 +4,11 @@
  * The active controller applies its own records before they are committed, so that the next decision sees them. Standby controllers and
  * brokers apply committed records only. Each batch is replayed once, and its delta is kept until it may be published:
  *
- *     stable ──delta──▶ image ──delta──▶ image ═ tip
- *        ▲ commitTo(offset) advances `stable` and returns the deltas it passes
+ *     - Each replayed batch adds a step, which is a delta and the image that results from it. The newest image is `tip`.
+ * - `commitTo(offset)` advances `stable` over the committed steps, and returns their deltas.
+ * - After a loss of leadership, `revert` drops the uncommitted steps. Images are immutable, so there is nothing else to undo.
  *
- * A metadata transaction (KIP-868) is one delta, from its begin to its end; an aborted one changes only the offset. After a loss of leadership
- * `revert` drops the uncommitted steps; as images are immutable, there is nothing to undo.
+ * A whole metadata transaction (KIP-868) is one delta. An aborted transaction changes only the offset.
  * Shape: replayer. Source: org.apache.kafka.image.loader.MetadataBatchLoader, org.apache.kafka.controller.OffsetControlManager.
  */
 import { assert, CorruptDataError, type Steps } from '@skarab/base';

@@ -1,9 +1,9 @@
 /**
  * The interface of the controller, whether it is in this process or another one: one method per API, with generated requests and responses.
  *
- * A promise resolves once the records of its response are committed. It rejects with `ApiError` when the whole request fails: NOT_CONTROLLER
- * when the controller is not active, or an error of that API. Errors of single topics, partitions or resources are in the response, as are
- * all errors of `addRaftVoter` and `removeRaftVoter`. Source: org.apache.kafka.controller.Controller.
+ * Each method resolves once the records of its response are committed.
+ *
+ * A method rejects with `ApiError` if the whole request fails, for example with NOT_CONTROLLER if the controller is not active. Errors of single topics, partitions or resources are in the response instead. `addRaftVoter` and `removeRaftVoter` report all their errors in the response. Source: org.apache.kafka.controller.Controller.
  */
 import {
   type AnyApi,

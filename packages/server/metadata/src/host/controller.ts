@@ -1,8 +1,8 @@
 /**
  * The controller: deciders turn requests into records, and the responses wait until those records are committed.
  *
- * Deciders run immediately on the newest image, in the order of the requests. Their records are replayed before they are committed. So a response may depend on uncommitted records of earlier requests, and waits for those records too. Only the active controller decides (`claim` … `renounce`).
- * Shape: host. Source: org.apache.kafka.controller.QuorumController.
+ * Deciders run immediately on the newest image, in the order of the requests. Their records are replayed before they are committed. So a response may depend on uncommitted records of earlier requests, and waits for those records too. A controller decides only while it is active, which is from `claim` until `renounce`.
+ * Source: org.apache.kafka.controller.QuorumController.
  */
 import { type Clock, KafkaError, type Logger, type Random, StateError } from '@skarab/base';
 import { ApiError, ApiKey, ErrorCode, newAlterPartitionResponse, newNoOpRecord } from '@skarab/protocol';
@@ -127,7 +127,10 @@ export class Controller implements ControllerApi {
     this.#pending.completeUpTo(offset);
   }
 
-  /** The unfenced brokers that have sent no heartbeat since this controller became active, or that are suspected to have ended; null while this controller is not active. */
+  /**
+   * The unfenced brokers that this controller cannot confirm as alive. Either they have sent no heartbeat since this controller became active, or they are suspected to have failed.
+   * Null while this controller is not active.
+   */
   get unconfirmedBrokers(): readonly BrokerIdAndEpoch[] | null {
     return this.isActive ? this.#state.heartbeats.unconfirmed : null;
   }

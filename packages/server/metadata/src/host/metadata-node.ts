@@ -1,10 +1,11 @@
 /**
  * The metadata of one node: connects its replica of the metadata log with the state, the controller and the publishers.
  *
- *     RaftNode ─committed batches─▶ ControllerState ─steps─▶ Publishers, SnapshotGenerator
- *        ▲────────records───────── Controller ◀─requests
+ *     1. The `Controller` turns requests into records, and appends them to the `RaftNode`.
+ * 2. The `RaftNode` delivers committed batches to the `ControllerState`.
+ * 3. The resulting changes go to the publishers and the `SnapshotGenerator`.
  *
- * Shape: host; all work runs on one event loop. Source: kafka.server.SharedServer, kafka.server.ControllerServer,
+ * All of this runs on one event loop. Source: kafka.server.SharedServer, kafka.server.ControllerServer,
  * org.apache.kafka.image.loader.MetadataLoader.
  */
 import { type Clock, type Logger, type Random, StateError, type Steps, type Uuid } from '@skarab/base';
@@ -194,7 +195,7 @@ export class MetadataNode implements RaftListener {
     return this.#publishers.image;
   }
 
-  /** Resolves with the first published image that includes everything before `offset`. It does not resolve until the bootstrap records have been applied. */
+  /** Resolves with the first published image that includes all records before `offset`. In a new cluster, it also waits until the bootstrap records have been applied. */
   committedImage(offset: number): Promise<MetadataImage> {
     return new Promise((resolve) => {
       this.#waiting.push({ offset, resolve });

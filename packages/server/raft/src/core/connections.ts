@@ -1,8 +1,9 @@
 /**
  * Request state per node: at most one request in flight to each, and a back-off after a failure.
  *
- *     ready ──send──▶ waiting ──response, timeout──▶ ready
- *                        └───error──▶ backing off ──retry.backoff.ms──▶ ready
+ *     - Sending a request makes a ready node wait.
+ * - After a response or a timeout, the node is ready again.
+ * - After an error, the node backs off for `retry.backoff.ms`, and is then ready again.
  *
  * A response counts only if it belongs to the request in flight. Source: org.apache.kafka.raft.RequestManager.
  */

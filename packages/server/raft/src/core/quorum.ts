@@ -96,7 +96,11 @@ export class Quorum {
     return this.history.voters.has(this.local.key);
   }
 
-  /** Whether this replica may start an election. It may if it is a voter. It also may if it was a voter until an uncommitted record removed it, because that record may still be truncated. This replica may be the only one that has the record, and then no replica with a shorter log could win an election. */
+  /**
+   * True if this replica may start an election. Every voter may.
+   *
+   * A former voter also may, as long as the record that removed it is not committed. That record may still be truncated. If only this replica has the record, its log is the longest, and it could keep all other replicas from winning.
+   */
   get mayStartElection(): boolean {
     if (this.hasLostRecords) return false;
     if (this.isVoter) return true;
@@ -114,7 +118,10 @@ export class Quorum {
     return !this.options.canBecomeVoter || this.durableOffset >= this.log.endOffset;
   }
 
-  /** Whether another replica's log, with this last epoch and end offset, is at least as up to date as the local log. While `hasLostRecords` is true, the other log must also be known to have the records that this replica has lost. */
+  /**
+   * Returns whether another replica's log is at least as up to date as the local log. The other log is described by its last epoch and its end offset.
+   * While `hasLostRecords` is true, this is not enough: the other log must also be known to have the lost records.
+   */
   isUpToDate(lastEpoch: number, endOffset: number): boolean {
     const { log } = this;
     // This replica cannot tell whether the other log has the lost records, except in a quorum of two. There, both voters have acknowledged every committed record, so the other log is complete unless it is empty too.
@@ -299,7 +306,7 @@ export class Quorum {
     this.emit({ kind: 'appendControl', epoch, messages: this.#startOfEpochMessages(role) });
   }
 
-  /** Returns the control messages of the first batch of an epoch: the leader change, and the voter set if the log doesn't contain it yet or contains an outdated one. */
+  /** Returns the control messages for the first batch of an epoch. The batch always has the leader change. It also has the voter set if the log has none yet, or only an outdated one. */
   #startOfEpochMessages({ grantingVoterIds }: LeaderRole): ControlMessage[] {
     const { voters, votersOffset, kraftVersion } = this.history;
     const leaderId = this.local.key.id;

@@ -38,7 +38,7 @@ export type RaftEffect =
   | { readonly kind: 'abortSnapshot' }
   /** Everything before `offset` is committed. */
   | { readonly kind: 'advanceHighWatermark'; readonly offset: number }
-  /** The leader changed. The listener may learn that this node leads only after everything before `epochStartOffset` has been delivered. */
+  /** The leader has changed. If this node is the new leader, the listener must be told only after it has received all records before `epochStartOffset`. */
   | {
       readonly kind: 'changeLeader';
       readonly leaderId: number | null;

@@ -67,7 +67,10 @@ export function onVotersCommitted(quorum: Quorum, role: LeaderRole): void {
   if (!quorum.isVoter && (quorum.history.votersOffset ?? -1) < highWatermark) role.isResignRequested = true;
 }
 
-/** Times out the pending voter change if its deadline has passed. Its voters record may still be committed afterwards. Returns the deadline of the change that is still pending, or Infinity if there is none. */
+/**
+ * Fails the pending voter change with a timeout if its deadline has passed. The change may still take effect, because its voters record may be committed later.
+ * Returns the deadline if the change is still pending, and Infinity otherwise.
+ */
 export function expireVoterChange(quorum: Quorum, role: LeaderRole): number {
   if (role.pendingChange !== null && role.pendingChange.deadlineMs <= quorum.nowMs) {
     completeVoterChange(quorum, role, ErrorCode.REQUEST_TIMED_OUT, null);

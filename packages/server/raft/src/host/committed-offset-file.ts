@@ -3,7 +3,9 @@
  *
  * A replica does not know the high watermark after a start. Without this file, the replica could not distinguish corruption from an append that a crash interrupted, or a reformatted quorum from a normal divergence. After losing committed records unnoticed, the node would apply old configurations, such as a retention time that has long been extended.
  *
- * The file is overwritten in place after each commit. It is never synced, because committed records stay committed, so an old value is still true. Shape: the offset twice, so that a torn write is recognized; or `unknown` after the whole log was lost.
+ * The file is overwritten in place after each commit. It is never synced, because committed records stay committed, so an old value is still true.
+ *
+ * The file contains the offset twice, so that a torn write can be recognized. After the whole log was lost, it contains the word `unknown` instead.
  */
 import { Buffer } from 'node:buffer';
 import { StateError } from '@skarab/base';

@@ -1,8 +1,4 @@
-/**
- * Flushes the log once for all appends of an event-loop turn (or of `append.linger.ms`). Appends that arrive during a flush share the next flush.
- *
- *     append append ─soon▶ flush ═══════▶ done     append append append (during the flush) ──▶ flush ═══▶ done
- */
+/** Flushes the log once for all appends of an event-loop turn, or for all appends within `append.linger.ms`. Appends that arrive during a flush share the next flush. */
 import type { Clock, StorageError, Timer } from '@skarab/base';
 import type { RaftLog } from '../ports.ts';
 

@@ -26,9 +26,13 @@ export interface SnapshotContents {
 export interface RaftListener {
   /** Replaces the state by a snapshot. */
   handleSnapshot(snapshot: SnapshotContents): Steps<void>;
-  /** Applies the next committed batches. While this node leads, the batches that the listener has appended itself are not delivered to it. Control batches are delivered, even before they are committed. */
+  /**
+   * Applies the next committed batches. While this node is the leader, two special rules apply:
+   * - Batches that the listener has appended itself are not delivered to it.
+   * - Control batches are delivered immediately, before they are committed.
+   */
   handleBatches(batches: readonly CommittedBatch[]): Steps<void>;
-  /** Everything before `offset` is committed and has been delivered, or appended by the listener itself. */
+  /** Called when all records before `offset` are committed. The listener already has them: they were either delivered to it, or appended by it. */
   handleHighWatermark(offset: number): void;
   /** Called when the leader has changed. If this node is the new leader, everything committed before its epoch has already been delivered. */
   handleLeaderChange(leader: LeaderAndEpoch): void;

@@ -303,7 +303,13 @@ export class RaftNode {
     return describeQuorum(this.#core.role, this.#options.nodeId, request, this.#runner.nowMs());
   }
 
-  /** Stops the node. A leader first waits until its appends are committed, and then hands over the leadership. If there are other voters, each of these two steps takes at most `shutdownTimeoutMs`. The leader doesn't wait for the commit if `isQuorumPossible` resolves to false, and the next leader then decides about the appends. If the log has failed, the node stops immediately. */
+  /**
+   * Stops the node. If the log has failed, the node stops immediately. Otherwise a leader takes two steps first:
+   * 1. It waits until its appends are committed. It skips this step if `isQuorumPossible` resolves to false, and leaves the appends to the next leader.
+   * 2. It hands over the leadership.
+   *
+   * If there are other voters, each step takes at most `shutdownTimeoutMs`.
+   */
   async close(isQuorumPossible: () => Promise<boolean> = async () => true): Promise<void> {
     this.#cleanupTimer?.cancel();
     const { log, shutdownTimeoutMs = SHUTDOWN_TIMEOUT_MS } = this.#options;

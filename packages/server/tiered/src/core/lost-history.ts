@@ -13,7 +13,10 @@ function epochAt({ epochs }: RemoteSegment, offset: number): number {
   return (epochs.findLast(({ startOffset }) => startOffset <= offset) ?? epochs[0])?.epoch ?? 0;
 }
 
-/** Returns the anchors of a log: the remote segments that are known to share the log's history before its earliest epoch entry. Returns no segment if the store has several diverging histories at the entry's start offset, and nothing shows which of them belongs to the log. */
+/**
+ * Returns the anchors of a log. An anchor is a remote segment that is known to hold this log's records from before its earliest epoch entry.
+ * Returns no segment if the choice is ambiguous: the store has several diverging histories at that offset, and nothing shows which one is this log's.
+ */
 export function anchorsBefore(table: SegmentTable, { epoch, startOffset }: EpochEntry): RemoteSegment[] {
   const [before, at] = [startOffset - 1, startOffset];
   const linked = [before, at].flatMap((offset) =>
@@ -57,7 +60,11 @@ export function lastEpochOf(segment: RemoteSegment): number {
   return epochAt(segment, segment.nextOffset - 1);
 }
 
-/** Returns whether the leader epoch index `history` continues the log. It does if its last epoch is at least the log's last epoch, and all epochs after the log's last epoch start at or after the log end offset. */
+/**
+ * Returns whether the leader epoch index `history` continues the log. Both of these must hold:
+ * - The last epoch in `history` is at least the log's last epoch.
+ * - Every newer epoch in `history` starts at or after the log end offset.
+ */
 export function continues({ epochEntries, logEndOffset }: Lineage, history: readonly EpochEntry[]): boolean {
   if (logEndOffset === 0) return true;
   const [own, last] = [epochEntries.at(-1), history.at(-1)];
@@ -68,7 +75,7 @@ export function continues({ epochEntries, logEndOffset }: Lineage, history: read
 /**
  * Returns the log start offset for a log that resumes after a remote segment with the leader epoch index `history`.
  *
- * The index normally begins at the log start offset that was current when the segment was copied. It begins later if the broker that wrote it had lost its epochs. So the first offset of the index is used only if no whole segment lies below that offset, because retention would delete such a segment.
+ * The first offset in the index is normally the log start offset from the time of the copy. But it is too high if the broker that wrote the index had lost its epochs, and retention would then delete segments by mistake. So the first offset in the index is used only if no whole segment lies below it.
  */
 export function resumedStartOffset(table: SegmentTable, history: readonly EpochEntry[]): number {
   const lowest = table.startAbove(-1) ?? 0;

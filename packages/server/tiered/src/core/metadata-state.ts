@@ -1,7 +1,7 @@
 /**
  * The remote segments that one partition of `__remote_log_metadata` describes, up to an offset.
  *
- * Shape of a snapshot: CRC-32C of the rest, version, the metadata topic's ID, next offset, last epoch, number of tables, and each `SegmentTable`.
+ * A snapshot contains these fields: the CRC-32C of all later fields, version, the metadata topic's ID, next offset, last epoch, number of tables, and each `SegmentTable`.
  * Source: RemoteLogMetadataCache. JVM Kafka has no snapshots, and reads the whole topic at each start.
  */
 import { getOrInsert, readUint32, type Uuid, writeInt32 } from '@skarab/base';

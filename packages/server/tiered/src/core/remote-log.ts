@@ -81,7 +81,7 @@ export class RemoteLog {
     return from >= to || this.piecesFrom(from).some(({ nextOffset }) => nextOffset >= to);
   }
 
-  /** Returns the offset, at most `to`, up to which copied (not rebuilt) segments cover the log without a gap from `from` on. */
+  /** Returns how far copied segments cover the log without a gap, starting at `from`. The result is at most `to`. Rebuilt segments do not count. */
   copiedUntil(from: number, to: number, ignored?: { has(id: Uuid): boolean }): number {
     let reached = from;
     for (let before = -1; reached < to && reached > before; )
@@ -164,7 +164,7 @@ export class RemoteLog {
     return true;
   }
 
-  /** Returns the furthest offset that a single copied (not rebuilt) segment containing `offset` reaches. */
+  /** Looks at the copied segments that contain `offset`, and returns the furthest offset that one of them reaches. Rebuilt segments do not count. */
   #copiedEnd(offset: number, ignored?: { has(id: Uuid): boolean }): number {
     const copied = this.table.containing(offset).filter(({ id, isRebuilt }) => isRebuilt !== true && !ignored?.has(id));
     return Math.max(offset, ...copied.map((segment) => this.validEnd(segment)));

@@ -104,7 +104,7 @@ function isGarbage(segment: RemoteSegment, remote: RemoteLog, log: RetainedLog, 
   if (state === SegmentState.COPY_STARTED && leader.isNew) return false;
   if (nextOffset <= log.logStartOffset) return true;
   const from = Math.max(startOffset, log.logStartOffset);
-  // A faulty copy should be deleted, because readers may pick it as long as the metadata lists it. But an operator may still be able to restore the copy, so it is kept until other copies cover its records.
+  // Keep a faulty copy until other copies cover its records, because an operator may still be able to restore it. After that, delete it, because readers may pick it as long as the metadata lists it.
   if (leader.faulty.has(id) && remote.copiedUntil(from, nextOffset, leader.faulty) === nextOffset) return true;
   // A former leader may still finish its unfinished copy, and followers would then rely on that copy. So the copy is deleted only when other segments have its records.
   const isReplaced = (): boolean => nextOffset <= leader.highestRemoteOffset + 1 && remote.covers(from, nextOffset);

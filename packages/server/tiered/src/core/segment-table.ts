@@ -3,7 +3,7 @@
  *
  * Each segment is a row of 50 bytes in one buffer. A million segments therefore cost the garbage collector nothing, and a snapshot is a copy of the buffer. The few segments that have several epochs or custom metadata keep that extra data outside the buffer.
  *
- * Shape of a row: start offset, next offset, largest timestamp (float64 each), ID (16 bytes), size (uint32), first epoch (int32), state (uint8),
+ * Layout of a row: start offset, next offset, largest timestamp (float64 each), ID (16 bytes), size (uint32), first epoch (int32), state (uint8),
  * flags (uint8).
  */
 import { Buffer } from 'node:buffer';

@@ -1,7 +1,9 @@
 /**
  * Deletes the remote segments of deleted topics.
  *
- * As in JVM Kafka, the last leader of a partition deletes them immediately. If that leader crashes, or the store is down for long, JVM Kafka leaves the objects in the store forever. In Skarab, any other broker takes over if it has seen the topic's deletion and reads the partition's remote log metadata. If a topic is merely unknown, its segments are kept and a warning is logged, because the controller may have lost the topic.
+ * As in JVM Kafka, the last leader of a partition deletes them immediately. If that leader crashes, or the store is down for long, JVM Kafka leaves the objects in the store forever. In Skarab, another broker takes over. It must have seen the topic's deletion, and must be reading the partition's remote log metadata.
+ *
+ * If a topic is merely unknown, the controller may have lost it. So its segments are kept, and a warning is logged.
  */
 import type { Uuid } from '@skarab/base';
 import { keyOf, SegmentState, type TopicIdPartition } from '../core/remote-segment.ts';
@@ -90,7 +92,10 @@ export class DeletedTopics {
         const count = (this.#sightings.get(keyOf(at)) ?? 0) + 1;
         sightings.set(keyOf(at), count);
 
-        // Brokers take turns, so that they rarely duplicate the work. The partition's last leader deletes first, the leader of the metadata partition after two scans, and any other broker after four.
+        // Brokers wait for different times before they delete, so that they rarely duplicate the work:
+        // - The partition's last leader deletes immediately.
+        // - The leader of the metadata partition waits for two scans.
+        // - Any other broker waits for four scans.
         const [isLed, isDeleted] = [led.includes(source), this.#deleted.has(at.topicId)];
         if (isLed ? count >= 2 : isDeleted && count >= 4) this.delete(at);
         if (isLed && !isDeleted && count % SEARCHES_PER_WARNING === 0) {

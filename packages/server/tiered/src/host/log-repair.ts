@@ -4,9 +4,8 @@
  * A broker's disk can be older than the object store. Suppose that the disk is restored from a backup in which a log ends at offset 700, while the store has segments up to offset 2000. If the log accepted records, it would assign the offsets 700 and higher a second time. It must continue at offset 2000 instead.
  *
  * - A leader with an empty log continues after its remote segments, or at offset 0 once the store has shown that there are none.
- * - A partition's only replica whose disk has returned with old data also continues after its remote segments, if they
- *   continue its log. If the remote log metadata is as old as the disk, only a listing of the store shows those segments,
- *   and the replica waits until the metadata is rebuilt.
+ * - A partition's only replica may return with an old disk. It continues after its remote segments too, if they continue its log.
+ * - If the remote log metadata is as old as that disk, only a listing of the store shows the newer segments. The replica then waits until the metadata is rebuilt.
  * - A log that has lost the epochs of its remote records gets them from the indexes of its remote segments.
  * - A leader raises its log start offset past records that neither the metadata nor the store has.
  */
@@ -54,7 +53,10 @@ export class LogRepair {
   readonly #environment: TieringEnvironment;
   readonly #reader: RemoteReader;
   readonly #limit = new ConcurrencyLimit(CONCURRENCY);
-  /** When each log began to wait for its first listing of the store. Set to Infinity once a listing has succeeded, so that `unverified.start.timeout.ms` cannot override what the listing has shown. */
+  /**
+   * The time at which each log began to wait for its first listing of the store. After `unverified.start.timeout.ms`, a log may start without a listing.
+   * Once a listing has succeeded, the value is Infinity, so that the timeout cannot override the listing's result.
+   */
   readonly #waitingSinceMs = new WeakMap<PartitionLog, number>();
   /** When a listing last failed. */
   #failedAtMs = Number.NEGATIVE_INFINITY;
@@ -92,7 +94,7 @@ export class LogRepair {
       const epochs = await this.#epochsOf(segment);
       const stored = await store.index(segment, 'producerSnapshot');
       const producers = decodeSnapshot(stored, `the producers of segment ${segment.id}`);
-      // For a rebuilt segment, keep only the producers with open transactions. The segment may come from another cluster, and this cluster gives the same producer IDs to other producers, whose batches would then be mistaken for duplicates.
+      // For a rebuilt segment, keep only the producers with open transactions. The segment may come from another cluster, whose producer IDs this cluster assigns again. Batches of the new producers would otherwise be mistaken for duplicates.
       const open = producers.filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset !== null);
       const producerSnapshot = segment.isRebuilt === true ? encodeSnapshot(open) : stored;
       return { logStartOffset, endOffset: segment.nextOffset, epochs, producerSnapshot };
@@ -156,7 +158,7 @@ export class LogRepair {
     const all = table.containing(lastOffset);
     const rebuilt = all.filter(({ isRebuilt }) => isRebuilt === true);
     const checksum = log.tier.checksumAt(lastOffset);
-    // If the log's last record is in remote storage only, and both a copied and a rebuilt segment contain its offset, the rebuilt segment comes from another history.
+    // The log's last record is only in remote storage, so there is no local checksum to compare. If both a copied and a rebuilt segment contain that offset, the rebuilt segment comes from another history.
     if (checksum === undefined && rebuilt.length > 0 && rebuilt.length < all.length) return true;
     for (const segment of checksum === undefined ? [] : rebuilt)
       if ((await this.#reader.checksumAt(segment, lastOffset)) !== checksum) return true;

@@ -9,7 +9,7 @@ export interface MetadataPartitionOptions {
   readonly storage: Storage;
   /** The log directory in which the snapshots are kept. JVM Kafka ignores unknown files in a log directory. */
   readonly logDir: string;
-  /** Called when the segments of a partition have changed. Called without an argument if any partition may have changed, or if the state is no longer ready. */
+  /** Called when the remote segments of partition `at` have changed. `at` is omitted if any partition may have changed, or if the state is no longer ready. */
   readonly onChanged: (at?: TopicIdPartition) => void;
   readonly clock: Clock;
   readonly logger: Logger;

@@ -3,7 +3,11 @@
  *
  * A fetch never blocks on a read. It takes the records if they are ready. Otherwise it starts the read and is parked like any other fetch. So a read outlives the fetch that started it, and is shared by all fetches for the same offset.
  *
- * All reads share one memory budget. If a new read needs room, records that have been sent are evicted first. Records that no fetch takes, or that a client receives slowly, can be evicted after a second. A slow client then gets its remaining records from the store and its caches, piece by piece. So that client keeps its connection, and does not block other clients.
+ * All reads share one memory budget. If a new read needs room, records are evicted in this order:
+ * 1. Records that have been sent.
+ * 2. Records that have waited for a second, because no fetch has taken them or their client receives them slowly.
+ *
+ * A slow client whose records were evicted gets the rest from the store and its caches, piece by piece. So it keeps its connection, and does not block other clients.
  */
 import { Buffer } from 'node:buffer';
 import { type ByteSource, KafkaError, sleep, stackOf, type Timer } from '@skarab/base';

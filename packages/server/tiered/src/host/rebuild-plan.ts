@@ -33,7 +33,7 @@ export interface TopicPlan extends InspectedTopic {
   readonly action: 'create' | 'repair' | 'skip';
   /** Why the topic is skipped; null if it is not skipped. */
   readonly reason: string | null;
-  /** For a topic that must be created: the minimum partition count. `leaderEpoch` is then a leader epoch above the epochs of all the topic's segments. */
+  /** The minimum partition count, if the topic must be created. In that case, `leaderEpoch` is higher than the epochs of all the topic's segments. */
   readonly partitionCount: number;
   readonly leaderEpoch: number;
   readonly partitions: readonly PartitionPlan[];

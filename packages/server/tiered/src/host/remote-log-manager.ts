@@ -119,7 +119,11 @@ export class RemoteLogManager {
     return this.#searches.run(async () => this.#reader.maxTimestamp(this.#tiersOf(replica), signal));
   }
 
-  /** Returns the segments after which a follower could start without fetching any record below `offset` from its leader, best first. The segments may belong to any epoch history, so the caller must check them against the leader's epochs. Errors: `StateError`. */
+  /**
+   * Returns the segments after which a follower could start its log, best first. After such a segment, the follower need not fetch any record below `offset` from its leader.
+   * The segments may belong to any epoch history, so the caller must check them against the leader's epochs.
+   * Errors: `StateError`.
+   */
   startingPoints(replica: TieredReplica, offset: number): RemoteSegment[] {
     const { table } = this.#tiersOf(replica).remote;
     const starting = table.containing(offset).filter(({ startOffset }) => startOffset === offset);

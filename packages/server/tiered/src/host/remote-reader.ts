@@ -258,7 +258,7 @@ export class RemoteReader {
     let isComplete = false;
     let searchedOffset = startOffset;
     while (!isComplete) {
-      // While a transaction index is loading, local retention may leave abort markers only in a remote segment that starts earlier than the one being searched. So each iteration looks for unsearched segments from `startOffset` again.
+      // Search from `startOffset` again in each iteration, because new segments can become relevant while a transaction index is loading. Local retention may delete abort markers meanwhile, whose only copy is then in an earlier remote segment.
       const segment = remote.withAbortsFrom(startOffset).find(({ id }) => !searched.has(id));
       if (segment === undefined || segment.startOffset >= log.localStartOffset) break;
       searched.add(segment.id);

@@ -1,10 +1,16 @@
 /**
  * Copies segments to the store and deletes them, in the order that makes every crash harmless.
  *
- * ```
- *  copy     COPY_STARTED ─► store the objects ─► COPY_FINISHED        only now may a replica delete its local segment
- *  delete   DELETE_STARTED ─► delete the objects ─► DELETE_FINISHED   until then, the metadata names all that may be in the store
- * ```
+ * To copy a segment:
+ * 1. Write the metadata record COPY_STARTED.
+ * 2. Store the objects.
+ * 3. Write COPY_FINISHED. Only now may a replica delete its local segment.
+ *
+ * To delete a segment:
+ * 1. Write DELETE_STARTED.
+ * 2. Delete the objects.
+ * 3. Write DELETE_FINISHED. Until then, the metadata names every object that may still be in the store.
+ *
  * Source: RemoteLogManager (copyLogSegment, deleteRemoteLogSegment).
  */
 import { ConcurrencyLimit, readBytes, StateError, sleep } from '@skarab/base';
@@ -85,7 +91,10 @@ export class SegmentTransfers {
     counts.add(segment.topic, 'copyBytes', segment.size);
   }
 
-  /** Finishes or deletes failed copies in the background, and retries until all are done. This broker must clean up itself: another broker may have deleted such a segment before its upload completed, and then only this broker knows about the uploaded objects. */
+  /**
+   * Finishes or deletes failed copies in the background, and retries until all are done.
+   * This cleanup cannot be left to another broker. Another broker may already have deleted the segment before its upload completed, and would not know about the objects that were uploaded later.
+   */
   settle(attempts: readonly CopyAttempt[]): void {
     const pending = attempts.filter(({ phase }) => phase !== 'starting');
     if (pending.length === 0) return;
@@ -190,7 +199,7 @@ export class SegmentTransfers {
     if (intactSize < segment.size)
       throw new StateError(`The segment at offset ${startOffset} is damaged at position ${intactSize}. ${advice}`);
 
-    // Tell damage from compaction. A file that was truncated between two batches, or the loss of the next file, leaves a single gap at the end of the segment. Compaction can leave gaps anywhere.
+    // Distinguish damage from compaction, which can leave gaps anywhere. Damage leaves a single gap at the end of the segment: either the file was truncated between two batches, or the next file was lost.
     const mayBeCompacted = !isDense || segment.nextOffset <= (cluster.cleanedOffset(replica) ?? 0);
     if (nextOffset >= segment.nextOffset || mayBeCompacted) return;
     const gap = `lacks the offsets ${nextOffset} to ${segment.nextOffset - 1}, and compaction does not explain that`;

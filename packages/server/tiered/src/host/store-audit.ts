@@ -1,10 +1,15 @@
 /**
  * Compares the metadata of remote segments with the objects in the store, while the cluster goes on copying and deleting.
  *
- * ```
- *  read the metadata ─► list the store ─► read the metadata's new records ─► look again for each suspect
- * ```
- * A segment's first metadata record is written before its objects are stored, and its last record is written after they are deleted. So an object counts as missing only if its segment was finished both before and after the listing. An object that the metadata does not name may still be needed, because the metadata may have lost records. Such an object is reported as orphaned only if it is provably not needed, and otherwise as unlisted.
+ * The audit has four steps:
+ * 1. Read the metadata.
+ * 2. List the store.
+ * 3. Read the metadata records that were added meanwhile.
+ * 4. Look up each suspicious object again.
+ *
+ * An object counts as missing only if its segment was finished both before and after the listing. Otherwise the segment was still being copied, or already being deleted.
+ *
+ * An object that the metadata does not name may still be needed, because the metadata may have lost records. Such an object is reported as orphaned if it is provably not needed, and as unlisted otherwise.
  */
 import { getOrInsert, type Uuid } from '@skarab/base';
 import type { MetadataState } from '../core/metadata-state.ts';

@@ -1,8 +1,7 @@
 /**
  * The iteration order of Java's hash tables. Kafka's assignments depend on it wherever Kafka iterates over a map or takes its first entry.
  *
- * A table of capacity c (a power of 2) keeps a key in bucket `spread(hash) & (c - 1)`, and the keys of a bucket in insertion order, also when it
- * grows. A stable sort by bucket therefore gives the iteration order. Source: java.util.HashMap.
+ * A table with capacity c (a power of 2) keeps a key in bucket `spread(hash) & (c - 1)`. Within a bucket, keys stay in insertion order, even when the table grows. A stable sort by bucket therefore gives the iteration order. Source: java.util.HashMap.
  */
 import { intHashCode, javaHashCode } from './hash-code.ts';
 import { listToText } from './text.ts';

@@ -27,7 +27,7 @@ const defaults: ReadonlyMap<string, string> = new Map(
   brokerConfigKeys.flatMap((key) => (key.default === null ? [] : [[key.name, key.default] as const])),
 );
 
-/** Describes all configurations that are not internal, and those internal and unknown ones that are set. */
+/** Describes the broker's configurations. Internal and unknown configurations are included only if they are set. */
 export function describeBroker(broker: DynamicBrokerConfig, options: DescribeOptions = {}): DescribedConfig[] {
   const { originals, values } = broker.current;
   const shown = new Set(visibleNames);
@@ -47,7 +47,7 @@ export function describeClusterDefaults(broker: DynamicBrokerConfig, options: De
     .map(([name, value]) => describe(broker, name, value, false, options));
 }
 
-/** Returns all sources of a broker configuration's value in order of precedence. The list starts with the first source that sets the configuration under its own name, not under a synonym. */
+/** Returns the sources of a broker configuration's value, in order of precedence. Leading sources that set only a synonym are left out: the list starts with the first source that uses the configuration's own name. */
 export function brokerSynonymEntries(broker: DynamicBrokerConfig, name: string): DescribedSynonym[] {
   const names = brokerConfigSynonyms(name);
   const isSensitive = isSensitiveType(brokerConfigType(name));

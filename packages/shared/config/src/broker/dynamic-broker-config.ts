@@ -44,7 +44,12 @@ export class DynamicBrokerConfig {
   #clusterConfigs: Configs = new Map();
   #brokerConfigs: Configs = new Map();
   #current: BrokerConfig;
-  /** The names of the retention configurations that could not be applied. For a layer that could not be read, the key is that layer's `perBroker` flag. If the combined layers are invalid, the key is 'merged'. */
+  /**
+   * The names of the retention configurations that could not be applied, keyed by the cause:
+   * - true: this broker's layer could not be read.
+   * - false: the cluster-wide layer could not be read.
+   * - 'merged': the combination of the layers is invalid.
+   */
   readonly #unapplied = new Map<boolean | 'merged', readonly string[]>();
   readonly #providerFor: ConfigProviderFactory;
   /** Prefixes that cannot be set dynamically. Tiered storage reads its settings only at startup, so a client could otherwise break the next start, or redirect records to a store of its own. */
@@ -135,7 +140,7 @@ export class DynamicBrokerConfig {
     });
   }
 
-  /** Replaces one dynamic layer. A readable layer is kept even if the resulting configuration is invalid, because a later change of the other dynamic layer may make it valid. */
+  /** Replaces one dynamic layer. The new layer is stored whenever it can be read, even if it makes the combined configuration invalid. A later change of the other dynamic layer may make the combination valid. */
   #replace(configs: Configs, perBroker: boolean): LayerUpdate {
     const replaced = perBroker ? this.#brokerConfigs : this.#clusterConfigs;
     const wasUnapplied = this.#unappliedNames;

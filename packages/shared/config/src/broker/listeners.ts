@@ -111,7 +111,7 @@ export class Listeners {
     return entries === null ? undefined : parseEndpoints(entries, this.securityProtocols, false);
   }
 
-  /** Returns the advertised endpoint of a controller listener that is not in `advertised.listeners`. A wildcard host is replaced by the address of this node in the static voters. */
+  /** Returns the endpoint to advertise for a controller listener that `advertised.listeners` does not list. If the listener is bound to a wildcard host, the endpoint uses this node's address from the static voters instead. */
   #advertisedFor(bound: Endpoint, isDefault: boolean): Endpoint {
     if (isDefault && (bound.host === null || bound.host === '0.0.0.0')) {
       const voters = parseQuorumVoters(this.#source.values.get('controller.quorum.voters'), true);

@@ -147,13 +147,13 @@ function meantName(
   const mechanism = OF_WHOLE_LISTENER.test(meant) ? '' : given;
   const nameFor = (one: string): string =>
     `listener.name.${one}.${mechanism.toLowerCase().replace(/[._](?!$)/g, '-')}${meant}`;
-  // Only a listener name that is close to a known one counts as misspelled, because files may configure listeners that only other nodes have, or that are added later.
+  // A listener name counts as misspelled only if it is close to a known listener name. Other unknown names are allowed, because a file may configure listeners of other nodes, or listeners that are added later.
   const near = nearest(listener.toLowerCase(), listeners, 2);
   const isMeant = near !== undefined && !originals.has(nameFor(near));
   return nameFor(isMeant ? near : listener.toLowerCase());
 }
 
-/** Returns the right spelling of a name that was meant to override a permissive default. For example, without `listeners`, a node serves plaintext on all addresses. */
+/** Detects a misspelled configuration whose default is permissive, and returns the right spelling. For example, if `listeners` is misspelled, the node serves plaintext on all addresses. */
 function meantDefault(config: ParsedBrokerConfig, name: string, value: string): string | undefined {
   if (isBrokerConfig(name)) return undefined;
   const names =

@@ -1,5 +1,5 @@
 /**
- * How the nodes that `--nodes N` runs on one host are numbered and stored, and how others recognize them. Pure.
+ * How the nodes that `--nodes N` runs on one host are numbered and stored, and how others recognize them.
  *
  * Kafka's metadata has no field for a host. Such nodes have the same rack, the same advertised host name, and the same last four digits in their IDs.
  */

@@ -26,7 +26,7 @@ export function documentationOf(resourceType: number): ReadonlyMap<string, strin
   return texts.get(resourceType);
 }
 
-/** Keeps only the documentation of the configurations that are defined for the resource type. JVM Kafka's DescribeConfigs has no documentation for configurations that can only be set dynamically, because the broker's definitions lack them. */
+/** Keeps the documentation of only those configurations that the resource type defines. This drops the configurations that can only be set dynamically. JVM Kafka's DescribeConfigs has no documentation for them either. */
 function ofDefined(type: number, sentences: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
   return new Map(Object.entries(sentences).filter(([name]) => configDefOf(type)?.has(name)));
 }

@@ -5,8 +5,8 @@ import { basename, dirname, isAbsolute, join, sep } from 'node:path';
 const MAX_LINKS = 40;
 
 /**
- * Returns the path without symbolic links if it is one of `allowed` or below one, and otherwise undefined. The file
- * need not exist. Links that stay inside are allowed, because Kubernetes mounts Secrets with such links.
+ * Resolves the symbolic links in a path. Returns the result if it is one of `allowed` or lies below one of them, and undefined otherwise. The file need not exist.
+ * Links that stay within the allowed paths are accepted, because Kubernetes mounts Secrets with such links.
  */
 export function allowedPath(path: string, allowed: readonly string[]): string | undefined {
   const real = realPathOf(path);

@@ -11,7 +11,7 @@ import { topicValues } from './topic-config.ts';
 /** The topic in which brokers keep the list of remote segments. */
 export const REMOTE_LOG_METADATA_TOPIC = '__remote_log_metadata';
 
-/** Special CreateTopics configurations that are not stored. They give a topic that is rebuilt from remote storage its former ID, and a first leader epoch above those of its records. */
+/** Special CreateTopics configurations for a topic that is rebuilt from remote storage. They are not stored. One sets the topic's former ID. The other sets the first leader epoch, which must be above the epochs of the topic's records. */
 export const RESTORE_TOPIC_ID = 'skarab.restore.topic.id';
 export const RESTORE_LEADER_EPOCH = 'skarab.restore.leader.epoch';
 

@@ -42,9 +42,9 @@ export interface MembershipSettings {
   readonly rebalanceTimeoutMs: number;
 }
 
-/** What the members of one kind of group exchange. A `CorruptDataError` from `onJoined` or `onAssigned` counts as a failure, as in Java. */
+/** Defines the data that the members of one kind of group exchange. If `onJoined` or `onAssigned` throws `CorruptDataError`, the join counts as failed, as in the Java client. */
 export interface GroupProtocol {
-  /** Called at each step while the member must join. Returns false as long as the member is not ready, such as while it gives its assignment back. */
+  /** Called at each step while the member needs to join. Returns true if the member is ready to join. Returns false to delay the join, for example while the member is still giving up its assignment. */
   prepareJoin(): boolean;
   /** Returns this member's metadata for each protocol that it supports, by preference. Called once for each JoinGroup request. */
   protocols(): JoinGroupRequest['protocols'];

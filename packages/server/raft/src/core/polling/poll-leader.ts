@@ -1,5 +1,8 @@
 /**
- * Polling of the leader: complete parked fetches, announce the epoch to voters that don't fetch, and resign without a majority.
+ * What the leader does when it is polled:
+ * - It completes parked fetches.
+ * - It announces its epoch to voters that do not fetch.
+ * - It resigns if a majority has stopped fetching.
  *
  * Source: KafkaRaftClient (pollLeader, maybeSendBeginQuorumEpochRequests).
  */

@@ -1,4 +1,7 @@
-/** Polling of a former leader: announce the resignation to the voters, and join the next epoch after a while. Source: pollResigned. */
+/**
+ * What a former leader does when it is polled: it announces its resignation to the voters, and joins the next epoch after a while.
+ * Source: pollResigned.
+ */
 import type { Quorum } from '../quorum.ts';
 import type { ResignedRole } from '../roles/resigned.ts';
 import { buildEndQuorumEpochRequest } from '../rpc/54-end-quorum-epoch.ts';

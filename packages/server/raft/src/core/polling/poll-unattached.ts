@@ -1,4 +1,7 @@
-/** Polling of a replica without a leader: look for one; a voter starts an election after a while. Source: pollUnattached. */
+/**
+ * What a replica without a leader does when it is polled: it looks for a leader. If the replica is a voter, it starts an election after a while.
+ * Source: pollUnattached.
+ */
 import type { Quorum } from '../quorum.ts';
 import type { UnattachedRole } from '../roles/unattached.ts';
 import { findLeader } from './sending.ts';

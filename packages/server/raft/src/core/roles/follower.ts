@@ -67,13 +67,13 @@ export class FollowerRole implements RoleBase {
     return Math.min(this.fetchDeadlineMs, this.#leaderGoneAtMs);
   }
 
-  /** The leader's address refused a connection, or the leader is shutting down. `delayMs` postpones the election. */
+  /** Called when the leader has refused a connection, or is shutting down. `delayMs` postpones the election. */
   onLeaderRefused(nowMs: number, delayMs: number): void {
     this.#refusals++;
     if (this.#refusals === REFUSALS_UNTIL_GONE) this.#leaderGoneAtMs = nowMs + delayMs;
   }
 
-  /** The leader's address accepted a connection, or failed in a way that doesn't prove the end of its process. */
+  /** Called when a connection to the leader has succeeded. Also called when it has failed in a way that does not prove that the leader's process has ended. */
   onLeaderReachable(): void {
     this.#refusals = 0;
     this.#leaderGoneAtMs = Number.POSITIVE_INFINITY;
@@ -89,7 +89,7 @@ export class FollowerRole implements RoleBase {
     this.updateVotersAtMs = nowMs + this.#fetchTimeoutMs;
   }
 
-  /** A follower denies pre-votes while its leader is reachable. It grants a pre-vote only if no fetch has succeeded yet or the leader's process has ended. */
+  /** A follower denies pre-votes while its leader is reachable. It can grant a pre-vote in two cases: none of its fetches has succeeded yet, or the leader's process has ended. */
   canGrantVote(_replica: ReplicaKey, isUpToDate: boolean, isPreVote: boolean): boolean {
     return isPreVote && (!this.#hasFetched || this.#refusals >= REFUSALS_UNTIL_GONE) && isUpToDate;
   }

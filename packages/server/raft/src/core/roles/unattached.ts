@@ -1,5 +1,5 @@
 /**
- * Unattached: the leader of the epoch or its address is unknown. Looks for the leader through the bootstrap servers; may have voted.
+ * The unattached role: the replica does not know the leader of its epoch, or the leader's address. It looks for the leader through the bootstrap servers. It may already have voted in this epoch.
  *
  * Source: org.apache.kafka.raft.UnattachedState, QuorumState (unattachedOrProspectiveCanGrantVote).
  */

@@ -89,7 +89,7 @@ export function rejectParkedFetches(quorum: Quorum): void {
   }
 }
 
-/** Responds to a fetch and returns true, unless there is nothing to return and the fetch may wait. */
+/** Tries to respond to a fetch, and returns whether it did. It does not respond if there is nothing to return and the fetch may still wait. */
 function tryComplete(quorum: Quorum, fetch: ParkedFetch, mustRespond: boolean): boolean {
   const { token, context, replica, fetchOffset, maxBytes } = fetch;
   const error = quorum.leaderRequestError(fetch.epoch);

@@ -48,7 +48,14 @@ export function handleCommonResponse(quorum: Quorum, errorCode: ErrorCode, leade
   }
 }
 
-/** Joins the epoch of a message if that epoch is higher than this replica's. Follows the leader that the message names if no leader was known. Returns whether the role changed. A message that contradicts this replica's knowledge has no effect; see `contradicts`. */
+/**
+ * Updates this replica from the epoch and the leader that a message names:
+ * - If the epoch is higher than this replica's, the replica joins it.
+ * - If the replica knew no leader, it follows the named leader.
+ * - If the message contradicts what the replica knows, nothing changes (see `contradicts`).
+ *
+ * Returns whether the role changed.
+ */
 export function followIfNewer(quorum: Quorum, leader: CurrentLeader): boolean {
   if (contradicts(quorum, leader)) return false;
   const { role, history } = quorum;
@@ -67,7 +74,11 @@ export function followIfNewer(quorum: Quorum, leader: CurrentLeader): boolean {
   return true;
 }
 
-/** Whether a message names an impossible leader: a second leader for the current epoch, or this replica although it doesn't lead that epoch. */
+/**
+ * Returns whether a message names an impossible leader. There are two cases:
+ * - It names a second leader for the current epoch.
+ * - It names this replica, although this replica does not lead that epoch.
+ */
 export function contradicts({ role, local }: Quorum, { leaderId, epoch }: CurrentLeader): boolean {
   if (leaderId < 0) return false;
   if (leaderId === local.key.id) return role.kind !== 'leader' || epoch !== role.epoch;

@@ -16,7 +16,7 @@ import type { Outcome } from './current-leader.ts';
 
 /** Delay before the first follower starts an election after its leader's process has ended. */
 const LEADER_GONE_DELAY_MS = 50;
-/** The additional election delay of each further follower. It is longer than an election takes, so that the followers don't split the votes. */
+/** Followers start their elections one after the other, with this delay between them. The delay is longer than an election takes, so that the followers do not split the votes. */
 const ELECTION_STAGGER_MS = 70;
 
 /** Handles a response. If `failure` is set, the request got no real response, and `response` is only a substitute. */

@@ -209,7 +209,7 @@ class RaftSimulation {
     if (raft.role === 'leader') this.#checkMajority(node, offset);
   }
 
-  /** Checks that a majority of the leader's voters, before or after this event, has everything before the high watermark on disk. */
+  /** Checks that a majority of the voters has all records before the high watermark on disk. The majority may be of the leader's voter set before or after this event. */
   #checkMajority(leader: SimulatedNode, offset: number): void {
     const { voters, epoch } = leader.raft!;
     const lastEpoch = leader.log.epochs.at(-1);

@@ -6,7 +6,14 @@ import { frameOptions, zlib } from './zstd.ts';
 /** The bytes for the count, the minimum size and the width. */
 const HEADER_SIZE = 9;
 
-/** Encodes the sizes, compressed with zstd, in base64. The fields are the count, the minimum size, the byte width of a delta, each size except the last as a delta from the minimum, and the last size. */
+/**
+ * Encodes the chunk sizes, compresses them with zstd, and returns the result in base64. The encoding has these fields:
+ * 1. The number of sizes.
+ * 2. The minimum size.
+ * 3. The width of a delta in bytes.
+ * 4. Each size except the last, as a delta from the minimum.
+ * 5. The last size.
+ */
 export function encodeChunkSizes(sizes: readonly number[]): string {
   const others = sizes.slice(0, -1);
   const base = others.reduce((least, size) => Math.min(least, size), Number.POSITIVE_INFINITY);

@@ -48,7 +48,10 @@ export function segmentOfKey(key: string, prefix: string): NamedSegment | undefi
   };
 }
 
-/** Returns the custom metadata of a segment: the configured fields, encoded as Kafka's tagged fields, or null if no field is configured. `storedSize` is the total size of the segment's three objects. */
+/**
+ * Returns the custom metadata of a segment: the configured fields, encoded as Kafka's tagged fields. Returns null if no field is configured.
+ * `storedSize` is the total size of the segment's three objects.
+ */
 export function buildCustomMetadata(
   segment: StoredSegment,
   fields: readonly string[],

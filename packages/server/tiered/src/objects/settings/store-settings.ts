@@ -50,9 +50,9 @@ export const layoutSettings = {
   uploadBytesPerSecond: integer('upload.rate.limit.bytes.per.second', undefined, 1 << 20, 1e9),
   /** How many segments this node uploads at a time. Each needs the memory of one part. Aiven's plugin does not have this setting. */
   maxUploads: integer('upload.parallelism', 3, 1),
-  /** How long a request may take, besides one second for each 100 kB that it sends. Aiven's plugin does not have this setting. */
+  /** The timeout of a request. One second is added for each 100 kB that the request sends. Aiven's plugin does not have this setting. */
   timeoutMs: integer('request.timeout.ms', 30_000, 1),
-  /** How long the only replica of a partition waits for an unavailable store after a start, before it goes online without checking that its log is not from an old backup. A restored log would then reuse offsets. By default, it waits until the store responds. Aiven's plugin does not have this setting. */
+  /** After a start, a partition's only replica checks in the store that its log is not from an old backup. This setting limits how long the replica waits if the store is unavailable. After this time it goes online unchecked, so a restored log could reuse offsets. By default, it waits until the store responds. Aiven's plugin does not have this setting. */
   unverifiedStartTimeoutMs: integer('unverified.start.timeout.ms', undefined, 0),
 };
 
@@ -82,7 +82,7 @@ export const cacheSettings = {
   memorySize: limit('fetch.chunk.cache.memory.size', 64 << 20),
   /** How many bytes are prefetched for one reader. All readers share 70% of the memory cache, which is also the default. */
   prefetchSize: integer('fetch.chunk.cache.prefetch.max.size', undefined),
-  /** How long an unused chunk stays on disk. The memory is freed after this time without any read, or after 30 seconds if that is earlier. */
+  /** How long an unused chunk stays in the disk cache. The memory cache is freed when nothing has been read for this long, or for 30 seconds if that is shorter. */
   cacheRetentionMs: limit('fetch.chunk.cache.retention.ms', 600_000),
   /** How many downloads of chunks may be in flight. Aiven's plugin does not have this setting. */
   maxDownloads: integer('fetch.parallelism', 32, 1, 200),
