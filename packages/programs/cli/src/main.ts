@@ -96,7 +96,7 @@ setInterval(() => {}, 2 ** 31 - 1);
 const args = [...commandOfLink(process.argv0), ...process.argv.slice(2)];
 const [name, ...rest] = args;
 const isService = SERVICES.includes(name ?? '') || isConnectScript(name);
-// Without a listener, SIGHUP kills the process. A service gets SIGHUP when its terminal is closed, even with nohup, or when logs are rotated while it starts.
+// Without a listener, SIGHUP kills the process. A service gets SIGHUP when its terminal is closed, even with nohup. It may also get SIGHUP from log rotation while it is still starting.
 if (isService) process.on('SIGHUP', () => {});
 const endRequested = endRequest(isService || name === 'dev');
 const program = await chooseProgram(name);

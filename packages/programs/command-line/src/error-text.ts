@@ -1,6 +1,7 @@
 /**
- * Describes errors for people. An expected error needs only its message. For a bug, the description also has the stack, shortened to one line, because only
- * the function names and positions are of use in the stack of a bundled program.
+ * Describes errors for people. An expected error needs only its message.
+ *
+ * For a bug, the description also has the stack, shortened to one line. The line keeps the function names and positions, because nothing else is useful in the stack of a bundled program.
  */
 import { AssertionError, KafkaError } from '@skarab/base';
 

@@ -70,7 +70,11 @@ export interface KafkaTool<Name extends string = string> {
   check?(args: ToolArguments<Name>, output: { readonly stdout: Output; readonly stderr: Output }): void;
   /** Resolves with the exit code, or with nothing for 0. */
   run(context: ToolContext<Name>): Promise<number> | Promise<void>;
-  /** Describes a failure of `run` as JVM Kafka's script does. `words` are the script's arguments. If this returns undefined, the error's message is printed, followed by the options after a `UsageError`. */
+  /**
+   * Describes a failure of `run` as JVM Kafka's script does. `words` are the script's arguments.
+   *
+   * If this returns undefined, the error's message is printed. After a `UsageError`, the options are printed too.
+   */
   failure?(error: unknown, words: readonly string[]): ToolFailure | undefined;
   /** Describes an invalid command line, if Kafka's script does not print the options. */
   usageFailure?(message: string): ToolFailure;

@@ -1,6 +1,9 @@
 /**
- * The command line of Kafka's tools, which differs from that of `skarab`: `-list` means `--list`, words that belong to no option are ignored, and an
- * option that requires a value takes the next word, whatever it is. Pure.
+ * Parses the command line of Kafka's tools. It differs from the command line of `skarab` in three ways:
+ *
+ * - `-list` means `--list`.
+ * - Words that belong to no option are ignored.
+ * - An option that requires a value takes the next word, whatever that word is.
  *
  * Source: joptsimple, org.apache.kafka.server.util.CommandLineUtils.
  */

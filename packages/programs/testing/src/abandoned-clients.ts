@@ -1,4 +1,9 @@
-/** Cleans up after the clients of the broker from which a snapshot was taken. It removes their group memberships, for which new consumers would wait, and aborts their open transactions, which would hide later messages. */
+/**
+ * Cleans up after the clients of the broker from which a snapshot was taken:
+ *
+ * - It removes their group memberships, because new consumers would wait for these members.
+ * - It aborts their open transactions, because these would hide later messages.
+ */
 import type { LocalClient } from '@skarab/broker';
 import {
   ErrorCode,

@@ -102,7 +102,12 @@ async function deleteEverything({ image, servers }: LocalBrokers, initial: Metad
   for (const server of servers().values()) server.emptyTopics(emptied);
 }
 
-/** Returns whether a topic can be emptied in place. It cannot if it has followers, which would not notice the change, or if share groups keep positions for it in memory. */
+/**
+ * Returns whether a topic can be emptied in place. This is impossible in two cases:
+ *
+ * - The topic has followers, which would not notice the change.
+ * - Share groups keep positions for the topic in memory.
+ */
 function canBeEmptied({ id, name, partitions }: TopicImage, current: MetadataImage, initial: MetadataImage): boolean {
   return (
     initial.topics.byId.get(id)?.partitions.length === partitions.length &&

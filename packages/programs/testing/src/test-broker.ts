@@ -41,8 +41,9 @@ export interface StartBrokerOptions extends TestListener {
   /** More listeners by name, for clients that reach this process by another address. Clients get the addresses of the listener they connect to. */
   readonly listeners?: Readonly<Record<string, TestListener>>;
   /**
-   * A topic that a client requests is created before the response, so that services can start in any order. If false, clients get an error and must
-   * retry, as with Kafka; to never create topics, set the configuration `auto.create.topics.enable` to false. Default: true.
+   * Whether a topic that a client requests is created before the response, so that services can start in any order. If false, the client gets an error and must retry, as with Kafka. Default: true.
+   *
+   * To never create topics, set the configuration `auto.create.topics.enable` to false.
    */
   readonly topicsOnDemand?: boolean;
   /** Also starts a schema registry with Confluent's REST API, at `schemaRegistryUrl`. Default: false. */
@@ -191,8 +192,9 @@ export class TestBroker extends Inspector implements AsyncDisposable {
   }
 
   /**
-   * Returns the broker to its state after the start, within milliseconds: its topics are empty, and everything else that clients have created is gone,
-   * such as other topics, groups and their offsets, transactions, quotas, ACLs, dynamic configurations, scripted faults and those of the network.
+   * Returns the broker to its state after the start, within milliseconds.
+   *
+   * The topics that it started with are empty again. Everything else that clients have created is gone, such as other topics, groups and their offsets, transactions, quotas, ACLs and dynamic configurations. Scripted faults and network faults are gone too.
    *
    * Clients stay connected, and consumers that wait for messages stay in their groups. A transactional producer must be started again.
    */
@@ -209,10 +211,7 @@ export class TestBroker extends Inspector implements AsyncDisposable {
     });
   }
 
-  /**
-   * Returns the present topics, messages, committed offsets and configurations. `startBroker({ from: snapshot })` starts any number of brokers with
-   * them, which don't affect each other, the snapshot or this broker.
-   */
+  /** Returns the present topics, messages, committed offsets and configurations. Pass the result to `startBroker({ from: snapshot })` to start any number of brokers with this content. The new brokers affect neither each other, nor the snapshot, nor this broker. */
   async snapshot(): Promise<BrokerSnapshot> {
     this.#running();
     return takeSnapshot(this.#storage);

@@ -14,7 +14,15 @@ type Options = ReplicatorOptions &
 const KIND = { title: 'replicator', defaultPort: 8083 };
 const INTERNAL_REST = 'dedicated.mode.enable.internal.rest';
 
-/** Starts a replicator from its properties. It also starts an HTTP server if the file sets `listeners` or enables the internal REST API, or if `address` is given, which overrides the file. Errors: those of `Replicator.start`; TransportError LISTEN. */
+/**
+ * Starts a replicator from its properties. It also starts an HTTP server in these cases:
+ *
+ * - The file sets `listeners`.
+ * - The file enables the internal REST API.
+ * - `address` is given. It overrides the file.
+ *
+ * Errors: those of `Replicator.start`; TransportError LISTEN.
+ */
 export async function startReplication(options: Options): Promise<Service | Replicator> {
   const file = withResolvedFile(options, (resolved) => resolved);
   const listens = isTrue(file[INTERNAL_REST]) || file['listeners'] !== undefined || options.address !== undefined;

@@ -51,7 +51,7 @@ export class PropertyCatalogue {
     for (const [variable, value] of Object.entries(env)) {
       if (value === undefined || !variable.startsWith(this.variablePrefix)) continue;
       const name = variable.slice(this.variablePrefix.length).toLowerCase().replaceAll('_', '.');
-      // Skip unknown variables unless they look like a restriction, because other programs use the same prefix, as in SCHEMA_REGISTRY_URL.
+      // Skip unknown variables, because other programs use the same prefix, as in SCHEMA_REGISTRY_URL. An unknown variable that looks like a restriction is not skipped.
       if (this.#hasEffect(name) || reasonToReject(name, value, this.#restricting) !== undefined)
         properties.set(name, value);
     }

@@ -53,7 +53,7 @@ export interface ServiceContext {
   readonly logger: Logger;
   /** The metrics that `/metrics` serves. */
   readonly metrics: MetricsRegistry;
-  /** The health and metrics routes that are served in addition to the logic's own, so that it can list them in its OpenAPI document. */
+  /** The health and metrics routes, which are served in addition to the logic's own routes. The logic gets them so that it can list them in its OpenAPI document. */
   readonly healthRoutes: readonly Route[];
   /** Returns the advertised address, at which other hosts reach this node. The port is known once the service listens. */
   address(): { readonly scheme: 'http' | 'https'; readonly host: string; readonly port: number };

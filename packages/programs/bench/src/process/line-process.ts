@@ -1,8 +1,12 @@
 /**
- * A child process that runs loads, controlled by lines: reads `load key=value …`, and writes `BEGIN`, `END`, then `RESULT {json}` or `ERROR text`.
+ * A child process that runs loads, one at a time. It is controlled by lines of text:
  *
- * The Java driver and the raw load generator both use this protocol. BEGIN and END enclose the measured part, which excludes connecting and
- * warming up clients. A process runs one load at a time.
+ * 1. The process reads `load key=value …`.
+ * 2. It connects and warms up its clients.
+ * 3. It writes `BEGIN`, runs the measured part of the load, and writes `END`.
+ * 4. It writes `RESULT {json}` or `ERROR text`.
+ *
+ * The Java driver and the raw load generator both use this protocol.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';

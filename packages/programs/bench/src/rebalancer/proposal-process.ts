@@ -58,7 +58,13 @@ function* timed<Result>(work: Steps<Result>): Steps<Result> {
   }
 }
 
-/** Returns the fewest bytes that a proposal could move. Removed brokers must be emptied. Added brokers must come within 10% of the mean, and in a rebalance all brokers must. */
+/**
+ * Returns the fewest bytes that a proposal could move. The bound depends on the operation:
+ *
+ * - Removed brokers must be emptied.
+ * - Added brokers must come within 10% of the mean.
+ * - In a rebalance, all brokers must come within 10% of the mean.
+ */
 function lowerBound({ brokers: reports }: Proposal): number {
   const bytes = reports.map(({ before }) => before.diskBytes);
   const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

@@ -1,9 +1,13 @@
 /**
- * Runs a load scenario. Each system has a cold run, and is warmed up until its results have stopped improving. Then the systems alternate in the
- * measured rounds; every other round reverses their order.
+ * Runs a load scenario:
  *
- * Each run uses a new topic and deletes it afterwards; scenarios that only read fill one topic and use it for all runs.
- * A failed run is part of the report. After a failure, the system's server is replaced, because its state is unknown, and that system skips the rest of the scenario.
+ * 1. Each system has a cold run.
+ * 2. Each system is warmed up until its results stop improving.
+ * 3. The systems take turns in the measured rounds. Every other round reverses their order.
+ *
+ * Each run uses a new topic and deletes it afterwards. Scenarios that only read use one filled topic for all runs.
+ *
+ * A failed run is part of the report. The failed system skips the rest of the scenario. Its server is replaced, because the server's state is unknown.
  */
 import type { Measurement } from '../report/metrics.ts';
 import type { Run, WarmupState } from '../report/report.ts';

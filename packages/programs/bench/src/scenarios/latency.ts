@@ -1,6 +1,4 @@
-/**
- * Latency with the official client: open loops, which send at a fixed rate and measure from the scheduled send time, and closed loops.
- */
+/** Measures latency with the official client, in open loops and in closed loops. An open loop sends at a fixed rate, and measures from the scheduled send time. */
 import type { MetricName } from '../report/metrics.ts';
 import { measure } from './measure.ts';
 import type { LoadScenario } from './scenario.ts';

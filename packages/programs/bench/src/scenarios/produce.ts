@@ -89,8 +89,13 @@ function nameOf({ size, codec, acks, clients, isBatched }: Variant): string {
 }
 
 /**
- * Returns which runs include a variant. The full run has the variants that differ in at most one property from the baseline: one batching producer with acks=all and no compression. Without
- * batching, the full run also has a variant with 4 clients, but none with records of 100 KiB. It has zstd only with records of 1 KiB.
+ * Returns which runs include a variant.
+ *
+ * The baseline is one batching producer with acks=all and no compression. The full run has the variants that differ from the baseline in at most one property, with these exceptions:
+ *
+ * - It also has a variant with 4 clients and no batching.
+ * - It has no variant with records of 100 KiB and no batching.
+ * - It has zstd only with records of 1 KiB.
  */
 function setOf({ codec, acks, clients, isBatched, size }: Variant, name: string): LoadScenario['set'] {
   if (QUICK.has(name)) return 'quick';

@@ -48,7 +48,13 @@ export interface Target {
 }
 
 interface Common extends ScenarioInfo {
-  /** Which runs include the scenario. `quick`: quick and full runs; `full`: only full runs; `extra`: only runs that name it with --scenario. */
+  /**
+   * Which runs include the scenario:
+   *
+   * - `quick`: quick and full runs.
+   * - `full`: only full runs.
+   * - `extra`: only runs that name the scenario with --scenario.
+   */
   readonly set: 'quick' | 'full' | 'extra';
   /** The scenario reads its records back, so it can't run on the null broker. */
   readonly needsStorage: boolean;

@@ -1,8 +1,12 @@
 /**
- * Creates a directory for each node of a server under test, with data, server.properties and log, and chooses free ports.
+ * Creates a directory for each node of a server under test, and chooses free ports. The directory holds the node's data, server.properties and log.
  *
- * Both brokers use the same properties: Kafka's defaults, except what a small cluster needs, and immediate deletion of topics so that
- * leftovers of one run don't slow down the next. A single node uses a dynamic quorum, several nodes a static one.
+ * Skarab and JVM Kafka use the same properties. These are Kafka's defaults, with two changes:
+ *
+ * - The settings that a small cluster needs.
+ * - Topics are deleted immediately, so that leftovers of one run don't slow down the next.
+ *
+ * A single node uses a dynamic quorum. Several nodes use a static quorum.
  */
 import { randomInt } from 'node:crypto';
 import { mkdtemp, writeFile } from 'node:fs/promises';
@@ -102,7 +106,7 @@ function properties(
   };
 }
 
-/** Returns a free port below the range of outgoing connections, so that it is still free when the node restarts. */
+/** Returns a free port. The port is below the range that outgoing connections use, so it is still free when the node restarts. */
 export async function freePort(): Promise<number> {
   for (;;) {
     const port = randomInt(30_000, 32_768);

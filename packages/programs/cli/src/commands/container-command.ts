@@ -93,7 +93,7 @@ export function containerCommand(
 
 /** Merges the properties of the file, the environment and `--set`, with later ones winning. The defaults apply only if neither file nor environment set anything. Errors: StateError. */
 function containerProperties(values: OptionValues<typeof options>, env: Environment): Map<string, string> {
-  // Only the default configuration file may be missing. If a file that the user has named were ignored, this node would start with the defaults, form a cluster of its own, and serve clients that are meant for another cluster.
+  // Only the default configuration file may be missing. A file that the user has named must exist. Without it, this node would start with the defaults and form a cluster of its own. It would then serve clients that are meant for another cluster.
   const isOptional = values.config === options.config.default || values.prepare !== undefined;
   if (!isOptional && !existsSync(values.config))
     throw new StateError(`the configuration ${values.config} does not exist`);

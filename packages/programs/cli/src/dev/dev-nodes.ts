@@ -1,5 +1,5 @@
 /**
- * Registers the nodes that `skarab dev` runs on this machine, so that a second node with the same port or directory can name the first node in its error message.
+ * Registers the nodes that `skarab dev` runs on this machine. If a second node wants the same port or directory, its error message can then name the first node.
  *
  * While its process runs, each node has a file in a private directory of its user.
  */

@@ -1,6 +1,4 @@
-/**
- * The certificate of a listener with TLS: who it is for, who has issued it, how long it is valid, and whether this client trusts it.
- */
+/** Checks the certificate of a TLS listener. The findings say who it is for, who has issued it, how long it is valid, and whether this client trusts it. */
 import { isIP } from 'node:net';
 import type { DetailedPeerCertificate } from 'node:tls';
 import type { Address, ClientTls } from '@skarab/connections';

@@ -1,6 +1,4 @@
-/**
- * The cluster behind a connection: its brokers and their advertised addresses, its topics, clocks, and configurations that risk data.
- */
+/** Checks the cluster behind a connection: its brokers and their advertised addresses, its topics, its clocks, and configurations that put data at risk. */
 import { isIP } from 'node:net';
 import { formatProperties, sharedHosts, sharesHost } from '@skarab/config';
 import type { Address, ClientConnection, ClientTls } from '@skarab/connections';

@@ -59,7 +59,7 @@ export const hostNode: Program = async ({ stdout, stderr, endRequested, onHangup
   });
 };
 
-/** Kills this node at once when the launcher exits. During a clean shutdown, the node would still hold the ports and directories that the next launcher needs. On Linux, this works even if the event loop is blocked. */
+/** Kills this node at once when the launcher exits. A clean shutdown would be too slow: the node would still hold the ports and directories that the next launcher needs. On Linux, the kill works even if the event loop is blocked. */
 function dieWithLauncher(): void {
   process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'));
   loadLibc<{ prctl(option: number, signal: bigint): number }>({

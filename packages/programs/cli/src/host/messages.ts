@@ -18,7 +18,11 @@ export interface NodeSetup {
   readonly isTerminal: boolean;
 }
 
-/** The messages from the launcher to a node. The launcher passes signals on as messages, because a terminal and systemd already signal every process, and a second signal would end a node at once. */
+/**
+ * The messages from the launcher to a node.
+ *
+ * The launcher passes signals on as messages, not as signals. A terminal and systemd already signal every process, and a second signal would end a node at once.
+ */
 export type ToNode =
   | { readonly kind: 'start'; readonly setup: NodeSetup }
   | { readonly kind: 'stop'; readonly signal: string }

@@ -27,7 +27,7 @@ export function runHost(
   const service = serviceChannel(env);
   const memberOf = ({ config, observability }: PlannedNode, index: number): Member => {
     const isNew = index > 0 && !isFormatted(config);
-    // Format the directories of additional nodes only if the first node's directories are formatted, which shows that the disks are mounted and meant for this host.
+    // Format the directories of additional nodes only if the first node's directories are formatted. The first node's directories show that the disks are mounted and are meant for this host.
     const mayFormat = (): boolean => hasUnformattedDirectory(config) && !hasUnformattedDirectory(first);
     const setup = (): NodeSetup => ({
       properties: [...config.originals],

@@ -1,8 +1,7 @@
 /**
- * A log file of bounded size: when it is full, it becomes `FILE.1`, `FILE.1` becomes `FILE.2`, and so on; the oldest is deleted.
+ * A log file of bounded size. When the file is full, it becomes `FILE.1`, `FILE.1` becomes `FILE.2`, and so on. The oldest file is deleted.
  *
- * Lines are written synchronously, so that the last ones before a crash are in the file. If it cannot be written, for example because the disk is
- * full, lines are dropped: a node must not fail because of its log.
+ * Lines are written synchronously, so that the last lines before a crash are in the file. If the file cannot be written, for example because the disk is full, lines are dropped. A node must not fail because of its log.
  */
 
 import { closeSync, fstatSync, mkdirSync, openSync, renameSync, writeSync } from 'node:fs';

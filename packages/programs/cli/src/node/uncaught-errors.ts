@@ -1,9 +1,12 @@
 /**
  * Handles errors that reach the process uncaught.
  *
- * Such an error is a bug that affects one request, connection or task, so it is logged and the node keeps running. In the JVM, likewise, an
- * uncaught exception ends a thread and not the server. Two kinds are fatal: a broken invariant, which may have corrupted other state, and a
- * failed write to standard output, after which nothing can be logged.
+ * Such an error is a bug that affects one request, connection or task. So it is logged, and the node keeps running. The JVM behaves similarly: an uncaught exception ends a thread, not the server.
+ *
+ * Two kinds of error are fatal:
+ *
+ * - A broken invariant, because it may have corrupted other state.
+ * - A failed write to standard output, because nothing can be logged afterwards.
  */
 import { AssertionError, type Logger, stackOf } from '@skarab/base';
 

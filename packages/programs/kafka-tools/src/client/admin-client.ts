@@ -1,7 +1,4 @@
-/**
- * The connection of a command to a cluster. It waits for a cluster that is starting: until `default.api.timeout.ms` is over, it repeats requests that
- * failed without a response, as Kafka's AdminClient does.
- */
+/** The connection of a command to a cluster. If a request fails without a response, it is repeated until `default.api.timeout.ms` has passed, as in Kafka's AdminClient. A command therefore waits for a cluster that is still starting. */
 
 import { ConfigError, TransportError } from '@skarab/base';
 import { AdminCluster } from '@skarab/client/admin';

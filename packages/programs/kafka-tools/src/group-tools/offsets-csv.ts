@@ -1,5 +1,5 @@
 /**
- * The CSV that --export prints and --from-file reads: `topic,partition,offset` for a single group, otherwise preceded by the group. Pure.
+ * The CSV format that --export prints and --from-file reads. For a single group, a line is `topic,partition,offset`. Otherwise, each line starts with the group. This file does no I/O.
  *
  * Source: org.apache.kafka.tools.consumer.group.CsvUtils.
  */

@@ -11,7 +11,7 @@ export function connectWithTimeout({ args, connect }: ToolContext<'timeout'>): P
   return connect({ timeoutMs: Number(args.long('timeout') ?? DEFAULT_TIMEOUT_MS) });
 }
 
-/** Returns the IDs that --group selects, or with --all-groups those of all groups that `list` returns; sorted. */
+/** Returns the sorted IDs of the groups that --group selects. With --all-groups, it returns the IDs of all groups that `list` returns. */
 export async function selectGroups(
   { args }: ToolContext<'group' | 'all-groups'>,
   list: () => Promise<readonly GroupListing[]>,

@@ -61,7 +61,13 @@ export class ClassicMember extends Member {
     this.#options = options;
   }
 
-  /** Returns whether this member still owns its partitions. That is true until its session expires, except in one case that JVM Kafka also has. When a group switches from the consumer protocol to the classic protocol, the coordinator treats a member's target assignment as the member's partitions. If the group switches back before the member has rejoined, the partitions outside that target assignment are reassigned. */
+  /**
+   * Returns whether this member still owns its partitions. It does until its session expires, except in one case that JVM Kafka also has:
+   *
+   * 1. The group switches from the consumer protocol to the classic protocol. The coordinator now treats the member's target assignment as the member's partitions.
+   * 2. The group switches back before the member has rejoined.
+   * 3. The member's partitions outside the target assignment are reassigned.
+   */
   override isOwnerAt(nowMs: number, groupEpoch: number): boolean {
     return nowMs < this.#sessionEndMs && groupEpoch < this.memberEpoch + 2;
   }
@@ -126,8 +132,9 @@ export class ClassicMember extends Member {
   }
 
   /**
-   * Gives up the ownership of all partitions until the group's leader has assigned them again. This is needed because, if the group switches to the consumer protocol, the coordinator
-   * immediately reassigns the partitions that the leader has taken away, before this member has revoked them.
+   * Gives up the ownership of all partitions until the group's leader has assigned them again.
+   *
+   * The group may switch to the consumer protocol meanwhile. The coordinator then immediately reassigns the partitions that the leader has taken away. It does not wait until this member has revoked them.
    */
   #releaseToLeader(): void {
     if (this.#hasLeader) for (const partition of this.owned) this.#options.owners.giveUp(partition, this);

@@ -20,7 +20,7 @@ import { Member, type MemberOptions } from './member.ts';
 
 /** A member that does not give up its revoked partitions in this time is fenced. */
 const REBALANCE_TIMEOUT_MS = 20_000;
-/** Longest time after which a heartbeat that the member no longer waits for can still arrive and have effects. */
+/** The longest time for which an abandoned heartbeat can still reach the coordinator and take effect. */
 const MAX_DELAY_MS = 20_000;
 const TICK_MS = 200;
 const LEAVE_EPOCH = -1;
@@ -34,7 +34,12 @@ const OUTDATED: ReadonlySet<number> = new Set([
   ErrorCode.GROUP_ID_NOT_FOUND,
 ]);
 
-/** The errors after which a joining member tries again later. Either its instance ID still belongs to a dead member, or the group uses the classic protocol and has no generation yet, in which case Kafka fails the request. */
+/**
+ * The errors after which a joining member tries again later. They have two causes:
+ *
+ * - The member's instance ID still belongs to a dead member.
+ * - The group uses the classic protocol and has no generation yet. Kafka fails the request in this case.
+ */
 const TRY_LATER: ReadonlySet<number> = new Set([ErrorCode.UNRELEASED_INSTANCE_ID, ErrorCode.UNKNOWN_SERVER_ERROR]);
 
 export interface GroupMemberOptions extends MemberOptions {

@@ -1,7 +1,10 @@
 /**
- * A process that reads old offsets of a tiered topic, from leaders and followers.
+ * A process that reads old offsets of a tiered topic, from leaders and followers. It checks that:
  *
- * It checks that it gets the requested batch, that the batch has the same leader epoch history as the replica's log, that aborted transactions stay hidden, and that no offset within the log gives OFFSET_OUT_OF_RANGE.
+ * - It gets the requested batch.
+ * - The batch has the same leader epoch history as the replica's log.
+ * - Aborted transactions stay hidden.
+ * - No offset within the log gives OFFSET_OUT_OF_RANGE.
  */
 import assert from 'node:assert/strict';
 import { toBytes } from '@skarab/base';

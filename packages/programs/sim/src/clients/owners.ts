@@ -1,8 +1,11 @@
 /**
  * Tracks which members of a group own the partitions of a topic, and which records were delivered and committed.
  *
- * A member owns a partition from its assignment until it has revoked the partition, was removed from the group, or has received no response from the
- * coordinator for its session timeout. No other member may get the partition in between.
+ * No other member may get a partition while a member owns it. The ownership starts with the assignment, and ends in these cases:
+ *
+ * - The member has revoked the partition.
+ * - The member was removed from the group.
+ * - The member has received no response from the coordinator for its session timeout.
  */
 import assert from 'node:assert/strict';
 
@@ -12,7 +15,7 @@ export interface Owner {
   readonly instanceId: string | null;
   /** The member epoch or generation. */
   readonly memberEpoch: number;
-  /** True if this member still owns its partition at `nowMs`, which is when another member gets the partition in the group epoch `groupEpoch`. */
+  /** Returns whether this member still owns its partition. It is called when another member gets the partition, at the time `nowMs` and in the group epoch `groupEpoch`. */
   isOwnerAt(nowMs: number, groupEpoch: number): boolean;
 }
 

@@ -192,7 +192,7 @@ export class ShareMember extends RunningClient {
     }
   }
 
-  /** Records the result of one partition's acknowledgements. Without a response, or after an error that does not rule it out, they may have been persisted. */
+  /** Records the result of one partition's acknowledgements. Without a response, they may still have been persisted. The same is true after some errors. */
   #settleOne(partition: number, types: Acknowledgements, errorCode: number | undefined): void {
     const { tracker } = this.#options;
     const isRefused = errorCode !== undefined && NOTHING_DONE.has(errorCode);

@@ -1,8 +1,11 @@
 /**
- * Invariants that are checked after every event.
+ * The invariants that are checked after every event:
  *
- * The offsets of a log are in order. The high watermark of a leader never decreases. Each epoch of a partition or the quorum has at most one
- * leader. All nodes have the same committed metadata. A running node that can reach the active controller is not fenced for long.
+ * - The offsets of a log are in order.
+ * - The high watermark of a leader never decreases.
+ * - Each epoch of a partition or of the quorum has at most one leader.
+ * - All nodes have the same committed metadata.
+ * - A running node that can reach the active controller is not fenced for long.
  */
 import assert from 'node:assert/strict';
 import type { SimNetwork } from '../world/network.ts';
@@ -37,7 +40,7 @@ export class Invariants {
     return this.#controllers.size;
   }
 
-  /** Returns the offset before which the cluster may have acknowledged records so far, even if their leader is dead now. */
+  /** Returns the offset below which the cluster may have acknowledged records so far. Acknowledgements by a leader that is now dead count too. */
   highWatermarkOf(topic: string, partition: number): number {
     return this.#highWatermarks.get(`${topic}-${partition}`) ?? 0;
   }

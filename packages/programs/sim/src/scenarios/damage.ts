@@ -1,6 +1,4 @@
-/**
- * Damages files of a dead node that can be rebuilt from its records: indexes, producer snapshots, checkpoints, and bytes after the last record.
- */
+/** Damages the files of a dead node, but only in ways that the node can repair from its records. The damage hits indexes, producer snapshots, checkpoints, and the bytes after the last record. */
 import type { Random } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import type { SimNode } from '../cluster/sim-node.ts';

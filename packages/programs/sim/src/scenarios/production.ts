@@ -1,4 +1,10 @@
-/** A cluster with a random configuration, whose nodes restart under changed conditions: a disk is not mounted, dead or restored from a backup, auxiliary files are damaged, or the metadata loads late. */
+/**
+ * A cluster with a random configuration, whose nodes restart under changed conditions:
+ *
+ * - A disk is not mounted, is dead, or was restored from a backup.
+ * - Auxiliary files are damaged.
+ * - The metadata loads late.
+ */
 import type { Storage } from '@skarab/storage';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { Simulation } from '../cluster/simulation.ts';

@@ -61,7 +61,7 @@ function directoryOf({ storage }: SimNode): string {
 /** High latencies cause concurrent candidates, while the leader of the quorum dies repeatedly. */
 export const contestedElections: Scenario = {
   name: 'contested-elections',
-  // With five voters, the majorities of two candidates overlap, so a voter that votes twice leads to two leaders and is detected.
+  // Use five voters, so that the majorities of two candidates overlap. If a voter votes twice, there are then two leaders, and the bug is detected.
   nodes: 5,
   voters: 5,
   properties: { 'controller.quorum.election.timeout.ms': '400', 'controller.quorum.fetch.timeout.ms': '1500' },

@@ -35,7 +35,14 @@ const withThreeBrokers: Scenario<Replication> = {
   disrupt: (stage) => disturbService(stage, () => causeFaults(stage.simulation, [someNode], 1), 1),
 };
 
-/** A frozen replicator wakes up and copies a few stale records again. Its successor has copied far more, and has crashed after storing its offsets but before writing its offset runs. The consumer group's position is among the stale records, and must not be translated to the offsets of their second copies. */
+/**
+ * A scenario with a replicator that was superseded while it was frozen:
+ *
+ * 1. The replicator's successor copies many more records. It crashes after storing its offsets, but before writing its offset runs.
+ * 2. The frozen replicator wakes up, and copies a few stale records again.
+ *
+ * The consumer group's position is among the stale records. It must not be translated to the offsets of their second copies.
+ */
 const superseded: Scenario<Replication> = {
   name: 'replicator-superseded',
   nodes: 1,

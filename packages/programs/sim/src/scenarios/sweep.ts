@@ -21,7 +21,12 @@ export interface Sweep extends Pick<Scenario<ServiceWorkload>, 'name' | 'remoteN
 
 const BROKER_PORT = portOf(1, 0);
 
-/** Selects the steps at which each fault is injected. A crash after one change has the same effect as a crash before the next change, so one of the two moments is enough. A worker fails before each of its changes, and that change is then lost or late. An external system fails after each of its changes, and the response is then lost. */
+/**
+ * Selects the steps at which each fault is injected. A crash after one change has the same effect as a crash before the next change, so only one of these moments is tried:
+ *
+ * - A worker fails before each of its changes. The change is then lost or late.
+ * - An external system fails after each of its changes. The response is then lost.
+ */
 const STEPS: Record<SweepFault, (step: Step) => boolean> = {
   'kill-worker': ({ isDone }) => !isDone,
   'freeze-worker': ({ isDone }) => !isDone,

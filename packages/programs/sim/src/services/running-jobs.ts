@@ -31,7 +31,7 @@ export class RunningJobs {
     return [Array.from({ length: count }, () => context.properties)];
   }
 
-  /** Checks that each job of the connector runs on exactly one worker, or is paused or stopped as requested, and that the herder reports this. Returns what is wrong, if anything. */
+  /** Checks that each job of the connector is in its requested state: paused, stopped, or running on exactly one worker. The herder must report the same state. Returns what is wrong, if anything. */
   mismatch(herder: Herder, name: string): string | undefined {
     const runs = [...this.#runs].filter(({ process, connector }) => process.isAlive && connector === name);
     const found = runs.map(({ task = 'connector', process, label }) => `${task} on ${hostOf(process.id)} as ${label}`);

@@ -1,7 +1,7 @@
 /**
- * The applications of the cluster that a replicator reads: a producer for each partition, and a consumer group that follows them.
+ * The applications on the cluster that a replicator reads. There is a producer for each partition, and a consumer group that follows the producers.
  *
- * Each producer has another codec. Those of odd partitions write in transactions, and abort some of them.
+ * Each producer uses a different codec. The producers of odd partitions write in transactions, and abort some of them.
  */
 import { type Admin, ClientError, type Producer } from '@skarab/client';
 import { compressionTypes } from '@skarab/records';

@@ -29,7 +29,7 @@ export interface BankOptions {
   readonly transactionVersion: number;
   /** Whether the processors use the producer of @skarab/client. */
   readonly usesClient?: boolean;
-  /** False if wall clocks jump. Coordinators use them for transaction timeouts, as in Kafka, so that transactions may then stay open for hours. */
+  /** False if wall clocks jump. As in Kafka, coordinators use wall clocks for transaction timeouts. After a jump, a transaction may therefore stay open for hours. */
   readonly hasSteadyClocks: boolean;
 }
 

@@ -27,10 +27,7 @@ const MAX_PAUSE_MS = 4000;
 const MAX_CHANGE_MS = 10_000;
 /** Share of members with the classic protocol. */
 const CLASSIC_SHARE = 0.3;
-/**
- * The instance IDs of static members. Each protocol has its own IDs, because a static member of the consumer protocol cannot replace a dead member before the dead member's session has
- * expired.
- */
+/** The instance IDs of static members. Each protocol has its own IDs. The reason is that a static member of the consumer protocol cannot replace a dead member until the dead member's session has expired. */
 const INSTANCE_IDS: readonly string[] = ['a', 'b', 'c'];
 const CLASSIC_INSTANCE_IDS: readonly string[] = ['d', 'e'];
 /** What the workload needs to know of its members. */

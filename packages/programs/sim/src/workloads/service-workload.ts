@@ -19,14 +19,14 @@ export interface ServiceWorkload extends Workload {
   meddle(): void;
   /** Waits until all faults have ended and the service has recovered by itself. Errors: rejects with what is wrong. */
   settle(): Promise<void>;
-  /** Crashes the systems from which the service reads, and those to which it writes, unless that is the first cluster. */
+  /** Crashes the systems that the service reads from and writes to. The first cluster is never crashed. */
   crashOtherSystems(downMs: number): void;
 }
 
 export const HEARTBEAT_MS = 500;
 export const SESSION_MS = 2500;
 const READER = 198;
-/** The time limit for a service to recover. It is long, because the transaction of a dead task may stay open for its timeout of a minute, and other tasks wait for that transaction. */
+/** The time limit for a service to recover. It is long because of transactions. A dead task's transaction may stay open until its timeout of a minute, and other tasks wait for it. */
 export const SERVICE_RECOVERY_MS = 120_000;
 
 /** Lets time pass until `mismatch` has returned nothing for `calmMs`. Errors: rejects with its last result. */

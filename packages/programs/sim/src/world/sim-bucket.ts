@@ -59,12 +59,17 @@ export class SimBucket {
     for (const writer of this.#writers.values()) if (writer.node === node) writer.isDead = true;
   }
 
-  /** Call this when the only broker that has seen the deletion of the topics dies before it has recorded the deletion. */
+  /** Call this when the deletion of the topics is lost. This happens if only one broker has seen the deletion, and that broker dies before recording it. */
   abandonObjects(): void {
     this.#abandoned = new Set(this.memory.objects.keys());
   }
 
-  /** Returns true if no broker can know that the object should be deleted. Either it was abandoned, or a former leader wrote it after its successor had deleted the segment, and then died. */
+  /**
+   * Returns true if no broker can know that the object should be deleted. There are two such cases:
+   *
+   * - The object was abandoned (see `abandonObjects`).
+   * - A former leader wrote the object after the new leader had deleted the segment. The former leader then died.
+   */
   isForgotten(key: string): boolean {
     return this.#abandoned.has(key) || (this.#late.has(key) && this.#writers.get(key)!.isDead);
   }

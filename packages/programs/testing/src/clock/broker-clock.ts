@@ -16,7 +16,15 @@ export interface BrokerClock {
   /**
    * Moves the time of the brokers forward, by milliseconds or by a string such as '30s', '2h' or '7d'.
    *
-   * When the promise resolves, retention has deleted old segments, lost members have left their groups, timed-out transactions are aborted, unused producer IDs have expired, and waiting requests have ended. Compaction and rebalances start then, and take their usual time.
+   * When the promise resolves, these things have happened:
+   *
+   * - Retention has deleted old segments.
+   * - Lost members have left their groups.
+   * - Timed-out transactions are aborted.
+   * - Unused producer IDs have expired.
+   * - Waiting requests have ended.
+   *
+   * Compaction and rebalances only start at that moment, and take their usual time.
    */
   advance(duration: Duration, options?: AdvanceOptions): Promise<void>;
 }

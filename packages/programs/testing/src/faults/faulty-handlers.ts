@@ -27,8 +27,10 @@ export function closingHandler(handler: AnyApiHandler): AnyApiHandler {
 }
 
 /**
- * Returns a handler that fails the selected topics and partitions of each request. If the API's response has no error code for each topic, it fails the whole request. It closes the connection if the response cannot
- * carry an error at all.
+ * Returns a handler that fails the selected topics and partitions of each request.
+ *
+ * - If the API's response has no error code for each topic, the whole request fails.
+ * - If the response cannot carry any error, the handler closes the connection.
  */
 export function failingHandler(
   handler: AnyApiHandler,

@@ -34,8 +34,11 @@ export interface Inspection {
   /** Returns all committed messages of a topic by partition and offset. Errors: rejects if the topic does not exist. */
   messages(topic: string, options?: MessagesOptions): Promise<StoredMessage[]>;
   /**
-   * Waits until a topic has at least `expected` messages, and resolves with all of them. If `expected` is a function, resolves with the messages for
-   * which it returns true, once there is one. If that takes too long, the error shows what is there.
+   * Waits until a topic has at least `expected` messages, and resolves with all of them.
+   *
+   * `expected` may also be a function. The call then waits until the function returns true for a message, and resolves with all such messages.
+   *
+   * If the wait takes too long, the error shows which messages are there.
    */
   waitForMessages(topic: string, expected: ExpectedMessages, options?: WaitOptions): Promise<StoredMessage[]>;
   /**

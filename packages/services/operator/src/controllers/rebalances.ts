@@ -14,7 +14,7 @@ import { hasStatus } from '../host/kubernetes-api.ts';
 import { Finalizer, parentOf, removeAnnotations, requireCluster } from './child-resources.ts';
 import { computeProposal, followExecution, startExecution } from './executions.ts';
 
-/** The finalizer is present only while replicas move, so that deleting the resource stops the moves and removes the throttles. */
+/** With this finalizer, deleting the resource stops the moves and removes the throttles. The finalizer is present only while replicas move. */
 const FINALIZER = new Finalizer(REBALANCE, 'skarab.io/rebalance');
 const CHECK_MS = 2000;
 const RETRY_MS = 10_000;

@@ -42,7 +42,7 @@ export interface WorkloadResult {
   readonly requeueAfterMs: number | undefined;
 }
 
-/** Returns a watch that queues a resource for reconciliation when an operator-managed Secret that it refers to changes, such as a CA certificate. */
+/** Returns a watch on the Secrets that the operator manages, such as CA certificates. When one of them changes, the resources that refer to it are queued for reconciliation. */
 export const watchingSecrets = <Type extends Resource>(
   kind: Kind<Type>,
   clientsOf: (resource: Type) => readonly ClientSpec[],

@@ -21,7 +21,7 @@ const INSTANCE_LABEL = 'app.kubernetes.io/instance';
 /** An annotation with the owner's `KIND/NAME`. Unlike an owner reference, it does not cause garbage collection, and still matches if the owner is recreated. */
 const OWNER = 'skarab.io/owner';
 const REVISION = 'skarab.io/revision';
-/** An annotation that lists the label and annotation keys that the operator has set, so that it can later remove them and no others. */
+/** An annotation that lists the keys of the labels and annotations that the operator has set. The operator later removes only the listed keys. */
 const KEYS = 'skarab.io/keys';
 
 /** Labels with these prefixes are not copied from a resource to its objects. GitOps tools would prune an object that has their labels but is not in their repository. */

@@ -76,7 +76,7 @@ export class ControllerManager {
     await Promise.all(this.#queues.values().map((queue) => queue.close()));
   }
 
-  /** Removes the finalizers in the operator's own namespace if that is being deleted, which may be why this pod is stopping. Call it after `close`, and only on the leader. */
+  /** Removes the finalizers in the operator's own namespace, if the namespace is being deleted. Its deletion may be the reason why this pod is stopping. Call this after `close`, and only on the leader. */
   leave(): Promise<void> {
     return this.#terminating.check(this.#context.installation.namespace);
   }

@@ -82,7 +82,7 @@ export class Informer {
         if (hasStatus(error, 410) || hasStatus(error, 404) || hasStatus(error, 504)) this.#version = undefined;
         else if (!signal.aborted) logger.warn({ error: (error as Error).message }, `Cannot watch ${this.#kind.plural}`);
       }
-      // A watch that ends early counts as a failure even without an error, so that the loop backs off instead of spinning.
+      // A watch that ends early counts as a failure, even without an error. Otherwise, the loop would spin instead of backing off.
       failures = clock.monotonicMs() - startMs < BACKOFF.maxMs ? failures + 1 : 0;
       if (failures > 0) await sleep(clock, backoffMs(backoff, failures), signal).catch(() => {});
     }

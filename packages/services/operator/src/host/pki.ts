@@ -93,7 +93,7 @@ export class Pki {
     };
   }
 
-  /** Generates a self-signed CA. If `previous` is given, it cross-signs the new CA, so that clients that trust only the previous CA keep working. */
+  /** Generates a self-signed CA. If `previous` is given, the previous CA cross-signs the new one. Clients that trust only the previous CA then keep working. */
   async newSigner(
     subject: { commonName: string; organization: string },
     validityMs: number,

@@ -1,7 +1,12 @@
 /**
  * Removes the operator's finalizers from a namespace that is being deleted, so that the deletion can complete.
  *
- * Kubernetes deletes a namespace's pods first, and then its custom resources together with the operator's RoleBinding. So the finalizers must be removed while the pods stop. Any later, the operator is gone or no longer has the permission.
+ * Kubernetes deletes a namespace in this order:
+ *
+ * 1. The pods.
+ * 2. The custom resources, together with the operator's RoleBinding.
+ *
+ * So the finalizers must be removed while the pods stop. After that, the operator is gone or no longer has the permission.
  */
 import { NAMESPACE } from '../core/kinds.ts';
 import type { Kind, KubeObject } from '../core/objects.ts';

@@ -17,7 +17,7 @@ export const executionSettings = {
   maxThrottle: restricting(bytes('default.replication.throttle', 104_857_600, 1)),
   /** The lower limit of the replication throttle, in bytes per second. It applies however high the clients' latency is. */
   minThrottle: bytes('min.replication.throttle', 1_048_576, 1),
-  /** The throttle is halved while a broker's latency is more than twice its value before the execution, and also exceeds that value by this many milliseconds. */
+  /** The throttle is halved while a broker is slow. A broker counts as slow if its latency has more than doubled since before the execution, and has also risen by more than this many milliseconds. */
   latencyToleranceMs: integer('throttle.latency.tolerance.ms', 20),
   /** The longest time between two progress checks, and the shortest time between two changes of the throttle. */
   checkIntervalMs: integer('execution.progress.check.interval.ms', 1000, 10),

@@ -63,13 +63,13 @@ export const goalSettings = {
   topicMaxGap: integer('topic.replica.count.balance.max.gap', 40),
   /** How far the bytes on a broker or disk may be from its fair share, as a factor. The share is proportional to its capacity. */
   diskBalance: ratio('disk.balance.threshold', 1.1, 1, 100),
-  /** A broker or disk that is within this many bytes of its fair share always counts as balanced, so that nothing moves in a nearly empty cluster. */
+  /** A broker or disk always counts as balanced if it is within this many bytes of its fair share. This prevents moves in a nearly empty cluster. */
   diskMinGap: bytes('disk.balance.min.gap.bytes', 67_108_864),
   /** How far a broker's inbound byte rate may be from the mean, as a factor. */
   networkInBalance: ratio('network.inbound.balance.threshold', 1.1, 1, 100),
   /** How far a broker's outbound byte rate may be from the mean, as a factor. */
   networkOutBalance: ratio('network.outbound.balance.threshold', 1.1, 1, 100),
-  /** A broker whose byte rate is within this much of the mean always counts as balanced, so that nothing moves in a nearly idle cluster. */
+  /** A broker always counts as balanced if its byte rate is within this much of the mean. This prevents moves in a nearly idle cluster. */
   networkMinGap: bytes('network.balance.min.gap.bytes.per.second', 1_048_576),
   /** How far a broker's CPU utilization may be from the mean, as a factor. */
   cpuBalance: ratio('cpu.balance.threshold', 1.1, 1, 100),

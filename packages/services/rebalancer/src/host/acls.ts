@@ -28,7 +28,7 @@ export async function checkAcls(context: HostContext, moves: readonly Move[]): P
       reject(`AlterConfigs on the topic ${name}, which its throttle needs`);
 }
 
-/** Returns a `catch` handler that rethrows its error. To an authorization error, it adds the ACLs that are needed: those for `stateTopic` if it is given, otherwise those for reading the cluster. */
+/** Returns a `catch` handler that rethrows its error. For an authorization error, the handler adds which ACLs are needed. If `stateTopic` is given, these are the ACLs for that topic. Otherwise, they are the ACLs for reading the cluster. */
 export function explainMissingAcls(stateTopic?: string): (error: unknown) => never {
   const needs =
     stateTopic === undefined

@@ -14,7 +14,7 @@ export interface ExecutionRecord {
   readonly parts: number;
   /** The final statuses of earlier executions, newest first. */
   readonly earlier: readonly ExecutionStatus[];
-  /** The brokers that earlier executions have removed (or, in `demotedBrokers`, demoted), and that have not been given replicas or leaders since. */
+  /** The brokers that earlier executions have removed. `demotedBrokers` lists the demoted brokers in the same way. A broker leaves its list when it is given replicas or leaders again. */
   readonly removedBrokers: readonly number[];
   readonly demotedBrokers: readonly number[];
 }

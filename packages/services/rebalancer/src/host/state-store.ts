@@ -117,7 +117,7 @@ export class StateStore {
     if (value === null) {
       this.#keys.delete(key);
       this.#validOffsets.delete(key);
-      // A tombstone removes the value only for a proposal part, whose name has a slash. Any other key may have been written again after the sweep selected it.
+      // A tombstone removes the value only if it is for a part of a proposal. The names of such parts have a slash. Any other key may have been written again since it was selected for deletion.
       if (name.includes('/') && this.#entries.get(name)?.key === key) this.#entries.delete(name);
       return;
     }

@@ -157,7 +157,9 @@ export class Throttles {
       const own = outcome.configs.filter((entry) => entry.source === `DYNAMIC_${source}_CONFIG`);
       const entries = namesOf(resource).flatMap((name): [string, string | null][] => {
         const value = own.find((entry) => entry.name === name)?.value;
-        // Leave a configuration alone if the broker hides its value, which could then not be restored, or if it is a per-broker value that is not set.
+        // Leave a configuration alone in two cases:
+        // - The broker hides its value, so the value could not be restored.
+        // - It is a per-broker configuration that is not set.
         return value === null || (value === undefined && source === 'BROKER') ? [] : [[name, value ?? null]];
       });
       this.#originals.set(keyOf(resource), { ...resource, values: Object.fromEntries(entries) });

@@ -41,7 +41,7 @@ export async function runTask(
     return query.verbose ? proposal : { ...proposal, moves: proposal.moves.slice(0, LISTED_MOVES) };
   };
   const known = tasks.find(asked);
-  // Don't restart an unknown task that executes: it may have run before a restart or on another instance, and a second undo would redo the moves.
+  // Don't restart an unknown task that executes moves. The task may already have run, before a restart or on another instance. If it is an undo, running it twice would redo the moves.
   if (known === undefined && asked.id !== undefined && asked.executes)
     throw new HttpError(
       400,

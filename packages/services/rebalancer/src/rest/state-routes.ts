@@ -136,7 +136,7 @@ interface ListedTask {
 async function listTasks(rest: RestContext, ids: readonly string[] | undefined): Promise<ListedTask[]> {
   // Capture the local tasks before reading the state topic. Otherwise a task that starts its execution in between would be listed as completed.
   const own = rest.tasks.all.map((task) => listedTask(rest, task));
-  // Skip the state topic if only dry runs are asked for, so that a client gets its proposal even while that topic is offline.
+  // Skip the state topic if the client asks only for dry runs. The client then gets its proposal even while the state topic is offline.
   if (ids?.every((id) => rest.tasks.all.some((task) => task.id === id && !task.executes))) return own;
   const record = await rest.rebalancer.executions.latest();
   const executions = record === undefined ? [] : [record.status, ...record.earlier];

@@ -18,8 +18,9 @@ export function withPlaceholders(file: Properties): Properties {
 }
 
 /**
- * Returns the properties that add the provider of these placeholders to a worker. They also open the environment
- * providers that have no allowlist, because the file's author is the operator of the process.
+ * Returns the worker properties that add the config provider for this file's placeholders.
+ *
+ * The properties also give full access to environment providers that have no allowlist. This is safe because the author of `mm2.properties` operates the process.
  */
 export function providerProperties(file: Properties): Properties {
   const names = [file['config.providers'], NAME].filter((name) => name !== undefined);

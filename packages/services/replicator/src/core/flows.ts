@@ -78,7 +78,7 @@ export function parseFlows(file: Properties, targets: readonly string[] = []): F
   return flows;
 }
 
-/** Returns the file's properties with all config providers that apply to a flow merged into `config.providers`: those of the flow, those of its target cluster, and unprefixed ones. */
+/** Returns the file's properties for one flow. In the result, `config.providers` lists all config providers that apply: the flow's own, its target cluster's, and the unprefixed ones. */
 export function withFlowProviders(file: Properties, flow: Flow): Properties {
   const scopes = [`${flow.target}.`, '', `${nameOfFlow(flow)}.`].map((prefix) =>
     picked(withoutPrefix(file, prefix), (name) => name.startsWith('config.providers')),
@@ -161,7 +161,7 @@ function isCopiedBack(file: Properties, flow: Flow): boolean {
   return keepsNames && isEnabled(file, { source: flow.target, target: flow.source });
 }
 
-/** Returns the opposite flow's topic filters. Without prefixes, a topic's name does not show that it came from the target, so these filters are the only way to prevent a cycle. */
+/** Returns the topic filters of the flow in the opposite direction. If topics get no prefixes, a topic's name does not show that the topic came from the target. The filters are then the only way to prevent a cycle. */
 function returningTopics(file: Properties, flow: Flow): Properties {
   const back = oppositeSettings(file, flow);
   const listOf = (name: 'topics' | 'topics.exclude'): string => back[name] ?? sourceSettings[name].defaultText!;

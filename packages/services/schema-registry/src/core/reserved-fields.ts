@@ -1,6 +1,8 @@
 /**
- * Implements the setting `validateFields`: no top-level field may have a name listed in the metadata property `confluent:reserved`, and a reserved name must
- * stay reserved in the next version.
+ * Implements the setting `validateFields`. The metadata property `confluent:reserved` lists reserved names, and two rules apply:
+ *
+ * - No top-level field may have a reserved name.
+ * - A reserved name must stay reserved in the next version.
  */
 import { AvroSchema, isJsonObject, ProtobufSchema } from '@skarab/schemas';
 import type { SchemaContent } from './registry-record.ts';

@@ -56,8 +56,7 @@ export interface LookupOptions {
 }
 
 /**
- * Returns the versions that have this schema, ignoring metadata and rules. The best match comes last: versions with identical text follow versions that are
- * only equivalent, and newer versions follow older ones.
+ * Returns the versions that have this schema, ignoring metadata and rules. The best match comes last. A version with identical text is better than one that is only equivalent, and a newer version is better than an older one.
  * Errors: RestError 42201 if the schema is invalid.
  */
 export function* versionsWithSchema(
@@ -99,8 +98,9 @@ function referencesKey({ references }: SchemaContent): string {
 }
 
 /**
- * Returns the newest version with this schema and exactly this contract. Failing that, it ignores the metadata if the request has none, and likewise the rules.
- * Returns undefined if no version matches.
+ * Returns the newest version with this schema and exactly this contract.
+ *
+ * If there is none, it searches again, and ignores the parts of the contract (metadata or rules) that the request omits. Returns undefined if no version matches.
  * Errors: RestError 42201 if the schema is invalid.
  */
 export function* findSchema(

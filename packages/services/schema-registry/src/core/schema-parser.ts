@@ -93,7 +93,11 @@ export class SchemaParser {
     return text;
   }
 
-  /** Returns a digest that is the same for equal schemas, whatever the names and versions of their references. Two Avro schemas are also equal if one inlines a type that the other references, or if their attributes are in a different order. Errors: RestError 42201. */
+  /**
+   * Returns a digest that is the same for equal schemas. The names and versions of their references do not matter.
+   *
+   * For Avro, two more differences do not matter: the order of attributes, and whether a type is inlined or referenced. Errors: RestError 42201.
+   */
   *identify(context: string, content: SchemaContent, normalize: boolean): Steps<string> {
     const schema = this.parse(context, content);
     const identities = identitiesBySchema.get(schema) ?? new Map<boolean, string>();

@@ -15,7 +15,7 @@ const MAX_EPOCH = 0x7fff;
 
 export const encodeEpoch = ({ producerId, epoch }: WriterEpoch): string => JSON.stringify({ producerId, epoch });
 
-/** Returns the epoch that follows `encoded`. Returns undefined if a new producer ID is needed: for the first leader, and when the epochs are exhausted. */
+/** Returns the epoch that follows `encoded`. Returns undefined if a new producer ID is needed. This is the case for the first leader, and when the epochs are exhausted. */
 export function epochAfter(encoded: string | null): WriterEpoch | undefined {
   if (!encoded) return undefined;
   const { producerId, epoch } = JSON.parse(encoded) as WriterEpoch;

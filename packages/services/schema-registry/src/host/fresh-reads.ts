@@ -11,7 +11,7 @@ export class FreshReads {
   readonly #waiting: (() => void)[] = [];
   #isRefreshing = false;
   #isFailing = false;
-  /** The term in which this node, as the leader, has read all changes of earlier leaders. Reads need no refresh during that term. */
+  /** The term in which this node is the leader and has read all changes of earlier leaders. Reads need no refresh during this term. */
   #currentTerm: number | undefined;
 
   constructor(log: Pick<SchemaLog, 'refresh'>, election: Pick<LeaderElection, 'leader'>, logger: Logger) {

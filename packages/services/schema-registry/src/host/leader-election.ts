@@ -108,7 +108,7 @@ export class LeaderElection {
     }
   }
 
-  /** Gives up the leadership: leaves the group and joins it again, so that it elects a leader with a new epoch. */
+  /** Gives up the leadership. The node leaves the group and joins it again, which makes the group elect a leader with a new epoch. */
   leave(): void {
     this.#leader = undefined;
     this.#worker.restart('the partition refuses the epoch of the leader');
@@ -161,9 +161,9 @@ export class LeaderElection {
   }
 
   /**
-   * Proves the leadership by committing an offset, which only the group's real coordinator can do. A heartbeat is not enough: a broker that is cut off from the
-   * cluster may still respond to it while another broker has taken over the group and elects another leader. The commit also stores the epoch for the next
-   * leader. Errors: KafkaError.
+   * Proves the leadership by committing an offset, which only the group's real coordinator can accept. The commit also stores the epoch for the next leader.
+   *
+   * A heartbeat is not enough. A broker that is cut off from the cluster may still respond to heartbeats. Meanwhile, another broker may have taken over the group and elected another leader. Errors: KafkaError.
    */
   async #proveLeadership(writer: WriterEpoch): Promise<void> {
     const { groupId, topic: name } = this.#options;

@@ -223,7 +223,7 @@ class RegistryLogic implements ServiceLogic {
   }
 }
 
-/** Runs a read, and if it finds nothing, refreshes and runs it again, because another node may have registered the missing item a moment ago. */
+/** Runs a read. If the read finds nothing, this refreshes the state and runs the read again. Another node may have registered the missing item a moment ago. */
 async function readOrRefresh(log: SchemaLog, read: () => unknown): Promise<unknown> {
   try {
     return await read();

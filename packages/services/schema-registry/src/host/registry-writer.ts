@@ -51,7 +51,7 @@ export class RegistryWriter {
     }
     const sequence = this.#sequence;
     try {
-      // Append NOOP records for any sequence numbers with an unknown outcome. After that, the state contains every record that earlier appends, by this leader or its predecessors, can ever add to the topic.
+      // Append NOOP records for all sequence numbers with an unknown outcome. Afterwards, no earlier append can add a record to the topic any more, whether it came from this leader or a predecessor. The state is then complete.
       await this.#append(sequence.pendingNoops, sequence);
       const { records, result } = await decide();
       // Check the lease again, because reading and deciding may have taken a long time.

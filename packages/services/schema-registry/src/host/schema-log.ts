@@ -105,7 +105,7 @@ export class SchemaLog {
     return offset;
   }
 
-  /** Like `catchUp`, but looks up the end offset, and appends a NOOP record only if the last record does not arrive soon, as after a compaction. */
+  /** Like `catchUp`, but usually appends nothing. It looks up the end offset, and waits for the last record. If that record does not arrive soon, as after a compaction, it appends a NOOP record. */
   async refresh(): Promise<void> {
     const end = await withDeadline(this.#clock, WRITE_TIMEOUT_MS, this.#log.endOf(0), (): never => {
       throw new StateError(`cannot look up the end of ${this.#log.topic} in time`);

@@ -108,7 +108,7 @@ export class CallerTokens {
           await probe.describeFeatures({ nodeId, timeoutMs });
           return;
         } catch (error) {
-          // Remember the rejection, because the client backs off before it reconnects, so the last attempt may only time out.
+          // Remember the rejection. The client backs off before it reconnects, so its last attempt may end in a timeout, which would hide the real error.
           if (codeOf(error) === 'AUTHENTICATION') rejection = error;
           // Ignore a broker that does not respond, because callers cannot reach it either.
           else if (rejection === undefined) return;

@@ -27,7 +27,7 @@ export class LatestToken {
     this.#next = Promise.withResolvers();
   }
 
-  /** Returns a valid token. If the token has expired, it waits for a new one, because Kafka clients retry an authentication that times out, but not one that is rejected. */
+  /** Returns a valid token. If the token has expired, this waits for a new one instead of failing. Kafka clients retry an authentication that times out, but they do not retry one that is rejected. */
   async get(): Promise<string> {
     while (this.#clock.nowMs() + MARGIN_MS > this.#expiresMs) await this.#next.promise;
     return this.#token;

@@ -89,7 +89,7 @@ async function observeCa(
   const [key, certificate] = await Promise.all(
     [names.ca(which).key, names.ca(which).certificate].map((name) => objects.fetch(kinds.SECRET, namespace, name)),
   );
-  // Check the owner, or anyone who can create a Secret of this name could plant a CA in a cluster that is meant to generate its own.
+  // Check the Secret's owner. Otherwise, anyone who can create a Secret of this name could plant a CA in a cluster that is meant to generate its own.
   for (const secret of [key, certificate]) if (isGenerated && secret !== undefined) checkOwner(secret, resource);
   return { state, given: parseSigner(secretText(key, 'ca.key'), secretText(certificate, 'ca.crt')) };
 }

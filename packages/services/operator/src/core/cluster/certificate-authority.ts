@@ -1,7 +1,11 @@
 /**
  * The stored state of a cluster CA or clients CA.
  *
- * Its key is replaced in three steps, each of which is one write of this value: all nodes learn to trust the `next` signer, that signer becomes the `current` one, and finally the `old` certificate is dropped.
+ * The CA's key is replaced in three steps. Each step is one write of this value:
+ *
+ * 1. The `next` signer is added, and all nodes learn to trust it.
+ * 2. The `next` signer becomes the `current` signer.
+ * 3. The `old` certificate is dropped.
  */
 
 export interface Certificate {

@@ -1,4 +1,4 @@
-/** The state that the operator must keep about a cluster. It is stored in a ConfigMap, and copied into an annotation on each PVC, so that it survives the deletion of the Kafka resource. */
+/** The state that the operator must keep about a cluster. It is stored in a ConfigMap. A copy is kept in an annotation on each PVC, so that the state survives the deletion of the Kafka resource. */
 import type { NodeName } from './names.ts';
 import type { Role } from './resources.ts';
 
@@ -26,7 +26,11 @@ export interface ClusterState {
   readonly clusterId: string;
   /** Set until a new cluster has formed its quorum and has its dynamic configurations. Until then, the bootstrap Service selects no pods. */
   readonly isNew?: true | undefined;
-  /** The value of `--initial-controllers` with which new volumes are formatted. It is cleared once the quorum has a leader: from then on, a controller that loses its volume has forgotten its votes, and must not return with its old directory ID. */
+  /**
+   * The value of `--initial-controllers` with which new volumes are formatted.
+   *
+   * It is cleared once the quorum has a leader. A controller that loses its volume after that has forgotten its votes, so it must not return with its old directory ID.
+   */
   readonly initialVoters?: string | undefined;
   /** The value of `controller.quorum.voters`. It is set only for a cluster that was taken over from Strimzi, which has a static quorum. */
   readonly voters?: string | undefined;

@@ -25,7 +25,7 @@ export const isReady = (pod: Pod | undefined): boolean =>
   pod?.metadata.deletionTimestamp === undefined &&
   pod?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
 
-/** Whether the operator has created the pod but not yet set its placement annotation, so that Kafka has not started in it. */
+/** Whether the pod still lacks the placement annotation, which the operator sets after creating the pod. Kafka does not start without the annotation. */
 export const awaitsPlacement = (pod: Pod): boolean =>
   annotationOf(pod, STARTED_WITH) !== undefined && annotationOf(pod, PLACEMENT) === undefined;
 

@@ -39,7 +39,7 @@ export function buildConnector(name: string, spec: ConnectorSpec = {}): Connecto
   return { name, spec, config, state: (spec.state ?? 'running').toUpperCase() as Connector['state'] };
 }
 
-/** Whether the configuration that the worker has `shown` is the desired one. The worker masks secrets, so those are taken from `written`, the configuration that this operator has last sent. */
+/** Whether the worker has the desired configuration. `shown` is the configuration that the worker reports, with its secrets masked. The secrets are therefore taken from `written`, the configuration that this operator has last sent. */
 export function hasConfig({ config }: Connector, shown: StringMap, written: StringMap | undefined): boolean {
   const unmasked = Object.entries(shown).map(([name, value]) => [name, value === MASK ? written?.[name] : value]);
   return Object.keys(shown).length === Object.keys(config).length && isSame(Object.fromEntries(unmasked), config);

@@ -20,7 +20,7 @@ export function conflictingResources(resource: TopicResource, all: readonly Topi
   );
 }
 
-/** A sort key that decides which of several KafkaTopics manages a topic: the one that already does, or else the oldest. */
+/** A sort key that decides which of several KafkaTopics manages a topic. A KafkaTopic that already manages the topic comes first. Otherwise, the oldest comes first. */
 const rankOf = ({ status, metadata }: TopicResource): string =>
   `${status?.topicId === undefined ? 1 : 0} ${metadata.creationTimestamp} ${metadata.name}`;
 

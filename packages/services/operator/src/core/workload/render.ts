@@ -43,7 +43,7 @@ export const nameOf = ({ metadata }: KubeObject, { suffix }: Component): string 
 export const urlOf = (resource: KubeObject, component: Component, https = false): string =>
   `${https ? 'https' : 'http'}://${nameOf(resource, component)}-api.${resource.metadata.namespace}.svc:${component.port}`;
 
-/** Returns the `allowed.hosts` setting with the Service names that lack `.svc`. A service without authentication would otherwise reject them in the Host header. */
+/** Returns the `allowed.hosts` setting. It lists the Service's names that lack `.svc`. Without the setting, a service without authentication would reject these names in the Host header. */
 export function allowedHostsConfig(resource: KubeObject, component: Component): StringMap {
   const [name, { namespace }] = [nameOf(resource, component), resource.metadata];
   return { 'allowed.hosts': `${name}-api.${namespace},${name}.${namespace},*.${name},*.${name}.${namespace}` };

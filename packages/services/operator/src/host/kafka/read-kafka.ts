@@ -79,7 +79,7 @@ export async function readKafka(
   };
 }
 
-/** Whether a rebalance is in progress. It also resumes an automatic rebalance that an earlier operator process left unfinished, so that its throttles are removed in the end. */
+/** Returns whether a rebalance is in progress. If an earlier operator process left an automatic rebalance unfinished, this also resumes it. Otherwise, its throttles would never be removed. */
 async function isExecuting(connection: ClusterConnection): Promise<boolean> {
   const { executions } = await connection.rebalancer();
   const status = (await executions.latest().catch(() => undefined))?.status;

@@ -22,7 +22,7 @@ const SWITCHES = {
 export const keyOf = ({ kind, subject }: DetectedAnomaly): string => `${kind}/${subject}`;
 
 export class AnomalyTracker {
-  /** Counts the self-healing attempts. `waitedMs` sums, over those that started, the time from detection to the start. */
+  /** Counts the self-healing attempts. `waitedMs` is the total time that the started attempts have waited, each from the detection of its anomaly to its start. */
   readonly healings = { started: 0, failed: 0, waitedMs: 0 };
   /** For each kind of anomaly: how many have been reported, and when the first and the latest were detected. */
   readonly history = new Map<AnomalyKind, { count: number; firstMs: number; lastMs: number }>();

@@ -26,7 +26,7 @@ export function deriveBrokerRates(previous: ClusterSnapshot, current: ClusterSna
   return intervals;
 }
 
-/** Sets all broker and partition rates in `current`. A rate is the mean since the first snapshot until `windowMs` has passed, and an exponential moving average after that. */
+/** Sets all broker and partition rates in `current`. At first, a rate is the mean since the first snapshot. Once `windowMs` has passed, it is an exponential moving average. */
 export function* deriveRates(previous: ClusterSnapshot, current: ClusterSnapshot, windowMs: number): Steps<void> {
   const elapsedMs = Math.max(1, current.readMs - previous.readMs);
   current.observedMs = Math.min(previous.observedMs + elapsedMs, Math.max(windowMs, elapsedMs));

@@ -24,7 +24,7 @@ export interface ExecutionStep {
   hasDiskMoves: boolean;
   /** The log directories to request with AlterReplicaLogDirs, for replicas that a broker has or is about to get. */
   readonly placements: (readonly [Move, ReplicaDisk])[];
-  /** The intra-broker moves that are cancelled by one of the `placements`, which names the replica's current directory. */
+  /** The intra-broker moves to cancel. Each has an entry in `placements` that names the replica's current directory, which cancels the move. */
   readonly reverted: Move[];
   readonly reassignments: Move[];
   readonly cancellations: Move[];
@@ -173,7 +173,11 @@ export class Execution {
     this.#settle(move, 'failed', message);
   }
 
-  /** Returns the move's phase, and records when it last made progress. A started move that looks pending again counts as `changed`, which is tolerated for a while as stale metadata. */
+  /**
+   * Returns the move's phase, and records when the move last made progress.
+   *
+   * If a started move looks pending again, its phase is `changed`. This may only be stale metadata, so it is tolerated for a while.
+   */
   #observe(move: Move, view: ClusterView, nowMs: number): MovePhase {
     const moveState = this.#open.get(move)!;
     let phase = view.phaseOf(move);
@@ -274,7 +278,7 @@ export class Execution {
         step.placements.push([move, copy]);
   }
 
-  /** Describes a failed broker, disk or leader that has blocked the move for longer than `deadBrokerMs`, if there is one. */
+  /** Describes the failed broker, disk or leader that has blocked the move for longer than `deadBrokerMs`. Returns undefined if there is none. */
   #lastingOutage(move: Move, { view, nowMs }: StepContext): string | undefined {
     const moveState = this.#open.get(move)!;
     const outage = view.outage(move);

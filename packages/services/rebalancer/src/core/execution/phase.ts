@@ -98,7 +98,11 @@ export class ClusterView {
     return failed && `the disk ${failed.path} of broker ${failed.brokerId} is not available`;
   }
 
-  /** Whether the partition keeps enough in-sync replicas if only the replicas `kept` remain, and `joining` new ones have caught up. Enough means min.insync.replicas, or the current ISR size if that is smaller. */
+  /**
+   * Whether the partition would keep enough in-sync replicas. The check assumes that only the replicas `kept` remain, and that `joining` new replicas have caught up.
+   *
+   * "Enough" means min.insync.replicas. If the current ISR is smaller, its size is enough.
+   */
   staysInSync(move: Move, kept: readonly number[], joining: number): boolean {
     const { isr } = this.partitionOf(move)!;
     const left = isr.filter((id) => kept.includes(id)).length + joining;

@@ -7,7 +7,7 @@ export interface ExecutionStatus {
   readonly operation: string;
   /** Who started the execution, and why. */
   readonly origin: Origin;
-  /** It is `succeeded` only if every move was completed, except those of deleted topics, and all throttles have been restored. */
+  /** The state of the execution. It is `succeeded` only if every move was completed and all throttles have been restored. Moves of deleted topics do not count. */
   readonly state: 'running' | 'stopping' | 'succeeded' | 'stopped' | 'failed';
   /** The start time, in milliseconds since the epoch. */
   readonly startedMs: number;

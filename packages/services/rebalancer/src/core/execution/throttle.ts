@@ -48,7 +48,7 @@ export class ThrottleRate {
   }
 }
 
-/** Returns the highest rate of throttled replication traffic that producers cause on any one broker. A leader's rate includes what it sends to all its followers. */
+/** Returns the throttled traffic of the busiest broker, counting only traffic that producers cause. Produced records must be replicated to the new replicas too, and this uses up part of the throttle. A leader's traffic includes what it sends to all its followers. */
 function highestProducerRate(copying: readonly Move[]): number {
   const rates = new Map<number, number>();
   const add = (id: number, rate: number) => rates.set(id, (rates.get(id) ?? 0) + rate);

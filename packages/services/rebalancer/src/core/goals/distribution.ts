@@ -15,7 +15,7 @@ export function boundsAround(share: number, threshold: number, minGap: number): 
 
 const LEADER_RESOURCES: readonly Resource[] = [Resource.LEADERS, Resource.NETWORK_OUT, Resource.LEADER_BYTES_IN];
 
-/** Returns each broker's weight in the distribution: 0 if it takes no part, otherwise 1. For disk usage, the weight is the broker's disk capacity, if all capacities are known. */
+/** Returns each broker's weight in the distribution. A broker that takes no part has the weight 0, and the others normally have the weight 1. For disk usage, they are weighted by their disk capacities instead, if all capacities are known. */
 function weightsFor({ brokers }: ClusterModel, resource: Resource): number[] {
   const takesPart = (broker: Broker): boolean =>
     (LEADER_RESOURCES.includes(resource) ? broker.canLead : broker.isMember) &&

@@ -1,4 +1,10 @@
-/** The goal that finds a broker for each replica that needs one: because its broker is being removed, its disk has failed, or a higher replication factor has added it. */
+/**
+ * The goal that finds a broker for each replica that needs one. A replica needs a broker in these cases:
+ *
+ * - Its current broker is being removed.
+ * - Its disk has failed.
+ * - It is new, because the replication factor was raised.
+ */
 import type { Steps } from '@skarab/base';
 import { NO_BROKER } from '../cluster/snapshot.ts';
 import { formatCount } from '../format.ts';

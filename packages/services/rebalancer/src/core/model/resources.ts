@@ -19,7 +19,7 @@ export type Resource = (typeof Resource)[keyof typeof Resource];
 export const RESOURCES = 8;
 export const WHOLE_CPU = 1e9;
 
-/** A partition's rows in `weights`: the load of a follower, the load of the leader, and their difference, which is what a leader change moves. */
+/** A partition's three rows in `weights`. The first is the load of a follower, and the second is the load of the leader. The third is the difference between the two, which is the load that a leader change moves. */
 export const Row = { FOLLOWER: 0, LEADER: 1, LEADERSHIP: 2 } as const;
 export const ROWS = 3;
 

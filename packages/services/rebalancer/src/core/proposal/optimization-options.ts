@@ -34,7 +34,7 @@ export function* buildOptimizationOptions(
   if (operation.kind === 'add-brokers') checkAlive(snapshot, named);
   checkDisks(snapshot, disks);
   const leaving = new Set(leavingBrokers(snapshot, operation));
-  // When disks are removed, exclude all other brokers, so that a full disk elsewhere cannot block emptying a failing one.
+  // When disks are removed, exclude all other brokers. Otherwise, a full disk on another broker could prevent emptying a failing disk.
   const others = snapshot.brokers.flatMap(({ id }) =>
     disks.length > 0 && !disks.some(({ brokerId }) => brokerId === id) ? [id] : [],
   );

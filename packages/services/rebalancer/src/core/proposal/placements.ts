@@ -66,7 +66,14 @@ function checkFactor(topic: TopicState, state: PartitionState, factor: number, b
     );
 }
 
-/** Scores how valuable a replica is; the lowest is dropped first. The leader scores highest, then in-sync replicas, then those that are alone in their rack, and then those on brokers with few replicas. */
+/**
+ * Scores how valuable a replica is. The replica with the lowest score is dropped first. These criteria raise the score, most important first:
+ *
+ * 1. The replica is the leader.
+ * 2. It is in sync.
+ * 3. It is alone in its rack.
+ * 4. Its broker has few replicas.
+ */
 function replicaValue(
   id: number,
   replicas: readonly number[],

@@ -10,7 +10,7 @@ import { Resource, WHOLE_CPU } from '../model/resources.ts';
 import type { BrokerLoad, BrokerReport, GoalState, Move, Proposal, Totals } from './proposal.ts';
 
 const CHECKS_PER_STEP = 64;
-/** The estimated fixed duration of a batch of moves, even if it copies nothing: the requests, and the time until the new replicas join the ISR. */
+/** The estimated time that every batch of moves takes, even if it copies nothing. It covers the requests, and the time until the new replicas join the ISR. */
 const BATCH_MS = 1000;
 
 export function* evaluateGoal(model: ClusterModel, goal: Goal): Steps<GoalState> {

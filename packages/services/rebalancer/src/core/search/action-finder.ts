@@ -85,7 +85,11 @@ export class ActionFinder {
     return this.#found === 0 ? undefined : this.#best;
   }
 
-  /** Finds a leadership swap that does not reduce the problem, but moves the brokers' other loads toward the middle of their bounds. That makes room: a broker at the edge of one goal's bounds cannot give up a leader for another goal. The task must protect all goals, or the search might not terminate. */
+  /**
+   * Finds a leadership swap that prepares a later improvement. The swap does not reduce the problem itself. It moves the brokers' other loads toward the middle of their bounds.
+   *
+   * This helps because a broker at the edge of one goal's bounds cannot give up a leader for another goal. The task must protect all goals, or the search might not terminate.
+   */
   *findBalancingSwap(task: SearchTask): Steps<Action | undefined> {
     const change = (action: Action): number => -this.#scorer.gainOf(action);
     this.#begin({ ...task, minGain: MIN_BALANCING_GAIN }, { change });

@@ -7,7 +7,7 @@ import type { Resource } from '../model/resources.ts';
 interface Axis {
   readonly resource: Resource;
   readonly middle: Float64Array;
-  /** For each broker, the factor that normalizes a load so that the bounds are at a distance of 1 from `middle`. It is 0 for a broker without bounds. */
+  /** For each broker, the factor that normalizes a load. After normalization, the bounds are at a distance of 1 from `middle`. The factor is 0 for a broker without bounds. */
   readonly scale: Float64Array;
 }
 

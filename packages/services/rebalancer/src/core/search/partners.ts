@@ -23,7 +23,7 @@ export class PartnerSelector {
     return this.#eligible;
   }
 
-  /** Ranks the possible partners: the most loaded first if the problem is a shortage, and the least loaded first if it is a surplus. */
+  /** Ranks the possible partners. If the problem is a shortage, the most loaded partner comes first. If it is a surplus, the least loaded partner comes first. */
   rank({ bounds }: BrokerGoal, { broker, isShortage }: BrokerProblem, scope: Scope): void {
     const model = this.#model;
     this.#rack = model.brokers[broker]!.rack;

@@ -25,7 +25,7 @@ export function ontoBrokers(model: ClusterModel, brokerIds: readonly number[]): 
   };
 }
 
-/** A scope that copies no additional data: only replicas that are moving anyway may be redirected, and only their partitions may change leaders. */
+/** A scope that copies no additional data. A replica may be redirected only if it is moving anyway. A partition may change its leader only if it has such a replica. */
 export function onlyMovingReplicas(model: ClusterModel): Scope {
   const isMoving = (partition: number): boolean => {
     for (let replica = model.firstReplica[partition]!; replica < model.firstReplica[partition + 1]!; replica++)

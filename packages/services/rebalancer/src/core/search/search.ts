@@ -1,7 +1,12 @@
 /**
- * The optimizer: improves the goals in priority order, and repeats until nothing changes.
+ * The optimizer. It improves the goals in priority order, and repeats until nothing changes.
  *
- * Every action either lowers one goal's violation without raising that of an earlier goal, or raises no violation and improves the overall balance by a minimum amount. Violations are non-negative integers, so the search terminates.
+ * There are two kinds of action:
+ *
+ * - The action lowers one goal's violation, and does not raise the violation of an earlier goal.
+ * - The action raises no violation, and improves the overall balance by a minimum amount.
+ *
+ * Violations are non-negative integers, so the search terminates.
  */
 import type { Steps } from '@skarab/base';
 import type { BrokerGoal, BrokerProblem, DiskGoal, RankedGoal } from '../goals/goal.ts';

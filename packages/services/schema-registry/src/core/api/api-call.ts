@@ -91,7 +91,7 @@ export class ApiCall<Body = unknown> {
     return this.pathPart('guid').toLowerCase();
   }
 
-  /** Returns the prefix of the subjects to list, which includes a context, or `:*:` for all contexts. `whole` is the default if neither the query has a prefix nor the path a context. */
+  /** Returns the prefix of the subjects to list. The prefix includes a context, or `:*:` for all contexts. If the query has no prefix and the path has no context, `whole` is the default. */
   subjectPrefix(whole: string): string {
     const prefix = this.query.subjectPrefix ?? (this.#contextOfPath === undefined ? whole : '');
     return prefix.startsWith(ALL_CONTEXTS) ? prefix : inContext(this.context, prefix);

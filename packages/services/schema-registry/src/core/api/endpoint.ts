@@ -19,7 +19,7 @@ export interface Endpoint<Body = unknown> extends Declaration<Body>, Pick<RouteD
   readonly isImmutable?: (dependencies: RegistryDependencies, call: ApiCall<Body>) => boolean;
   /** Returns the response if the requested change has already been made, so that any node can respond. Returns undefined if the leader must decide. */
   readonly known?: (dependencies: RegistryDependencies, call: ApiCall<Body>) => unknown;
-  /** Returns true if the request is not idempotent, so that a node must not retry it when its outcome is unknown. */
+  /** Returns true if the request is not idempotent. A node must not retry such a request when its outcome is unknown. */
   readonly isNonIdempotent?: (call: ApiCall<Body>) => boolean;
   /** Decides on a change, and runs only on the leader. An undefined `result` gives a response without a body. */
   readonly write?: (

@@ -160,8 +160,9 @@ function readableContexts(state: RegistryDependencies['state'], { access }: ApiC
 }
 
 /**
- * Returns whether a lookup by ID is safe on a node that lags. It is not if the node has not seen the ID in the named subject: the schema may be in another
- * context, and the node would return the default context's schema with the same ID.
+ * Returns whether a node that lags may answer a lookup by ID.
+ *
+ * It must not answer if it has not seen the ID in the named subject. The schema may then be in another context, and the node would wrongly return the default context's schema with the same ID.
  */
 function isImmutableId({ state }: RegistryDependencies, call: ApiCall): boolean {
   const { id, subjectParameter: subject } = call;

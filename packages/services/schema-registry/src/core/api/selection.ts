@@ -33,7 +33,7 @@ export function checkReferencedSubjects({ access }: ApiCall, subject: string, { 
 export function schemaToRegister(state: RegistryState, call: ApiCall<SchemaBody>): NewSchema {
   const given = parseRequestSchema(state, call);
   checkRules(given.ruleSet);
-  // Importing with an ID needs Write on the whole context: the ID may belong to a deleted schema that others' records still use, or may exhaust the context's IDs.
+  // Importing with an ID needs Write on the whole context, because it can harm other subjects. The ID may belong to a deleted schema that records still use. A very high ID may also exhaust the context's IDs.
   if (given.id !== undefined) checkOperation(call.access, 'Write', inContext(contextOf(call.subject), ''));
   const latest = state.latestSchema(call.subject);
   if (given.schema !== '' || latest === undefined) return given;
@@ -54,8 +54,9 @@ export function hasPrefix(subject: string, prefix: string): boolean {
 }
 
 /**
- * Returns the subjects that a lookup searches, in order. Serializers name no context, so a subject in the default context is followed by the subjects with the
- * same name in other contexts, if the caller may read them.
+ * Returns the subjects that a lookup searches, in order.
+ *
+ * Serializers name no context. So for a subject in the default context, the lookup also searches the subjects with the same name in other contexts. Subjects that the caller may not read are left out of this wider search.
  */
 export function searchedSubjects(state: RegistryState, call: ApiCall, subject: string): string[] {
   if (contextOf(subject) !== DEFAULT_CONTEXT) return [subject];

@@ -31,7 +31,7 @@ export function reasonNotToStop(view: ClusterView, node: NodeState): string | un
   const { quorum, kafka, problem } = view.observed;
   if (quorum === undefined || kafka === undefined) return `Kafka does not respond (${problem})`;
   const needed = kafka.partitions.find(({ replicas, isr, minIsr }) => {
-    // The last test exempts a partition whose ISR is complete. Without it, one with no more replicas than min.insync.replicas would block restarts forever.
+    // The last test exempts a partition whose ISR is complete. Otherwise, a partition with no more replicas than min.insync.replicas would block restarts forever.
     return isr.includes(node.id) && isr.length <= minIsr && isr.length < replicas.length;
   });
   if (needed !== undefined)

@@ -148,7 +148,7 @@ function* renew(view: ClusterView, which: CaName, state: CertificateAuthority): 
     yield begin(replacesKey, state);
 }
 
-/** Takes the second and third step of a CA key replacement, each only after all nodes have loaded the result of the step before. */
+/** Takes the second and the third step of a CA key replacement (see the top of this file). Each step waits until all nodes have loaded the result of the previous step. */
 export function* advanceCaReplacement(view: ClusterView): Phase {
   const { spec, clusterState, observed } = view;
   const late = clusterState.nodes.filter((node) => node.roles.length > 0 && !usesNewestCertificate(view, node));

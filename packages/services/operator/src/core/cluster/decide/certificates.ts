@@ -1,4 +1,8 @@
-/** Issues the nodes' TLS certificates. Every change to a node's Secret includes a new certificate, so the serial number that a node presents shows which version of the Secret it has loaded. */
+/**
+ * Issues the nodes' TLS certificates.
+ *
+ * Every change to a node's Secret includes a new certificate. The serial number that a node presents therefore shows which version of the Secret the node has loaded.
+ */
 import { POD, SECRET } from '../../kinds.ts';
 import { annotationOf, type DataObject, digestOf, type ObjectMeta, type StringMap } from '../../objects.ts';
 import { secretText } from '../../secrets.ts';
@@ -79,7 +83,7 @@ export function* reconcileNodeSecret(view: ClusterView, node: NodeState): Phase 
     certificateAuthorities.cluster.renewalMs,
   );
   if (isExpiring || !hasCurrentSecret(view, node)) {
-    // Until it restarts, a node still advertises its old host names and reads the keys of its old listeners. So these are dropped only by a later renewal, when no restart is pending.
+    // Until it restarts, a node still advertises its old host names and reads the keys of its old listeners. So the old names and keys stay in the Secret. A later renewal drops them, when no restart is pending.
     const isPruned = (isExpiring || annotationOf(secret, INPUTS) !== inputs.digest) && isSettled(view);
     const hosts = [...new Set([...subjectAltNames(view, node), ...(isPruned ? [] : hostsIn(secret))])];
     const earlier = Object.keys(secret?.data ?? {}).filter((file) => file.startsWith('listener-') && !isPruned);

@@ -1,4 +1,10 @@
-/** Determines the cluster ID and the nodes of a cluster that has no stored state: from the copy on its PVCs, from what Strimzi has left, or by generating a new ID. */
+/**
+ * Determines the cluster ID and the nodes of a cluster that has no stored state. They come from one of these sources:
+ *
+ * - The copy of the state on the cluster's PVCs.
+ * - The objects that Strimzi has left.
+ * - A newly generated ID.
+ */
 import { isUuid } from '@skarab/base';
 import { InvalidResourceError } from '../../conditions.ts';
 import { POD, PVC } from '../../kinds.ts';

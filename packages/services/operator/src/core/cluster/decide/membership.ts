@@ -45,7 +45,13 @@ export function desiredClusterState(view: ClusterView): ClusterState {
   return hasQuorum ? next : { ...next, isNew: true, initialVoters: buildInitialVoters(view, next.nodes) };
 }
 
-/** Returns the nodes that stay in a pool. The first to be removed are those named in `strimzi.io/remove-node-ids`, then those that are already leaving, then those with the highest IDs. */
+/**
+ * Returns the nodes that stay in a pool. Nodes are removed in this order:
+ *
+ * 1. Nodes that are named in `strimzi.io/remove-node-ids`.
+ * 2. Nodes that are already leaving.
+ * 3. Nodes with the highest IDs.
+ */
 function keptNodes(clusterState: ClusterState, { name, replicas, removeIds }: Pool): NodeState[] {
   const rank = ({ id, isLeaving }: NodeState): number => {
     const index = removeIds.indexOf(id);

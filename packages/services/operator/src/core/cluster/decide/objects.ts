@@ -47,7 +47,7 @@ export function* writeObjects(view: ClusterView): Phase {
     yield* applySteps(view, [...living, ...(configMap ? [configMap] : [])]);
     yield* relabel(view, node);
   }
-  // Certificates come last, because issuing them depends on which nodes need a restart, and so on the ConfigMaps above.
+  // Certificates come last. Issuing them depends on which nodes need a restart, and that depends on the ConfigMaps above.
   for (const node of view.clusterState.nodes) if (node.roles.length > 0) yield* reconcileNodeSecret(view, node);
 }
 

@@ -64,7 +64,7 @@ function* create(view: PodView, node: NodeState, podTemplate: NodePodTemplate): 
   });
 }
 
-/** Whether a pod of a new cluster must still wait for the other pods to get IP addresses. A lookup that comes too early is cached by DNS as a missing name for half a minute. */
+/** Whether a pod of a new cluster must still wait for the other pods to get IP addresses. If the pod looked up their names too early, DNS would cache the names as missing for half a minute. */
 function awaitsInitialPods(view: PodView, pod: Pod, nodes: readonly NodeState[]): boolean {
   if (view.clusterState.initialVoters === undefined) return false;
   const pods = nodes.map((node) => podOf(view, node));

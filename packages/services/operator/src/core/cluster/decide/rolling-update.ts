@@ -3,7 +3,13 @@
  *
  * A StatefulSet restarts the next pod as soon as the previous one is ready, which can take a partition below min.insync.replicas. Here a node restarts only if `availability.ts` allows it, and brokers that share no partition restart together.
  *
- * For example, 6 brokers and 3 controllers get a new image. A batch has at most 6 / 3 = 2 brokers and one controller. If broker 0 shares partitions with brokers 1 and 2 only, the first batch is a standby controller and the brokers 0 and 3. The next batch starts when these pods are ready, and the two brokers are back in the ISRs of the partitions that they are preferred to lead, and lead them again. The active controller restarts last, so that the quorum elects a new leader only once.
+ * For example, 6 brokers and 3 controllers get a new image. A batch has at most 6 / 3 = 2 brokers and one controller. If broker 0 shares partitions with brokers 1 and 2 only, the first batch is a standby controller and the brokers 0 and 3. The next batch starts when:
+ *
+ * 1. The three pods are ready.
+ * 2. The two brokers are back in the ISRs of the partitions whose preferred leader they are.
+ * 3. The two brokers lead these partitions again.
+ *
+ * The active controller restarts last, so that the quorum elects a new leader only once.
  */
 import { DISRUPTION_BUDGET, POD, PVC } from '../../kinds.ts';
 import { annotationOf, isAnnotated } from '../../objects.ts';
@@ -33,7 +39,13 @@ const CATCH_UP_MS = 600_000;
 const activeNodes = ({ clusterState }: ClusterView): NodeState[] =>
   clusterState.nodes.filter(({ roles }) => roles.length > 0);
 
-/** Writes the PodDisruptionBudget. It allows one eviction while every node could be stopped safely, and none while a pod is not ready, needs a restart, or is needed by a partition or the quorum. */
+/**
+ * Writes the PodDisruptionBudget. It allows one eviction while every node could be stopped safely. It allows no eviction in these cases:
+ *
+ * - A pod is not ready.
+ * - A pod needs a restart.
+ * - A partition or the quorum cannot do without one of the pods.
+ */
 export function writeDisruptionBudget(view: ClusterView): Phase {
   const { names, kafka } = view.spec;
   const template = kafka.template?.podDisruptionBudget;
@@ -73,7 +85,7 @@ export function* propagateManualRolls(view: ClusterView): Phase {
   }
 }
 
-/** Takes the next step of a rolling update. Ready pods that Strimzi started are not restarted until `isConfigured` says that Kafka has the dynamic configurations. */
+/** Takes the next step of a rolling update. `isConfigured` says whether Kafka has the dynamic configurations. Until it does, ready pods that Strimzi has started are not restarted. */
 export function* roll(view: ClusterView, isConfigured: boolean): Phase {
   const nodes = activeNodes(view);
   const stale = nodes.filter((node) => reasonsToRestart(view, node).length > 0 && hasCurrentSecret(view, node));
@@ -107,7 +119,11 @@ function isRecoveringLogs(view: ClusterView, node: NodeState): boolean {
   return isBroker(node) && isRunning(pod) && pod?.metadata.deletionTimestamp === undefined && isFetching && !isServing;
 }
 
-/** Whether an outdated pod that is not ready may be restarted at once, since the pending change may be what fixes it. A pod that runs and fetches metadata may still serve clients, so it gets the usual availability checks. */
+/**
+ * Whether an outdated pod that is not ready may be restarted at once. The pending change may be what fixes the pod.
+ *
+ * This does not apply to a pod that runs and fetches metadata. Such a pod may still serve clients, so it gets the usual availability checks.
+ */
 function mayReplaceUnready(view: ClusterView, node: NodeState): boolean {
   const pod = podOf(view, node)!;
   if (!isRunning(pod) || awaitsPlacement(pod)) return true;

@@ -43,7 +43,11 @@ function assignedAddress(view: ClusterView, listener: Listener, node: NodeName |
   return { host: configuration.useServiceDnsDomain ? `${host}.${installation.dnsDomain}` : host, port };
 }
 
-/** Returns the address for `advertised.listeners`. For a node port listener without `advertisedHost`, the host is a variable that the broker resolves from its placement file at startup. */
+/**
+ * Returns the address for `advertised.listeners`.
+ *
+ * A node port listener without `advertisedHost` gets a variable as its host. The broker resolves the variable from its placement file at startup.
+ */
 export function advertisedAddress(view: ClusterView, listener: Listener, node: NodeName): Address {
   const { advertisedHost, advertisedPort } = brokerExposure(listener, view.spec.names, node);
   const { host, port } = assignedAddress(view, listener, node);

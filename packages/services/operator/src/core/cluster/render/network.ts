@@ -52,7 +52,7 @@ function bootstrapSelector({ spec, clusterState }: ClusterView) {
   return { ...spec.names.selector, 'strimzi.io/broker-role': clusterState.isNew ? 'pending' : 'true' };
 }
 
-/** Renders the Service, and the Ingress or route if there is one, that exposes a listener for one broker, or for bootstrapping if `node` is undefined. */
+/** Renders the objects that expose a listener for one broker: the Service, and possibly an Ingress or route. If `node` is undefined, the objects are for bootstrapping. */
 function expose(view: ClusterView, listener: Listener, node: NodeState | undefined): Rendered[] {
   const { names, kafka, pools } = view.spec;
   const { type, configuration: config = {} } = listener;

@@ -13,7 +13,7 @@ import { nodeConfig, quorumConfig } from './node-config.ts';
 import { renderPod } from './pod.ts';
 import { type Rendered, rendered } from './rendered.ts';
 
-/** Everything that is needed to create a node's pod. It is stored in the node's ConfigMap, so that a deleted pod is recreated even while the resources are invalid. */
+/** Everything that is needed to create a node's pod. It is stored in the node's ConfigMap. The operator can therefore recreate a deleted pod even while the custom resources are invalid. */
 export interface NodePodTemplate {
   readonly pod: Manifest;
   /** Digests of the image, the configuration and the pod spec. The pod needs a restart if one differs from the digest that it was created with. */
