@@ -1,5 +1,5 @@
 /**
- * The command line of Kafka's tools with subcommands, with the same error texts and similar usage lines. Pure.
+ * The command line of Kafka's tools with subcommands, with the same error texts and similar usage lines. This file does no I/O.
  *
  * Accepts `--name value`, `--name=value`, `-x value`, `-x=value`, `-xvalue`, and unambiguous prefixes of long names. Source: argparse4j.
  */

@@ -59,10 +59,9 @@ export async function createTopic(
 }
 
 /**
- * Waits until each of `numPartitions` partitions has a leader that serves fetches, and all replicas in sync. Polls every `pollMs`.
+ * Waits until each of `numPartitions` partitions has a leader that serves fetches, and has all replicas in sync. Polls every `pollMs`.
  *
- * With one node, it checks that fetches succeed: JVM Kafka publishes a leader in the metadata shortly before that leader serves requests.
- * In a cluster it relies on the metadata, because `client` is connected to only one node.
+ * JVM Kafka publishes a leader in the metadata shortly before that leader serves requests. So with one node, this also checks that fetches succeed. In a cluster, it relies on the metadata, because `client` is connected to only one node.
  */
 export async function awaitLeaders(
   client: ClientConnection,

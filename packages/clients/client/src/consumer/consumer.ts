@@ -162,7 +162,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
     });
   }
 
-  /** Looks up the offsets of a time or of an end of the log, without moving the position. Default: in all assigned partitions. Errors: ClientError. */
+  /** Looks up offsets without moving the position. You can ask for the offsets at a time, or for the start or the end of the log. By default, it looks in all assigned partitions. Errors: ClientError. */
   async offsetsAt(
     place: Exclude<SeekTarget, number>,
     partitions?: readonly TopicPartition[],

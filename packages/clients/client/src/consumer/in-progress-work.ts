@@ -40,7 +40,7 @@ export class InProgressWork {
       if (worker === handler || worker.callers?.some((caller) => callers.includes(caller))) this.end(worker);
   }
 
-  /** Resolves when no worker is busy, or when the consumer must start leaving to be closed within `timeoutMs`. Call it only once. */
+  /** Resolves when no worker is busy. It resolves earlier if the consumer must start leaving, so that it is closed within `timeoutMs`. Call it only once. */
   async finished(clock: Clock, timeoutMs: number): Promise<void> {
     if (this.#busy.size === 0) return;
     const { promise, resolve } = Promise.withResolvers<void>();

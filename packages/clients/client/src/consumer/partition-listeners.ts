@@ -46,7 +46,7 @@ export class PartitionListeners {
     return call.promise;
   }
 
-  /** Stops waiting for the listener from which the current code was called. `close` calls this, because a listener that closes its consumer would otherwise wait for itself. */
+  /** Stops waiting for the listener that has called the current code. `close` uses this. Otherwise, a listener that closes its consumer would wait for itself. */
   exemptCaller(): void {
     if (this.isCaller) current.getStore()!.resolve();
   }

@@ -214,8 +214,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /**
-   * Writes all records, aborts an open transaction, and closes the connections. After `timeoutMs`, the remaining records fail. Further calls wait for
-   * the first one. Errors: WriteError if records of `write` have failed and no call has reported them, unless there is an `onError`.
+   * Writes all records, aborts an open transaction, and closes the connections. After `timeoutMs`, the remaining records fail. Further calls wait for the first call.
+   * Errors: WriteError if records of `write` have failed and no call has reported them, unless there is an `onError`.
    */
   close({ timeoutMs = this.#config.sender.deliveryTimeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
     const closed = this.#close(timeoutMs);

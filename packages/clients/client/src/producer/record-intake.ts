@@ -267,7 +267,11 @@ export class RecordIntake {
     this.waitingBytes = 0;
   }
 
-  /** Returns whether `bufferMemory` has room for a record. A record that is tied to the previous record is always admitted. If it waited for memory, the batch with the previous record could be sent without it. */
+  /**
+   * Returns whether `bufferMemory` has room for a record.
+   *
+   * A record that is tied to the previous record is always admitted, because both must be in the same batch. If the record waited for memory, that batch could be sent without it.
+   */
   #hasMemoryFor({ delivery }: Entry): boolean {
     return this.bufferedBytes < this.#settings.bufferMemory || delivery?.isTied === true;
   }

@@ -158,7 +158,7 @@ export class ShareSupply {
     }
   }
 
-  /** Like `finish`. Resolves with true once the broker has the outcome, and with false if the record is delivered again, or that is unknown. */
+  /** Like `finish`, but reports the result. Resolves with true once the broker has the outcome. Resolves with false if the record will be delivered again, or if the result is unknown. */
   settle(record: AnyShareRecord, type: AcknowledgeType): Promise<boolean> {
     const confirmation = this.#held.confirmation(record);
     this.finish(record, type);
@@ -338,7 +338,7 @@ export class ShareSupply {
       },
       onReset: () => {
         const lost = this.#held.lose(session);
-        // A loop always finishes its current record, but callers of `acquire` need not finish a record that was lost.
+        // A loop always finishes its current record. But a caller of `acquire` may never finish a record that was lost.
         if (this.#readers === 0) for (const record of lost) this.stalls.onFinished(record);
         this.#unread = this.#unread.filter((record) => this.#held.has(record));
       },

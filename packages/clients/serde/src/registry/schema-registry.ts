@@ -103,8 +103,9 @@ export class SchemaRegistry {
   }
 
   /**
-   * Returns the schema with this ID. Pass the record's subject, because each context of a registry has its own IDs. If the subject names a context, the ID is
-   * looked up there. Otherwise, the registry prefers a context in which a subject of this name has the ID. Errors: RegistryError SCHEMA_NOT_FOUND.
+   * Returns the schema with this ID. Pass the record's subject, because each context of a registry has its own IDs.
+   *
+   * If the subject names a context, the ID is looked up there. Otherwise, the registry prefers a context that has a subject of this name with this ID. Errors: RegistryError SCHEMA_NOT_FOUND.
    */
   schema(id: number, subject?: string): Promise<RegisteredSchema> {
     const scope = contextPrefixOf(subject) || subject;

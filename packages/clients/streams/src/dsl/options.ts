@@ -154,7 +154,11 @@ export interface AsyncOptions extends Named {
 
 /** The options of a join of two streams. */
 export interface StreamJoinOptions<Key, Left, Right> extends Serdes<Key, Left>, GraceOptions, StoreOptions {
-  /** The join window: the maximum time difference between two matching records. With `{ before, after }`, the other stream's record may be up to `before` earlier or `after` later than this stream's record. */
+  /**
+   * The join window, which is the maximum time difference between two matching records.
+   *
+   * With `{ before, after }`, the window is asymmetric. The other stream's record may be up to `before` earlier than this stream's record, or up to `after` later.
+   */
   readonly within: Duration | { readonly before: Duration; readonly after: Duration };
   /** The value serde of the other stream. It is needed only if an upstream operation has changed that type. */
   readonly otherValue?: SerdeOf<Right> | undefined;

@@ -87,7 +87,11 @@ export class InputReader {
     return assigned;
   }
 
-  /** Returns the number of offsets that the task has not received yet. Returns undefined instead of 0 if the broker has not responded recently, because it may have new records. */
+  /**
+   * Returns the number of offsets that the task has not received yet.
+   *
+   * If the number is 0 but the broker has not responded recently, this returns undefined. The broker may have new records in that case.
+   */
   lagOf(assigned: AssignedPartition, monotonicMs: number): number | undefined {
     const lag = Math.max(assigned.endOffset, assigned.fetchPosition.offset) - assigned.position!.offset;
     const isFresh = monotonicMs - assigned.respondedAtMs < this.reader.settings.fetchMaxWaitMs + MAX_SILENCE_MS;

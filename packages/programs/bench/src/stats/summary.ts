@@ -1,5 +1,5 @@
 /**
- * Summarizes repeated measurements and compares two systems. Pure functions.
+ * Summarizes repeated measurements and compares two systems. This file does no I/O.
  *
  * There is no mean or standard deviation: for three to ten runs they would suggest a precision that the results don't have.
  */

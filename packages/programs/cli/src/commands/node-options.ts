@@ -1,7 +1,7 @@
 /**
  * Turns a few options into the properties of one node, so that most users need no server.properties file.
  *
- * Options override the file given with --config, and --set overrides both. Pure.
+ * Options override the file given with --config, and --set overrides both. This file does no I/O.
  */
 import { envName, UsageError } from '@skarab/command-line';
 

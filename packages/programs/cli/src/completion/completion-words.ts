@@ -1,4 +1,4 @@
-/** What shells can complete, from the declarations of commands. Pure. */
+/** What shells can complete, from the declarations of commands. This file does no I/O. */
 import type { Documented } from '@skarab/command-line';
 
 export interface CompletedOption {

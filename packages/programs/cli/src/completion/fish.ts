@@ -1,4 +1,4 @@
-/** Completion for fish, also for the scripts of Kafka's tools. Pure. */
+/** Completion for fish, also for the scripts of Kafka's tools. This file does no I/O. */
 import type { CompletedCommand, CompletedOption } from './completion-words.ts';
 
 export function fishCompletion(commands: readonly CompletedCommand[]): string {

@@ -1,7 +1,7 @@
 /**
  * Turns the environment of a container into properties, like the Docker image of Apache Kafka: `KAFKA_LOG_RETENTION_HOURS` sets `log.retention.hours`.
  *
- * In names, `_` stands for a dot, `__` for an underscore and `___` for a hyphen. Pure, except for the files with passwords, which `readSecret` reads.
+ * In names, `_` stands for a dot, `__` for an underscore and `___` for a hyphen. The only I/O is that `readSecret` reads the files with passwords.
  * Source: KafkaDockerWrapper and the script `configure` of the image.
  */
 

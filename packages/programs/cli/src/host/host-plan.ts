@@ -1,5 +1,5 @@
 /**
- * Derives the nodes of a host from one configuration. Pure.
+ * Derives the nodes of a host from one configuration. This file does no I/O.
  *
  * The first node keeps its ID, roles, ports and directories, so that nodes can be added without moving anything. The additional nodes are brokers.
  */

@@ -2,7 +2,7 @@
  * Declares and parses the options of a command. The command line overrides environment variables, which override defaults.
  *
  * A command declares its options as a constant, from which the types of the values follow. Each option can also be set through an environment
- * variable (`SKARAB_LOG_DIR` for `--log-dir`) unless it has `noEnv`. Pure.
+ * variable (`SKARAB_LOG_DIR` for `--log-dir`) unless it has `noEnv`. This file does no I/O.
  */
 
 import { parseArgs } from 'node:util';

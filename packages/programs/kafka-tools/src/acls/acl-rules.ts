@@ -1,4 +1,4 @@
-/** The ACLs that the options of `skarab acls` describe. Pure. */
+/** The ACLs that the options of `skarab acls` describe. This file does no I/O. */
 
 import { StateError } from '@skarab/base';
 import { UsageError } from '@skarab/command-line';

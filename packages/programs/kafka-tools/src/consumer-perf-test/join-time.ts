@@ -1,4 +1,4 @@
-/** How long a group member was without partitions. Pure. */
+/** How long a group member was without partitions. This file does no I/O. */
 export class JoinTime {
   totalMs = 0;
   #partitions = 0;

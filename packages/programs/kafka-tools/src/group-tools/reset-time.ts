@@ -1,4 +1,4 @@
-/** The times that --to-datetime and --by-duration accept. Pure. */
+/** The times that --to-datetime and --by-duration accept. This file does no I/O. */
 import { StateError } from '@skarab/base';
 
 const SECOND_MS = 1000;

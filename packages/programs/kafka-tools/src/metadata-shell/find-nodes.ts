@@ -1,5 +1,5 @@
 /**
- * Finds nodes by paths with `*`, `?` and `{a,b}`. Pure. Source: org.apache.kafka.shell.glob.
+ * Finds nodes by paths with `*`, `?` and `{a,b}`. This file does no I/O. Source: org.apache.kafka.shell.glob.
  */
 import type { MetadataNode } from './metadata-tree.ts';
 

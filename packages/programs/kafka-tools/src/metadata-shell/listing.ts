@@ -1,4 +1,4 @@
-/** The output of `ls`. Pure. Source: org.apache.kafka.shell.command.LsCommandHandler. */
+/** The output of `ls`. This file does no I/O. Source: org.apache.kafka.shell.command.LsCommandHandler. */
 import { widthOf } from '../columns.ts';
 import { type FoundNode, nodesIn } from './find-nodes.ts';
 

@@ -1,4 +1,4 @@
-/** The metadata as a tree of directories and files. Pure. Source: org.apache.kafka.image.node. */
+/** The metadata as a tree of directories and files. This file does no I/O. Source: org.apache.kafka.image.node. */
 import { doubleToText } from '@skarab/base/java';
 import { ConfigResourceType } from '@skarab/config';
 import {

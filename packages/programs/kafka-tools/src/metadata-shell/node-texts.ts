@@ -1,4 +1,4 @@
-/** Formats registrations and credentials exactly as `toString` of Kafka's classes does. Pure. */
+/** Formats registrations and credentials exactly as `toString` of Kafka's classes does. This file does no I/O. */
 import type {
   BrokerRegistration,
   ControllerRegistration,

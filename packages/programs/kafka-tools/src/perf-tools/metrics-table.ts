@@ -1,4 +1,4 @@
-/** The metrics of a client as `--print-metrics` shows them, by the names of Java's clients. Source: org.apache.kafka.tools.ToolsUtils. Pure. */
+/** The metrics of a client as `--print-metrics` shows them, by the names of Java's clients. Source: org.apache.kafka.tools.ToolsUtils. This file does no I/O. */
 import type { ClientMetric } from '@skarab/client';
 
 const PREFIX = 'org.apache.kafka.';

@@ -18,7 +18,7 @@ export interface PartitionMove extends TopicPartition {
   readonly destinations: readonly number[];
 }
 
-/** Returns the moves of the proposed reassignments and of those in progress. Pure. */
+/** Returns the moves of the proposed reassignments and of those in progress. It does no I/O. */
 export function movesOf(
   ongoing: readonly OngoingReassignment[],
   proposed: readonly PartitionReplicas[],

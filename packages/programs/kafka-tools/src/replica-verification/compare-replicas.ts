@@ -1,4 +1,4 @@
-/** Compares what the replicas of a partition contain from the same offset on. Pure. */
+/** Compares what the replicas of a partition contain from the same offset on. This file does no I/O. */
 
 export interface ReplicaBatch {
   readonly lastOffset: number;

@@ -11,7 +11,7 @@ import assert from 'node:assert/strict';
 import type { SimNetwork } from '../world/network.ts';
 import type { SimNode } from './sim-node.ts';
 
-/** The longest time that a running node may stay fenced. It covers the time until the first heartbeat after a start or a network partition, including the timeouts of old connections. */
+/** The longest time that a running node may stay fenced. After a start or a network partition, the node needs this time to send its first heartbeat. The time includes the timeouts of old connections. */
 const MAX_FENCED_MS = 6000;
 
 export class Invariants {

@@ -36,7 +36,7 @@ const STEPS: Record<SweepFault, (step: Step) => boolean> = {
 
 export const SWEEP_FAULTS = Object.keys(STEPS) as SweepFault[];
 
-/** The durations of faults. A short fault ends before a worker's session expires, and a long fault ends after that. */
+/** The durations of faults. A short fault ends before a worker's session expires. A long fault ends after the session has expired. */
 const SHORT_MS = 300;
 const LONG_MS = 3500;
 

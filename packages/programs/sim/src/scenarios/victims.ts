@@ -41,8 +41,9 @@ export function mayLosePower(simulation: Simulation, { id }: SimNode): boolean {
 }
 
 /**
- * The ways in which a node dies. The controller treats a kill as an unclean shutdown, just like a power loss. In runs with power losses, a node may therefore be killed or lose power only if
- * another replica has all its records.
+ * The ways in which a node dies.
+ *
+ * The controller treats a kill as an unclean shutdown, just like a power loss. In runs with power losses, the same rule therefore applies to both: the node may die only if another replica has all its records.
  */
 export const deaths: readonly ((node: SimNode, simulation: Simulation, mayLose: boolean) => void)[] = [
   (node, simulation, mayLose) => {

@@ -49,7 +49,9 @@ const MIB = 1024 * 1024;
 /**
  * Returns the maximum size of a fetch response.
  *
- * A partition has only one fetch in flight, because the next fetch offset depends on the response. With 16 MiB, it reaches 50 MB/s over a 1 Gbit/s link with a 100 ms round trip. A distant target needs the same size, so that most merged batches are full. Nearby clusters use less to save memory, except with exactly-once, where each response costs a transaction.
+ * A partition has only one fetch in flight, because the next fetch offset depends on the response. So a distant source needs large responses. With 16 MiB, a partition reaches 50 MB/s over a 1 Gbit/s link with a 100 ms round trip. A distant target needs the same size, so that most merged batches are full.
+ *
+ * Nearby clusters use smaller responses to save memory. With exactly-once they do not, because each response costs a transaction.
  */
 export function fetchBytes(roundTripMs: number, isExactlyOnce: boolean): number {
   return roundTripMs < NEAR_MS && !isExactlyOnce ? 3 * MIB : 16 * MIB;

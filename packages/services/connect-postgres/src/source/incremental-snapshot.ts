@@ -142,7 +142,8 @@ export class IncrementalSnapshot {
     const filters = [request.filter, published?.rowfilter].map((filter) => `(${filter ?? 'true'}\n)`).join(' and ');
     const from = `from (select ${selectList(table, pageIndexes)} from ${quoteTable(table.info)} where ${filters}) t`;
     if (queue.lastKey?.length !== names.length) {
-      // Find the highest key; later rows arrive through the stream. The bind parameter forces the extended protocol, so the server rejects a filter that contains extra statements.
+      // Find the highest key. Rows that are added later arrive through the stream.
+      // The bind parameter forces the extended protocol. With that protocol, the server rejects a filter that contains extra statements.
       const [last] = await connection.query(
         `select ${names} ${from} order by ${names.map((name) => `${name} desc`)} limit $1`,
         [1],

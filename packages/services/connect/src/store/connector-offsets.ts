@@ -46,7 +46,7 @@ export class ConnectorOffsets {
   /** Stores offsets. `append` overrides how they are written to the primary store, for example in a transaction. */
   async write(records: readonly StringRecord[], append?: RecordLog['append']): Promise<void> {
     const own = await this.#own?.get();
-    // Write tombstones to the worker's store first. It is the fallback for reads, so an offset deleted only from the connector's topic would reappear.
+    // Write tombstones to the worker's store first. Reads fall back on the worker's store, so an offset would reappear if it were deleted only from the connector's topic.
     if (own !== undefined) await this.#shared.log.append(records.filter(([, value]) => value === null));
     await (append === undefined ? (own ?? this.#shared).log.append(records) : append(records));
     this.copy(records);

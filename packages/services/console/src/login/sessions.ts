@@ -73,7 +73,7 @@ export class Sessions {
   cookie(name: string, value: string, lifetimeMs: number): string {
     const { login, publicUrl = '' } = this.#settings;
     const isSecure = this.#context.address().scheme === 'https' || /^https:/i.test(publicUrl);
-    // Limit the cookie's path, so that other applications behind the same proxy don't get it. Without `Path`, the browser scopes it to the `api` directory, under whatever prefix it sees.
+    // Limit the cookie's path, so that other applications behind the same proxy don't get the cookie. Without `Path`, the browser limits the cookie to the `api` directory, whatever prefix the proxy adds.
     const path = login === 'OIDC' ? `; Path=${new URL(publicUrl).pathname}` : '';
     return `${name}=${value}${path}; Max-Age=${Math.ceil(lifetimeMs / 1000)}; HttpOnly; SameSite=Lax${isSecure ? '; Secure' : ''}`;
   }

@@ -23,7 +23,7 @@ export const KEY_TOPIC = '_skarab_idempotency_keys';
 const PARTITIONS = 8;
 /** The retention of a newly created topic. A node reads the topic's actual retention only when it opens the log. */
 const DEFAULT_WINDOW_MS = 3_600_000;
-/** The approximate memory of a key with few records. For the limit, a key with many records counts as one key for every `KEY_BYTES` of its `positions`. */
+/** The approximate memory of a key with few records. A key with many records counts as several keys towards the limit: one for every `KEY_BYTES` of its `positions`. */
 const KEY_BYTES = 300;
 const MAX_KEYS = 1_000_000;
 

@@ -1,4 +1,4 @@
-/** Hashes the records of a request, so that the reuse of an idempotency key for a different request is detected. Pure. */
+/** Hashes the records of a request, so that the reuse of an idempotency key for a different request is detected. This file does no I/O. */
 import { createHash } from 'node:crypto';
 import type { Steps } from '@skarab/base';
 import { packRecord } from '../records/packed-record.ts';

@@ -1,5 +1,5 @@
 /**
- * A buffer of limited size with the latest records of all partitions of a topic. Pure.
+ * A buffer of limited size with the latest records of all partitions of a topic. This file does no I/O.
  *
  * Entries are numbered in the order of their arrival, so a reader only has to remember the number of its next entry.
  */

@@ -92,7 +92,7 @@ export function withOwnership<Type extends KubeObject>(object: Type, owner: Kube
   return { ...object, metadata: { ...metadata, annotations: { ...annotations, [REVISION]: revision } } };
 }
 
-/** Whether an object needs no update. It compares digests of the previous and the current desired state, so fields that an admission webhook has changed cause no endless updates. */
+/** Whether an object needs no update. It compares the digest of the previous desired state with that of the current desired state. The actual fields are not compared, because an admission webhook may have changed them, which would cause endless updates. */
 export function isUpToDate(existing: KubeObject, wanted: KubeObject): boolean {
   return (
     annotationOf(existing, REVISION) === annotationOf(wanted, REVISION) &&

@@ -13,7 +13,7 @@ const MAX_SEQUENCE = 0x7fffffff;
 export class RecordSequence {
   readonly writer: WriterEpoch;
   #next = 0;
-  /** The number of sequence numbers, from `#next` on, whose append has an unknown outcome. It starts at 1, so that a first NOOP record makes the new epoch known to the broker. */
+  /** How many sequence numbers have an append with an unknown outcome, counted from `#next`. It starts at 1, so the leader first appends a NOOP record. That record makes the new epoch known to the broker. */
   #unconfirmedCount = 1;
 
   constructor(writer: WriterEpoch) {

@@ -35,7 +35,14 @@ const RESERVED_NAMES = ['', '__GLOBAL', '__EMPTY'];
 export interface NewSchema extends SchemaContent {
   /** The ID that the client asks for, which is allowed only for imports. */
   readonly id: number | undefined;
-  /** The version that the client asks for. Undefined matches any existing version with this schema, and -1 only the latest. Without a match, both mean the next version. */
+  /**
+   * The version that the client asks for.
+   *
+   * - Undefined matches any existing version with this schema.
+   * - -1 matches only the latest version.
+   *
+   * If no version matches, both values mean the next version.
+   */
   readonly version: number | undefined;
 }
 

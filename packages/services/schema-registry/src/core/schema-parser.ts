@@ -111,8 +111,9 @@ export class SchemaParser {
   }
 
   /**
-   * Like `identify`, but cached for each stored schema. As in Confluent's registry, a stored schema is never normalized. Returns undefined if this registry
-   * cannot parse the schema. Yields after parsing, because the first lookup after a start parses all versions of its subject.
+   * Like `identify`, but cached for each stored schema. Returns undefined if this registry cannot parse the schema. As in Confluent's registry, a stored schema is never normalized.
+   *
+   * It yields to the event loop after parsing, because the first lookup after a start parses all versions of its subject.
    */
   *identifyStored(context: string, stored: StoredSchema): Steps<string | undefined> {
     if (!this.#identities.has(stored)) {

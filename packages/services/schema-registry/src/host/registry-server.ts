@@ -243,7 +243,7 @@ function unlessRestError(error: unknown): undefined {
   throw error;
 }
 
-/** Returns whether the headers show that there is no body. HTTP/2 needs no header for a body, so there an empty body without a length is invalid JSON. */
+/** Returns whether the headers show that there is no body. In HTTP/2, a body needs no header. So an empty HTTP/2 body without a length is not recognized here, and counts as invalid JSON. */
 function isEmpty({ headers }: HttpRequest): boolean {
   const length = headers['content-length'];
   return length === undefined

@@ -123,7 +123,9 @@ export class CallerClients {
 
   /**
    * Returns how to authenticate to Kafka as the caller, or undefined if the caller shares the service's own clients.
-   * Errors: HttpError 403 if only other kinds of credentials are passed on. Falling back on the service's credentials could give the caller more permissions.
+   *
+   * If the service passes on credentials, a caller with another kind of credentials is rejected. Falling back on the service's own credentials could give the caller more permissions.
+   * Errors: HttpError 403 if only other kinds of credentials are passed on.
    */
   #resolveCredentials(caller: Caller): KafkaCredentials | undefined {
     const { principal, credentials } = caller;

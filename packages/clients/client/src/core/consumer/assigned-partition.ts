@@ -179,7 +179,7 @@ export class AssignedPartition {
       let records: AnyRecord[] = [];
       fetched.take(max, records);
       this.#position = fetched.next;
-      // If the application has modified the fetched bytes, they cannot be decoded again. Drop all responses, so that the records from the position on are fetched again.
+      // If the application has modified the fetched bytes, they cannot be decoded again. Drop all responses. The records are then fetched again, starting at the position.
       if (fetched.isChanged) this.#fetched.length = 0;
       else if (fetched.isDone) this.#fetched.shift();
       const { topic, partition } = this;

@@ -39,7 +39,7 @@ export function outcomeOf(errorCode: ErrorCode, context: OutcomeContext): Produc
   const { recordCount, isOldest, isIdempotent, isTransactional, isForgotten } = context;
   switch (errorCode) {
     case ErrorCode.NONE:
-    // An earlier attempt has written the batch, but too long ago for the broker to remember the batch's offset.
+    // An earlier attempt has written the batch. That was so long ago that the broker no longer remembers the batch's offset.
     case ErrorCode.DUPLICATE_SEQUENCE_NUMBER:
       return 'written';
     case ErrorCode.MESSAGE_TOO_LARGE:

@@ -70,7 +70,7 @@ export function fieldOf(record: Fields, name: string): unknown {
 export function namedBranchOf(union: AvroUnion, value: unknown): number {
   const [name, other] = isFields(value) ? Object.keys(value) : [];
   if (name === undefined || other !== undefined) return -1;
-  // If the union has only one record or map, the values of that branch are not wrapped. The name may then be one of its fields or keys instead of a branch name.
+  // If the union has only one record or map, the values of that branch are not wrapped. So the name may be a field of the record or a key of the map, and not a branch name.
   const hasKey = (branch: AvroType): boolean =>
     branch.type === 'map' || (branch.type === 'record' && branch.fields.some((field) => field.name === name));
   if (!isWrapped(union) && union.branches.some(hasKey)) return -1;

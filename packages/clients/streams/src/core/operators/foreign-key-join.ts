@@ -135,7 +135,7 @@ export function resolveResponse(spec: ForeignKeyJoinSpec): Operator {
     return (record) => {
       const { hash, value } = record.value as Response;
       const left = lookUp(record.key);
-      // After a migration from Java, a subscription has the hash of the bytes that Java wrote. Our serde may serialize the same value differently, so both the stored bytes and ours are compared.
+      // After a migration from Java, a subscription has the hash of the bytes that Java wrote. Our serde may serialize the same value differently. So compare the hash with both the stored bytes and our own serialization.
       const isCurrent =
         left === undefined || hash === null
           ? left === undefined && hash === null

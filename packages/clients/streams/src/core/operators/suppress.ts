@@ -136,7 +136,11 @@ class SuppressBuffer implements Cache {
     );
   }
 
-  /** Emits a buffered update. Its old value is the last one emitted for the key. Java uses the old value of the latest update instead, which makes a downstream aggregation subtract a value that it never added. */
+  /**
+   * Emits a buffered update. Its old value is the last value that was emitted for the key.
+   *
+   * Java uses the old value of the latest update instead. A downstream aggregation then subtracts a value that it never added.
+   */
   #forward(key: ByteKey, { value, prior, timestamp, headers }: BufferedRecord): void {
     const store = this.#store;
     const decode = (bytes: Uint8Array | null) => bytes && store.value.decode(bytes);

@@ -58,7 +58,7 @@ export class KeyValueStore extends StateStore implements TableStore {
     this.bytes.put(key, value && withTimestamp(value, timestamp));
   }
 
-  /** Scans the next page of keys and returns the expired entries, which the caller must delete. The page is longer than the number of keys added since the last call, so the sweep keeps up with writes. */
+  /** Scans the next page of keys and returns the expired entries, which the caller must delete. A page has more keys than were added since the last call, so the sweep keeps up with writes. */
   sweep(streamTimeMs: number): ByteEntry[] {
     const length = PAGE_LENGTH + 2 * this.#addedSinceSweep;
     this.#addedSinceSweep = 0;

@@ -54,6 +54,7 @@ export interface RecordMetadata {
  * - `late`: its window had closed.
  * - `expired`: it is older than a store's retention.
  * - `superseded`: a join already has a newer value for its key.
+ * - `invalid-timestamp`: its timestamp is invalid.
  * - `error`: the error handler skipped it.
  */
 export type DropReason = 'null-key' | 'null-value' | 'late' | 'expired' | 'superseded' | 'invalid-timestamp' | 'error';

@@ -217,7 +217,7 @@ class TlsConnection implements ClusterConnection, NodeClient {
   }
 }
 
-/** The address used for a node without a running pod. Nothing in the operator's pod listens on the Kafka ports, so the connection fails at once. A DNS lookup would instead be cached as a missing name. */
+/** The address used for a node without a running pod. Nothing in the operator's pod listens on the Kafka ports, so the connection fails at once. The node's name is not looked up, because DNS would cache it as missing. */
 const UNREACHABLE_ADDRESS = '127.0.0.1';
 
 const idOf = ({ metadata }: Pod): number => Number(metadata.name.split('-').at(-1));

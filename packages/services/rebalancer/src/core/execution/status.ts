@@ -28,7 +28,11 @@ export interface Origin {
 
 export const hasEnded = ({ state }: ExecutionStatus): boolean => state !== 'running' && state !== 'stopping';
 
-/** Estimates the remaining time from the progress since `start`. It never assumes more speed than the proposal's estimate, because brokers copy their first bytes faster than the throttle allows. */
+/**
+ * Estimates the remaining time from the progress since `start`.
+ *
+ * The assumed speed is never higher than the speed in the proposal's estimate. The measured speed can be too high, because brokers copy their first bytes faster than the throttle allows.
+ */
 export function timeLeftMs(now: Progress, start: Progress, elapsedMs: number, estimatedMs: number): number {
   const share = ({ moves, done, obsolete, failed, cancelled, bytes, copiedBytes }: Progress): number => {
     const ofMoves = (done + obsolete + failed + cancelled) / Math.max(1, moves);

@@ -86,7 +86,7 @@ export class RackGoal implements BrokerGoal {
         if ((flags[one]! & flags[other]! & ReplicaFlag.PINNED) === 0) pairs++;
       }
     }
-    // If the partition has more replicas than there are brokers that can receive one, the minimum is unknown, and no collision counts as avoidable.
+    // The partition may have more replicas than there are brokers that can receive one. The minimum is then unknown, and no collision counts as avoidable.
     const least = this.#least === undefined ? 0 : (this.#least[end - start] ?? Number.POSITIVE_INFINITY);
     return Math.max(0, pairs - least);
   }

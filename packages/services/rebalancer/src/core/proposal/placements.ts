@@ -104,7 +104,7 @@ export function* undoPlacements({ brokers, topics }: ClusterSnapshot, moves: rea
       throw impossible({ goal: EVACUATION, brokerId: closed }, problem, 'Start the broker, or rebalance instead.');
     }
     checkFactor(topic!, state, move.from.length, brokers);
-    // If the old leader was not the preferred one, it cannot be restored, because only the preferred leader can be elected. Keep the current leader then.
+    // Only the preferred leader can be elected. So if the old leader was not the preferred one, it cannot be restored, and the current leader stays.
     const keepsLeader = move.oldLeader !== move.from[0] && move.from.includes(state.leader);
     placements.set(state, {
       replicas: move.from,

@@ -40,7 +40,7 @@ export class PartnerSelector {
     }
   }
 
-  /** Returns the best `count` brokers in the problem broker's rack, and the best `count` in other racks. The own rack matters because the other racks often have a replica of each partition already. */
+  /** Returns the best `count` brokers in the rack of the broker that has the problem, and the best `count` brokers in other racks. The same rack is searched separately, because the other racks often have a replica of each partition already. */
   best(count: number): readonly number[] {
     if (this.#eligible.length <= count * 2) return this.#eligible;
     const { brokers } = this.#model;

@@ -47,7 +47,11 @@ export const assignCooperatively: PartitionAssignor = (counts, members) => {
   return assignment;
 };
 
-/** Returns the current owner of each partition. If several members report that they own a partition, the member with the latest generation wins. If two of them have that generation, the partition has no owner. */
+/**
+ * Returns the current owner of each partition.
+ *
+ * Several members may report that they own the same partition. The member with the latest generation then wins. If two members have the latest generation, the partition has no owner.
+ */
 function ownersOf(members: readonly MemberSubscription[], counts: PartitionCounts): Map<string, string> {
   const claims = new Map<string, { readonly generation: number; readonly memberId: string | undefined }>();
   for (const { memberId, generation, topics, owned } of members) {
