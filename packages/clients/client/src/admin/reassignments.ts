@@ -21,7 +21,7 @@ export interface Reassignment extends TopicPartition {
 
 /** A reassignment that is in progress. */
 export interface OngoingReassignment extends TopicPartition {
-  /** All replicas until the reassignment is complete, including those that it adds and removes. */
+  /** All replicas while the reassignment runs. The list includes the replicas that are being added and the replicas that are being removed. */
   readonly replicas: readonly number[];
   /** The IDs of the brokers that get a replica. */
   readonly addingReplicas: readonly number[];

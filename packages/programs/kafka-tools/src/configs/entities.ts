@@ -22,7 +22,7 @@ const ENTITY_TYPES = [
   'broker-loggers',
 ] as const;
 
-/** Options that stand for a type and a name, and those for the defaults of a type. */
+/** The options that stand for an entity type and a name, and the options for the defaults of a type. */
 const NAME_OPTIONS = {
   topic: 'topics',
   client: 'clients',

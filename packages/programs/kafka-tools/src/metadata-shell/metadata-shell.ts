@@ -152,7 +152,7 @@ export class MetadataShell {
   }
 }
 
-/** Yields a node and those up to `depth` levels below it. Directories have no content. */
+/** Yields a node and its descendants, up to `depth` levels below it. Directories have no content. */
 function* nodeObjects(path: string, node: MetadataNode, depth: number): Generator<object> {
   yield { path, content: typeof node === 'string' ? node : null };
   if (depth === 0) return;

@@ -6,7 +6,7 @@ import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { type PartitionReplicas, type ReplicaDirectory, replicaName } from './reassignment-file.ts';
 
-/** Returns the partitions of topics; those of unknown topics are missing. Errors: `ApiError`. */
+/** Returns the partitions of the topics. Unknown topics are left out. Errors: `ApiError`. */
 export async function partitionsOf(client: AdminClient, topics: readonly string[]): Promise<PartitionReplicas[]> {
   const outcomes = await describeTopics(client, [...new Set(topics)]);
   return [...outcomes].flatMap(([topic, outcome]) => {

@@ -35,7 +35,7 @@ interface Topic {
   readonly partitions: Partition[];
 }
 
-/** Configurations of a topic by name, with those that are not Kafka's defaults in `overrides`. */
+/** The configurations of a topic, by name. `overrides` has the configurations that differ from Kafka's defaults. */
 interface TopicConfigs {
   readonly minInsyncReplicas: number;
   readonly overrides: ReadonlyMap<string, string | null>;

@@ -26,7 +26,7 @@ export class OwnedPartitions {
     return [...this.#owned.keys()].toSorted((a, b) => a - b);
   }
 
-  /** Starts to read those of the partitions that it does not own yet. */
+  /** Starts to read the given partitions. Partitions that it already owns are skipped. */
   take(partitions: readonly number[]): void {
     const { client, topic, owner, owners, offsets } = this.#options;
     for (const partition of partitions) {

@@ -183,7 +183,7 @@ export class ShareMember extends RunningClient {
     return acknowledged;
   }
 
-  /** Records the results of acknowledgements; those of a refused request become pending again. */
+  /** Records the results of acknowledgements. If the request was refused, its acknowledgements become pending again. */
   #settle(acknowledged: ReadonlyMap<number, Map<number, number>>, result: SessionResult | 'refused' | undefined): void {
     for (const [partition, types] of acknowledged) {
       if (result === 'refused') this.#pending.set(partition, types);

@@ -14,6 +14,6 @@ export interface TaskDependencies {
   readonly queue: SnapshotQueue;
   /** The maximum number of changes or rows in a batch. */
   readonly batchLength: number;
-  /** Aborts when the task stops or closes. That closes all connections except the streaming one. */
+  /** Aborts when the task stops or closes. The abort closes all connections except the streaming connection. */
   readonly signal: AbortSignal;
 }

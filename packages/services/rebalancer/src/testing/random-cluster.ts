@@ -25,7 +25,7 @@ export interface Shape {
   readonly racks?: number;
   /** The number of disks of each broker. Default: 1. */
   readonly disks?: number;
-  /** How many brokers, those with the highest IDs, have no replicas. Default: 0. */
+  /** How many brokers have no replicas. These are the brokers with the highest IDs. Default: 0. */
   readonly emptyBrokers?: number;
   /** How strongly replicas favor the brokers with low IDs. With 1, the first gets about twice as many as the last. Default: 0, for no skew. */
   readonly skew?: number;

@@ -34,7 +34,7 @@ export type Operation =
       readonly kind: 'change-replication-factor';
       readonly changes: readonly { readonly topics: string; readonly factor: number }[];
     }
-  /** Reverses those moves of an earlier proposal that were completed. */
+  /** Reverses the completed moves of an earlier proposal. */
   | { readonly kind: 'undo'; readonly moves: readonly Move[] };
 
 /** A criterion for which partitions move first. Without one, the moves alternate between the receiving brokers. */
