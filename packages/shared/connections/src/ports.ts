@@ -19,11 +19,15 @@ export interface SocketEvents {
   onOpen(descriptor?: number): void;
   /** `chunk[0, length)` has arrived. The chunk is only valid during the call. */
   onBytes(chunk: Buffer, length: number): void;
-  /** Returns the buffer that the next bytes go to, followed by `onFilled`; undefined to receive them through `onBytes`. */
+  /** Returns the buffer into which the next bytes should be read. `onFilled` is called once they are there. If the result is undefined, the bytes are passed to `onBytes` instead. */
   space?(): Buffer | undefined;
   /** The next `length` bytes have been written to the buffer that `space` returned last. */
   onFilled?(length: number): void;
-  /** Called when the connection has ended or could not be opened. `isRefused` is true only if the remote machine refused the connection because nothing listens there. It is false for resets, unknown names and timeouts, which prove nothing. `isUntrusted` is true if one side does not trust the other's certificate. */
+  /**
+   * Called when the connection has ended or could not be opened.
+   * - `isRefused` is true only if the remote machine refused the connection because nothing listens there. Resets, unknown names and timeouts do not count.
+   * - `isUntrusted` is true if one side does not trust the other's certificate.
+   */
   onClosed(reason: string, isRefused?: boolean, isUntrusted?: boolean): void;
 }
 
@@ -31,9 +35,7 @@ export interface SocketEvents {
 export interface SocketChannel {
   /** Sends chunks in order without concatenating them. Calls `onWritten` once they have left this process, or once it is certain that they never will. */
   write(chunks: readonly Uint8Array[], onWritten?: () => void): void;
-  /**
-   * Closes the stream. `onClosed` follows, possibly before this returns. `code` is that of the TransportError with which the requests in flight fail.
-   */
+  /** Closes the stream. `onClosed` is then called, possibly before this method returns. The requests in flight fail with a TransportError whose code is `code`. */
   close(code?: string): void;
 }
 

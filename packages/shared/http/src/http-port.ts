@@ -1,10 +1,7 @@
 /**
  * One listening port that speaks HTTP/1.1 and HTTP/2, with TLS or in cleartext. The first bytes of a connection decide the protocol.
  *
- * ```
- *  accepted ─► (TLS handshake) ─► first bytes ─┬─ `PRI`: HTTP/2 session
- *                                              └─ others: HTTP/1.1
- * ```
+ * After the TLS handshake, if there is one, a connection that begins with `PRI` becomes an HTTP/2 session. Any other connection speaks HTTP/1.1.
  */
 
 import { Buffer } from 'node:buffer';

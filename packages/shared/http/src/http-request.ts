@@ -45,8 +45,8 @@ export class HttpRequest {
   }
 
   /**
-   * Aborts when the client has gone. When the server stops, the signal aborts at once for WebSockets and for responses with an `AsyncIterable` body, and at the
-   * end of the grace period for other requests.
+   * A signal that aborts when the client has disconnected, or when the server stops.
+   * At a stop, it aborts immediately for WebSockets and for responses with an `AsyncIterable` body. For other requests, it aborts at the end of the grace period.
    */
   get signal(): AbortSignal {
     return this.#exchange.signal;

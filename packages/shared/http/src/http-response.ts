@@ -3,8 +3,12 @@ export interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   /**
-   * The whole body, or pieces that are produced as fast as the client reads them. An `Iterable` is compressed for clients that accept gzip. Each piece of an
-   * `AsyncIterable` is sent immediately and uncompressed, and the iterator's `return` is called when the client leaves.
+   * The body, in one of these forms:
+   * - A string or bytes, which hold the whole body.
+   * - An `Iterable` of pieces. They are compressed for clients that accept gzip.
+   * - An `AsyncIterable` of pieces. Each piece is sent immediately and uncompressed. The iterator's `return` is called when the client disconnects.
+   *
+   * Pieces are requested only as fast as the client reads them.
    */
   readonly body: string | Uint8Array | Iterable<string> | AsyncIterable<string | Uint8Array>;
 }

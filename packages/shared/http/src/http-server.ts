@@ -58,7 +58,7 @@ export interface HttpServerOptions {
   readonly callerLimits?: CallerLimits;
   /** The web pages that may call the server. Default: requests from pages of other origins are refused. */
   readonly cors?: CorsRules;
-  /** The allowed values of the Host header, such as `registry.example.com` or `*.example.com`. IP addresses, `ownHosts` and names that cannot exist in the public DNS are always allowed. By default, no other names are allowed, unless TLS or authentication protects the server: then all names are. */
+  /** The allowed values of the Host header, such as `registry.example.com` or `*.example.com`. IP addresses, `ownHosts` and names that cannot exist in the public DNS are always allowed. If this option is not set, a server with TLS or authentication allows all names, and any other server allows no further names. */
   readonly allowedHosts?: readonly string[];
   /** The names that the server is known to have, such as the one that it advertises. */
   readonly ownHosts?: readonly string[];

@@ -38,7 +38,7 @@ export interface Transport {
 }
 
 export interface TransportEvents {
-  /** Returns the buffer for the next bytes, followed by `onFilled`; undefined to receive them through `onBytes`. */
+  /** Returns the buffer into which the next bytes should be read. `onFilled` is called once they are there. If the result is undefined, the bytes are passed to `onBytes` instead. */
   space(): Buffer | undefined;
   /** The next `length` bytes have been written to the buffer that `space` returned last. */
   onFilled(length: number): void;
@@ -53,8 +53,10 @@ export interface TransportEvents {
 }
 
 /**
- * The number of bytes sent, or the reason why none were sent. `queued`: earlier writes must be flushed first. `full`: the socket accepts nothing now; to learn when it is writable again,
- * make a short ordinary write and wait for it to complete. `unable`: the next piece must be sent by an ordinary write.
+ * The number of bytes sent, or the reason why none were sent:
+ * - `queued`: earlier writes must be flushed first.
+ * - `full`: the socket accepts nothing now. To learn when it is writable again, make a short ordinary write and wait for it to complete.
+ * - `unable`: the next piece must be sent by an ordinary write.
  */
 export type SendFileResult = number | 'queued' | 'full' | 'unable';
 

@@ -27,7 +27,11 @@ const UPLOADS = '.uploads';
 const MAX_ATTEMPTS = 10;
 /** An upload is synced each time it has grown by this much. That keeps each sync short, also for the logs that share the disk. */
 const SYNC_BYTES = 16 << 20;
-/** Limits how many threads of Node's pool all directory stores together may use. The logs need the remaining threads, even while a network file system hangs. The work in a slot makes one system call at a time. It keeps the slot beyond its deadline, because a system call cannot be aborted. */
+/**
+ * Limits how many threads of Node's pool all directory stores together may use. The logs need the remaining threads, even while a network file system hangs.
+ *
+ * Each slot runs one system call at a time. An operation keeps its slot even after its deadline, because a system call cannot be aborted.
+ */
 const threads = new ConcurrencyLimit(2);
 
 export class DirectoryStore implements ObjectStore {

@@ -60,6 +60,7 @@ export interface ObjectStore {
 }
 
 /**
+ * Why a request to an object store has failed:
  * - `UNAVAILABLE`: the store cannot be reached, is overloaded or has not responded in time. Only this is retriable.
  * - `CONFLICT`: the key does not have the version that the put may replace.
  * - `REFUSED`: the credentials, the permissions, the bucket or the region are wrong.

@@ -1,9 +1,13 @@
 /**
  * Decodes the elements of raw Snappy blocks.
  *
- * Shape: the first byte of an element has the type in its two low bits. 0: literals, with the length minus one in the upper six bits, where 60 to 63
- * mean that it follows in 1 to 4 bytes. 1: copy of 4 to 11 bytes with an 11-bit offset. 2: copy of 1 to 64 bytes with a 16-bit offset. 3: the same
- * with a 32-bit offset. All integers are little-endian. Source: the Snappy format description.
+ * Layout: the two low bits of an element's first byte give its type.
+ * - 0: literals. The upper six bits hold the length minus one. The values 60 to 63 mean that this number follows in 1 to 4 bytes instead.
+ * - 1: a copy of 4 to 11 bytes, with an 11-bit offset.
+ * - 2: a copy of 1 to 64 bytes, with a 16-bit offset.
+ * - 3: a copy of 1 to 64 bytes, with a 32-bit offset.
+ *
+ * All integers are little-endian. Source: the Snappy format description.
  */
 import { copyLiterals, copyMatch } from './copy';
 import {

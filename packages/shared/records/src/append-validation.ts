@@ -1,14 +1,11 @@
 /**
  * Validates a batch before it is appended by the leader, and stamps its offsets, leader epoch and timestamp.
  *
- * ```
- * header and CRC ── invalid ──────────────────────────────────────────► failure
- *       │
- * records, decompressed if needed: scan ── unusual ──► check ── invalid ──► failure
- *       │                                                │
- * same compression, offsets consecutive? ── no ──► rebuild ── too large ──► failure
- *       └─ yes ──► stamp in place ◄──────────────────────┘
- * ```
+ * 1. Check the header and the CRC.
+ * 2. Decompress the records if necessary, and scan them quickly. If the scan finds anything unusual, check them thoroughly.
+ * 3. If the topic needs another compression, or the offsets are not consecutive, rebuild the batch. Validation fails if the rebuilt batch is too large.
+ * 4. Stamp the batch in place.
+ *
  * Stamping in place modifies the given bytes. The CRC is recomputed only if the timestamp type or the maximum timestamp changes. If validation
  * fails, the bytes are not modified.
  * Source: org.apache.kafka.storage.internals.log.LogValidator, UnifiedLog (analyzeAndValidateRecords, append).

@@ -1,7 +1,7 @@
 /**
  * The field positions and constants of a record batch v2.
  *
- * Shape:
+ * Layout:
  * ```
  *  0 baseOffset int64 | 8 length int32 | 12 partitionLeaderEpoch int32 | 16 magic int8 | 17 crc uint32
  * 21 attributes int16 | 23 lastOffsetDelta int32 | 27 baseTimestamp int64 | 35 maxTimestamp int64

@@ -3,7 +3,7 @@
  *
  * This module encodes and decodes their keys, and the value of end transaction markers, which the log needs. The values of KRaft's control records
  * are messages of `@skarab/protocol` and passed through as bytes.
- * Shape: key = version int16, type int16; marker value = version int16, coordinatorEpoch int32.
+ * Layout: key = version int16, type int16; marker value = version int16, coordinatorEpoch int32.
  * Source: org.apache.kafka.common.record.internal.ControlRecordType and EndTransactionMarker.
  */
 import { CorruptDataError, readInt16, readInt32, writeInt16, writeInt32 } from '@skarab/base';

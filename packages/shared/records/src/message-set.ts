@@ -1,9 +1,13 @@
 /**
  * Reads message sets of the formats v0 and v1, which Kafka 4 no longer writes but which old segments may contain.
  *
- * Shape of a message: `offset int64 | size int32 | crc uint32 (CRC-32 of the rest) | magic int8 | attributes int8 | [v1: timestamp int64] |
- * key size int32, key | value size int32, value` (size -1: null). The value of a compressed message is a message set: in v0 with absolute offsets, in
- * v1 with offsets from 0, where the wrapper has the absolute offset of the last message and, for LogAppendTime, the timestamp.
+ * Layout of a message: `offset int64 | size int32 | crc uint32 (CRC-32 of the rest) | magic int8 | attributes int8 | [v1: timestamp int64] |
+ * key size int32, key | value size int32, value` (size -1: null).
+ *
+ * The value of a compressed message is itself a message set:
+ * - In v0, the inner messages have absolute offsets.
+ * - In v1, their offsets start at 0. The wrapper has the absolute offset of the last message. With LogAppendTime, it also has the timestamp.
+ *
  * Source: org.apache.kafka.common.record.internal.LegacyRecord, AbstractLegacyRecordBatch.
  */
 import { Buffer } from 'node:buffer';

@@ -22,8 +22,9 @@ function ordinaryBytes(compressedBytes: number): number {
 }
 
 /**
- * Limits how many bytes batches with extreme compression ratios may decompress to in one turn, for the whole process. A thousand connections that each send such a batch at the same time would block the
- * event loop just like a single huge batch. Once the allowance is used up, such batches are validated piece by piece.
+ * A process-wide allowance for batches with extreme compression ratios. It limits their total decompressed size in one turn of the event loop.
+ *
+ * Without it, a thousand connections that each send such a batch would block the event loop like one huge batch. Once the allowance is used up, such batches are validated piece by piece.
  */
 export class ExpansionAllowance {
   readonly #soon: (callback: () => void) => void;

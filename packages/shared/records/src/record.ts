@@ -1,7 +1,7 @@
 /**
  * Encodes and decodes the records of a batch v2.
  *
- * Shape (all numbers zigzag varints):
+ * Layout (all numbers zigzag varints):
  * ```
  * bodySize | attributes int8 (unused) | timestampDelta | offsetDelta | keySize key | valueSize value
  * | headerCount { headerKeySize headerKey | headerValueSize headerValue }     (size -1: null)

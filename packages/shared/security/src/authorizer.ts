@@ -22,8 +22,12 @@ export type ResourceType = 'TOPIC' | 'GROUP' | 'CLUSTER' | 'TRANSACTIONAL_ID' | 
 export const CLUSTER_NAME = 'kafka-cluster';
 
 /**
- * Which decisions about an action belong in the audit log. Use `if allowed` if the client can do without the permission, or did not ask for the
- * resource. Use `never` if the decision only serves to describe the client's permissions. JVM Kafka's terms are logIfAllowed and logIfDenied.
+ * Which decisions about an action belong in the audit log:
+ * - `always`: all decisions.
+ * - `if allowed`: only grants. Use it if the client can do without the permission, or did not ask for the resource.
+ * - `never`: none. Use it if the decision only serves to describe the client's permissions.
+ *
+ *  JVM Kafka's terms are logIfAllowed and logIfDenied.
  */
 export type Audit = 'always' | 'if allowed' | 'never';
 

@@ -1,7 +1,7 @@
 /**
  * Encodes the principal of a client's request that a broker forwards to the controller.
  *
- * Shape: version int16, then DefaultPrincipalData. Source: KIP-590, DefaultKafkaPrincipalBuilder.
+ * Layout: version int16, then DefaultPrincipalData. Source: KIP-590, DefaultKafkaPrincipalBuilder.
  */
 import { decodeDefaultPrincipalData, encodeDefaultPrincipalData, Reader, Writer } from '@skarab/protocol';
 import type { Principal } from './principal.ts';

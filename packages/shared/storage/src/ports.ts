@@ -72,7 +72,7 @@ export interface Storage {
   whenWritten?(path: string): Promise<void> | undefined;
   /** Returns the pending changes of the directory that contains `path`. Only a storage that applies changes later has this method. */
   backlog?(path: string): WriteBacklog;
-  /** Synchronous writes of this size or larger would block the event loop now; Infinity unless a recent write had to wait for the disk. */
+  /** The size from which a synchronous write would currently block the event loop. It is Infinity unless a recent write had to wait for the disk. */
   readonly blockingWriteBytes: number;
   /** Returns the file at a path without touching it. */
   file(path: string): StorageFile;

@@ -63,7 +63,7 @@ export interface Family {
   readonly type: MetricType;
   readonly labelNames: readonly string[];
   readonly series: Map<string, { readonly labels: Labels; readonly metric: Metric }>;
-  /** Return further series when metrics are rendered. Other work of the event loop may run between two series. */
+  /** Functions that return further series when the metrics are rendered. Other work may run on the event loop between two series. */
   readonly collectors: (() => Iterable<CollectedSeries>)[];
 }
 

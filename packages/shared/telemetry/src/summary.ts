@@ -46,7 +46,7 @@ export class Summary {
     return { mean, max: previous.max > recent.max || Number.isNaN(recent.max) ? previous.max : recent.max };
   }
 
-  /** Returns the values below which these shares of the recent values lie, 0 if there are none. `quantiles` must ascend. */
+  /** Returns the given quantiles of the recent values, or 0 for each if there are no recent values. `quantiles` must be in ascending order. */
   quantiles(quantiles: readonly number[], nowMs: number): number[] {
     const [recent, previous] = this.#read(nowMs);
     const counts = recent === previous ? recent.counts : recent.counts.map((count, i) => count + previous.counts[i]!);

@@ -42,8 +42,8 @@ export class Mailbox<Sent> {
   }
 
   /**
-   * Sends a message at the end of this turn, with a copy of `chunks` in one piece. If the same object is posted twice in a row with bytes, it may arrive
-   * once with the bytes of both.
+   * Sends a message at the end of this turn, together with a copy of `chunks` joined into one piece.
+   * If the same message object is posted twice in a row, the two posts may be merged. The message then arrives once, with the bytes of both.
    */
   post(message: Sent, chunks: readonly Uint8Array[] = []): void {
     let length = 0;

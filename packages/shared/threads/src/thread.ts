@@ -26,7 +26,10 @@ interface ThreadOptions<Received> {
   readonly onMessage: Receiver<Received>;
   /** Called once if the thread cannot start, or ends before `stop`. Its sockets are closed then. */
   readonly onEnded: () => void;
-  /** Called after `onEnded`, unless the thread could not start because the process had no file descriptors left. That case is no failure, because clients can cause it, and a later thread may start. */
+  /**
+   * Called after `onEnded` if the thread has failed.
+   * It is not called if the thread could not start because the process had no file descriptors left. Clients can cause that shortage, and a later thread may start normally.
+   */
   readonly onFailed: (error: StateError) => void;
 }
 

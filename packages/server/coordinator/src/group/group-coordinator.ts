@@ -2,7 +2,7 @@
  * The group coordinator of one broker: takes requests about groups, and returns effects for the host to execute.
  *
  * Routes each request to the shard of its group, and passes events of a partition to its shard. The package's README lists what the host must
- * do. Shape: decider and replayer. Source: org.apache.kafka.coordinator.group.GroupCoordinatorService.
+ * do. Source: org.apache.kafka.coordinator.group.GroupCoordinatorService.
  */
 import { assert, type Logger, type Random } from '@skarab/base';
 import { type AlterShareGroupOffsetsRequest, type DeleteShareGroupOffsetsRequest, ErrorCode } from '@skarab/protocol';

@@ -2,7 +2,7 @@
  * The state machine of one partition of `__consumer_offsets`: groups of every type, and their offsets.
  *
  * Replays records, starts timers when the partition is loaded, and expires offsets and empty groups. The deciders are in files of their own.
- * Shape: decider and replayer. Source: org.apache.kafka.coordinator.group.GroupCoordinatorShard.
+ * Source: org.apache.kafka.coordinator.group.GroupCoordinatorShard.
  */
 import {
   type DeletableGroupResult,

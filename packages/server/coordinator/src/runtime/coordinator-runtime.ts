@@ -2,7 +2,7 @@
  * Runs one state machine per partition of a coordinator's topic, without threads, clocks or files.
  *
  * It owns the set of partitions served by this broker. Each coordinator (groups, transactions, share state) runs its own shard type on it.
- * Shape: decider and replayer. Source: org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime.
+ * Source: org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime.
  */
 import { ErrorCode } from '@skarab/protocol';
 import type { CoordinatorShard } from './coordinator-shard.ts';

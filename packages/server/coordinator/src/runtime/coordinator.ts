@@ -2,7 +2,7 @@
  * The interface between a coordinator and its host: the host reports events of the coordinator's partitions and the time, then executes the
  * effects that the coordinator returns.
  *
- * The group, transaction and share coordinators extend this class with their requests. Shape: decider and replayer.
+ * The group, transaction and share coordinators extend this class with their requests.
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService and its siblings.
  */
 import type { ErrorCode } from '@skarab/protocol';

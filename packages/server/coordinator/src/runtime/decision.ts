@@ -1,7 +1,7 @@
 /**
  * The outcome of a decider: records to append with a response that waits for them, or a rejection.
  *
- * Shape: decider and replayer. Source: org.apache.kafka.coordinator.common.runtime.CoordinatorResult.
+ * Source: org.apache.kafka.coordinator.common.runtime.CoordinatorResult.
  */
 import type { ErrorCode } from '@skarab/protocol';
 

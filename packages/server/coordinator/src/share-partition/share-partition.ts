@@ -3,7 +3,7 @@
  *
  * A share partition starts empty. `initialize` makes it initializing, and `onRead` makes it active, or failed if the persisted state cannot be read. `fence` makes an active partition fenced.
  *
- * A state change is visible immediately, but the record is not delivered again until the change is persisted. If persisting fails, the change is reverted. The broker creates an instance per leader epoch; a new leader starts from the persisted state. Shape: reactor.
+ * A state change is visible immediately, but the record is not delivered again until the change is persisted. If persisting fails, the change is reverted. The broker creates an instance per leader epoch; a new leader starts from the persisted state. This class does no I/O itself. It returns effects for its host to execute.
  * Source: kafka.server.share.SharePartition (KIP-932).
  */
 import { assert } from '@skarab/base';

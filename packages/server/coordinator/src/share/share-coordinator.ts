@@ -3,7 +3,7 @@
  *
  * It splits requests by partition, routes each part to the shard that its key hashes to, and combines the results in the order of the request.
  * While share groups are enabled, it periodically writes snapshots of cold states and prunes the logs.
- * Shape: decider and replayer. Source: org.apache.kafka.coordinator.share.ShareCoordinatorService.
+ * Source: org.apache.kafka.coordinator.share.ShareCoordinatorService.
  */
 import type { Logger, Uuid } from '@skarab/base';
 import { defaultErrorMessage, ErrorCode } from '@skarab/protocol';

@@ -1,7 +1,7 @@
 /**
  * Decides the aborts of transactions that are open longer than their timeout. Two-phase commit transactions have no timeout.
  *
- * Shape: decider. Source: TransactionCoordinator.abortTimedOutTransactions.
+ * Source: TransactionCoordinator.abortTimedOutTransactions.
  */
 import { type Decision, decidedNonAtomically } from '../runtime/decision.ts';
 import { startAllMarkers } from './complete-transaction.ts';

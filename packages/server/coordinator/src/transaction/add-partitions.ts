@@ -1,7 +1,7 @@
 /**
  * Decides AddPartitionsToTxn, which begins a transaction or adds partitions to it, and its verify-only form.
  *
- * AddOffsetsToTxn is decided the same way, with the group's partition of `__consumer_offsets`. Shape: decider.
+ * AddOffsetsToTxn is decided the same way, with the group's partition of `__consumer_offsets`.
  * Source: TransactionCoordinator.handleAddPartitionsToTransaction, handleVerifyPartitionsInTransaction.
  */
 import { ErrorCode } from '@skarab/protocol';

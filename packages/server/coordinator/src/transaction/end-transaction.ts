@@ -9,7 +9,7 @@
  *   CompleteAbort    NONE         abort       INVALID_…    INVALID_…
  *   CompleteCommit   INVALID_…    abort       NONE         INVALID_…
  * ```
- * Without epoch bump, the request must have the current epoch, and a repeated request gets NONE if the outcome is the same. Shape: decider.
+ * Without epoch bump, the request must have the current epoch, and a repeated request gets NONE if the outcome is the same.
  * Source: TransactionCoordinator.endTransaction, endTransactionWithTV1.
  */
 import { ErrorCode, errorName } from '@skarab/protocol';

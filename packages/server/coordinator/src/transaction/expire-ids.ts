@@ -1,7 +1,7 @@
 /**
  * Decides which transactional IDs expire: those without an open transaction that have been unused for `transactional.id.expiration.ms`.
  *
- * Shape: decider. Source: kafka.coordinator.transaction.TransactionStateManager.removeExpiredTransactionalIds.
+ * Source: kafka.coordinator.transaction.TransactionStateManager.removeExpiredTransactionalIds.
  */
 import { type Decision, decidedNonAtomically } from '../runtime/decision.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';

@@ -4,7 +4,6 @@
  * - Before transaction version 2, the epoch is raised only to fence the producer. The raised epoch stays in memory even if it cannot be written.
  * - From transaction version 2 on, every end of a transaction raises the epoch anyway. If the epochs are exhausted, the producer gets a new ID.
  *
- * Shape: decider.
  * Source: TransactionMetadata.prepareFenceProducerEpoch, TransactionCoordinator.endTransaction (isFromClient = false).
  */
 import { ErrorCode } from '@skarab/protocol';

@@ -1,7 +1,7 @@
 /**
  * Decides InitProducerId for a transactional ID. A producer sends it when it starts or recovers from an error (KIP-360), and all earlier producers with that transactional ID are fenced.
  *
- * An open transaction is aborted first; the producer gets CONCURRENT_TRANSACTIONS and retries. When the epochs of the producer ID are exhausted, a new ID replaces it. Shape: decider. Source: kafka.coordinator.transaction.TransactionCoordinator.handleInitProducerId.
+ * An open transaction is aborted first; the producer gets CONCURRENT_TRANSACTIONS and retries. When the epochs of the producer ID are exhausted, a new ID replaces it. Source: kafka.coordinator.transaction.TransactionCoordinator.handleInitProducerId.
  */
 import { ErrorCode } from '@skarab/protocol';
 import { decided, rejected, type Verdict } from '../runtime/decision.ts';

@@ -2,7 +2,7 @@
  * The transaction coordinator of one broker: the entry point for all requests about transactions.
  *
  * It validates requests and routes them to the shard of their transactional ID. Its host drives it the same way as the group coordinator (see
- * the package's README). Shape: decider and replayer.
+ * the package's README).
  * Source: kafka.coordinator.transaction.TransactionCoordinator.
  */
 import type { Logger } from '@skarab/base';

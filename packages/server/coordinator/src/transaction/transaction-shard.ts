@@ -2,7 +2,7 @@
  * The state machine of one partition of `__transaction_state`.
  *
  * It replays records, resumes pending transactions after a load, and runs the periodic aborts and expirations. Deciders have their own files.
- * Shape: decider and replayer. Source: kafka.coordinator.transaction.TransactionStateManager.
+ * Source: kafka.coordinator.transaction.TransactionStateManager.
  */
 import type { CoordinatorShard, ShardEnvironment } from '../runtime/coordinator-shard.ts';
 import { abortTimedOut } from './abort-timed-out.ts';

@@ -1,7 +1,7 @@
 /**
  * `.index`: maps an offset to the position of a batch at or before it, with one entry per `index.interval.bytes`.
  *
- * Shape: relative offset int32 (of the last record of a batch), position int32 (of that batch).
+ * Layout: relative offset int32 (of the last record of a batch), position int32 (of that batch).
  * Source: org.apache.kafka.storage.internals.log.OffsetIndex.
  */
 import { CorruptDataError, writeInt32 } from '@skarab/base';

@@ -8,7 +8,7 @@
  *
  * The first new segment keeps the old segment's base offset, even if it receives no batch. A swap replaces only the segments within the offset range of the new files, so that range must include the old segment.
  *
- * This file only writes the new segments; the callers swap them in. Shape: steps.
+ * This file only writes the new segments; the callers swap them in. The work runs as a generator (see `steps.ts`).
  * Source: org.apache.kafka.storage.internals.log.LocalLog (splitOverflowedSegment).
  */
 import { readSaturatedInt64 } from '@skarab/base';

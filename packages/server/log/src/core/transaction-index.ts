@@ -1,7 +1,7 @@
 /**
  * `.txnindex`: the aborted transactions whose markers are in a segment, in the order of the markers. Most segments have none, and no such file.
  *
- * Shape: version int16 (0), producerId int64, firstOffset int64, lastOffset int64 (the marker's), lastStableOffset int64.
+ * Layout: version int16 (0), producerId int64, firstOffset int64, lastOffset int64 (the marker's), lastStableOffset int64.
  * Source: org.apache.kafka.storage.internals.log.TransactionIndex and AbortedTxn.
  */
 import { assert, CorruptDataError, writeInt16, writeInt64 } from '@skarab/base';

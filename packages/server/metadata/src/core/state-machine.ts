@@ -4,12 +4,12 @@
  * The active controller applies its own records before they are committed, so that the next decision sees them. Standby controllers and
  * brokers apply committed records only. Each batch is replayed once, and its delta is kept until it may be published:
  *
- *     - Each replayed batch adds a step, which is a delta and the image that results from it. The newest image is `tip`.
+ * - Each replayed batch adds a step, which is a delta and the image that results from it. The newest image is `tip`.
  * - `commitTo(offset)` advances `stable` over the committed steps, and returns their deltas.
  * - After a loss of leadership, `revert` drops the uncommitted steps. Images are immutable, so there is nothing else to undo.
  *
  * A whole metadata transaction (KIP-868) is one delta. An aborted transaction changes only the offset.
- * Shape: replayer. Source: org.apache.kafka.image.loader.MetadataBatchLoader, org.apache.kafka.controller.OffsetControlManager.
+ * Source: org.apache.kafka.image.loader.MetadataBatchLoader, org.apache.kafka.controller.OffsetControlManager.
  */
 import { assert, CorruptDataError, type Steps } from '@skarab/base';
 import { MetadataDelta } from './delta/metadata-delta.ts';

@@ -1,7 +1,7 @@
 /**
  * The metadata of one node: connects its replica of the metadata log with the state, the controller and the publishers.
  *
- *     1. The `Controller` turns requests into records, and appends them to the `RaftNode`.
+ * 1. The `Controller` turns requests into records, and appends them to the `RaftNode`.
  * 2. The `RaftNode` delivers committed batches to the `ControllerState`.
  * 3. The resulting changes go to the publishers and the `SnapshotGenerator`.
  *

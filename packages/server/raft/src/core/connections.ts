@@ -1,7 +1,7 @@
 /**
  * Request state per node: at most one request in flight to each, and a back-off after a failure.
  *
- *     - Sending a request makes a ready node wait.
+ * - Sending a request makes a ready node wait.
  * - After a response or a timeout, the node is ready again.
  * - After an error, the node backs off for `retry.backoff.ms`, and is then ready again.
  *

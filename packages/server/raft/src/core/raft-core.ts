@@ -3,7 +3,7 @@
  *
  * Inputs are processed one at a time. The host must execute the effects of each in order before the next input. Record bytes stay with the
  * host; the core sees offsets and epochs of the log through `LogView`.
- * Shape: reactor. Source: org.apache.kafka.raft.KafkaRaftClient; KIP-595, KIP-630, KIP-853, KIP-996, KIP-1186.
+ * This class does no I/O itself. It returns effects for its host to execute. Source: org.apache.kafka.raft.KafkaRaftClient; KIP-595, KIP-630, KIP-853, KIP-996, KIP-1186.
  */
 import { ApiKey, ErrorCode } from '@skarab/protocol';
 import type { ControlHistory } from './control-history.ts';

@@ -1,7 +1,7 @@
 /**
  * Builds the batches of a snapshot file: a header with the voters, the records, a footer. Offsets start at 0 and are unrelated to the log's.
  *
- * Shape: [control: SnapshotHeader, KRaftVersion?, Voters?] [data]* [control: SnapshotFooter]
+ * Layout: [control: SnapshotHeader, KRaftVersion?, Voters?] [data]* [control: SnapshotFooter]
  * Source: org.apache.kafka.snapshot.RecordsSnapshotWriter, org.apache.kafka.metadata.util.BatchFileWriter; KIP-630.
  */
 import { BatchBuilder, buildControlBatch } from '@skarab/records';

@@ -1,7 +1,7 @@
 /**
  * Feeds the raft core: one input at a time, followed by its effects, and a tick when the core's deadline has passed.
  *
- *     Submitted inputs wait in an inbox. The runner passes the oldest input to `core.step`, executes the resulting effects, and only then takes the next input.
+ * Submitted inputs wait in an inbox. The runner passes the oldest input to `core.step`, executes the resulting effects, and only then takes the next input.
  *
  * An effect that waits for the disk delays all later effects and inputs. So when the core handles an input, the log always reflects all effects that the core has emitted.
  * Inputs that result from an effect (`appended`) are processed immediately.

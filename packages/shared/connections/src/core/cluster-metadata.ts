@@ -3,7 +3,7 @@
  *
  * Brokers learn of changes at different times, so a metadata response may be older than the previous response. A lower leader epoch therefore never replaces
  * a higher one, unless the topic was created again. An error for one topic leaves the other topics unchanged.
- * Shape: plain state. Source: org.apache.kafka.clients.Metadata.
+ * This class does no I/O. Source: org.apache.kafka.clients.Metadata.
  */
 import type { Uuid } from '@skarab/base';
 import { ErrorCode, type MetadataResponse, type MetadataResponseTopic } from '@skarab/protocol';

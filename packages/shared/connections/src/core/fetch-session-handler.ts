@@ -1,7 +1,7 @@
 /**
  * The client side of an incremental fetch session: the next request names only the partitions that changed since the last one.
  *
- * One request at a time: `build` returns its contents, then `onResponse` or `onFailure` reports the result. Shape: pure.
+ * Only one request may be in flight. `build` returns the request's contents, and the caller then reports the result with `onResponse` or `onFailure`. This class does no I/O.
  * Source: KIP-227, org.apache.kafka.clients.FetchSessionHandler.
  */
 import {

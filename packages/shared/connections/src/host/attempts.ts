@@ -1,7 +1,7 @@
 /**
  * Retries an operation with exponential backoff. The first attempt starts immediately, and the wait before each further attempt grows with the number of failures.
  *
- * Shape: host around `ExponentialBackoff`; the caller reports the outcome of each attempt.
+ * The caller reports the outcome of each attempt.
  */
 import { type BackoffSettings, type Clock, ExponentialBackoff, KafkaError, type Random } from '@skarab/base';
 

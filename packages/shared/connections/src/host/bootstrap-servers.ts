@@ -7,7 +7,7 @@ import { TransportError } from '@skarab/base';
 import type { Address } from '../ports.ts';
 import { type ChannelSettings, NodeChannel } from './node-channel.ts';
 
-/** Addresses, or a function that looks them up. It is called before the first connection, and again after a connection has failed. */
+/** The bootstrap addresses, or a function that looks them up. The function is called before the first connection, and again after a connection has failed. */
 export type Bootstrap = readonly Address[] | (() => Promise<readonly Address[]>);
 
 /** The brokers of the last Metadata response. Clients of one cluster share this list, so that a new client finds the cluster even after the bootstrap servers have left it. */

@@ -1,10 +1,12 @@
 /**
- * One client connection to a node: negotiates API versions and authenticates when it opens, then sends requests and matches responses to their
- * callers.
+ * One client connection to a node. When it opens, it negotiates API versions and authenticates. It then sends requests, and passes each response to its caller.
  *
- * Several requests may be in flight; responses arrive in their order. The connection ends when a request times out, when a response matches no
- * request and when a frame cannot be decoded. Then all requests in flight fail, and the node may or may not have processed them.
- * Shape: host around `RequestsInFlight`. Never reconnects; `NodeChannel` does.
+ * Several requests may be in flight, and their responses arrive in the same order. The connection ends in these cases:
+ * - A request times out.
+ * - A response matches no request.
+ * - A frame cannot be decoded.
+ *
+ * All requests in flight then fail, and the node may or may not have processed them. This class never reconnects. `NodeChannel` does that.
  * Source: org.apache.kafka.clients.NetworkClient, KIP-511 (client name and version).
  */
 import { Buffer } from 'node:buffer';
@@ -60,7 +62,7 @@ interface Caller {
   readonly api: ApiInfo;
   readonly sentAtMs: number;
   readonly decode: (reader: Reader, version: number) => unknown;
-  /** Converts the response before its buffer is released. Undefined if the caller keeps the response itself, so that the buffer is not reused. */
+  /** Converts the response before its buffer is released for reuse. If this is undefined, the caller keeps the response itself, and the buffer is not reused. */
   readonly use: ((response: unknown) => unknown) | undefined;
   readonly resolve: (response: unknown) => void;
   readonly reject: (error: unknown) => void;

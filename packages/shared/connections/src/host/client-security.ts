@@ -99,7 +99,13 @@ export function oauthClient(properties: ReadonlyMap<string, string>, module?: Lo
   );
 }
 
-/** Returns a GSSAPI client that uses a keytab or the tickets of kinit. The realm comes from the krb5.conf that `java.security.krb5.conf` in `KAFKA_OPTS` or KRB5_CONFIG names, or from /etc/krb5.conf. If `serviceName` is null, the login module's option applies. Errors: `ConfigError`. */
+/**
+ * Returns a GSSAPI client that uses a keytab or the tickets of kinit.
+ *
+ * The realm comes from krb5.conf. The file's path can be set with `java.security.krb5.conf` in `KAFKA_OPTS` or with KRB5_CONFIG, and defaults to /etc/krb5.conf.
+ * If `serviceName` is null, the login module's option applies.
+ * Errors: `ConfigError`.
+ */
 export function kerberosClient(module: LoginModule, serviceName: string | null): SaslClient {
   const { KRB5_CONFIG: file } = process.env;
   const system = new Map([

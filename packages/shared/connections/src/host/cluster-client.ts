@@ -3,7 +3,7 @@
  *
  * The first metadata comes from a bootstrap server, later metadata from any broker. Metadata requests are shared by all callers. While responses
  * contain nothing new, the delay between requests increases.
- * Shape: host around `ClusterMetadata`. Source: org.apache.kafka.clients.NetworkClient, KIP-899 (return to the bootstrap servers).
+ * The metadata itself is kept in `ClusterMetadata`. Source: org.apache.kafka.clients.NetworkClient, KIP-899 (return to the bootstrap servers).
  */
 import {
   type BackoffSettings,
@@ -43,8 +43,8 @@ export interface ClusterClientSettings extends ChannelSettings {
   /** The age after which metadata is refreshed (`metadata.max.age.ms`). */
   readonly metadataMaxAgeMs: number;
   /**
-   * How long metadata requests may fail before the client starts again with the bootstrap servers (`metadata.recovery.rebootstrap.trigger.ms`);
-   * undefined for never, even if no known broker can be reached.
+   * How long metadata requests may fail before the client starts again with the bootstrap servers (`metadata.recovery.rebootstrap.trigger.ms`).
+   * If undefined, the client never starts again, even if it can reach no known broker.
    */
   readonly rebootstrapAfterMs: number | undefined;
 }
@@ -64,7 +64,7 @@ const DEFAULTS: Omit<ClusterClientSettings, 'clientId'> = {
   dialer: tcpDialer,
   // This limit is above the number of batches that producers keep in flight, which leaves room for their metadata requests.
   maxInFlight: 100,
-  // The first bytes of an HTTP or TLS response would read as a larger size, so this limit detects a port that speaks another protocol.
+  // This limit also detects a port that speaks HTTP or TLS. Read as a frame size, the first bytes of such a response exceed the limit.
   maxResponseBytes: 256 << 20,
   setupTimeout: { initialMs: 10_000, maxMs: 30_000 },
   reconnect: { initialMs: 50, maxMs: 1000 },
@@ -232,8 +232,8 @@ export class ClusterClient {
   }
 
   /**
-   * Resolves with the leader of a partition, after as many metadata requests as that takes. Call `metadata.markStale` first if the last leader has
-   * refused a request. Errors: after `timeoutMs` the last ApiError or TransportError; immediately an error that is not retriable.
+   * Resolves with the leader of a partition, and requests metadata until the leader is known. If the previous leader has rejected a request, call `metadata.markStale` first.
+   * Errors: after `timeoutMs` the last ApiError or TransportError; immediately an error that is not retriable.
    */
   async leaderOf(
     topic: string,
@@ -295,7 +295,11 @@ export class ClusterClient {
     }
   }
 
-  /** Returns a function that checks whether a broker has lost partition leaderships since this call. The check is used to abort a connection attempt that cannot succeed. A client without a connection does not notice that the broker has restarted, and the old address of a restarted pod drops all packets. */
+  /**
+   * Returns a check that tells whether a broker has lost partition leaderships since `#watchLeader` was called.
+   *
+   * The check is used to abort a connection attempt that cannot succeed. For example, the old address of a restarted pod drops all packets. Without a connection, the client has no other way to notice the restart.
+   */
   #watchLeader(nodeId: number): () => Promise<boolean> {
     const led = this.metadata.partitionsLedBy(nodeId);
     return async () => {
@@ -356,8 +360,12 @@ export class ClusterClient {
   }
 
   /**
-   * Returns the channels that may connect now. If there are none, it returns the channel that may connect soonest. Brokers that `sendToAny` has not used come first, sorted by
-   * their number of requests in flight. The bootstrap servers come last.
+   * Returns the channels that may connect now, in this order:
+   * 1. Brokers that `sendToAny` has not used yet, sorted by their number of requests in flight.
+   * 2. The other brokers.
+   * 3. The bootstrap servers.
+   *
+   * If no channel may connect now, returns the channel that may connect soonest.
    */
   #candidates(): NodeChannel[] {
     const { maxInFlight, random } = this.settings;
@@ -379,7 +387,7 @@ function isUnreachable(error: unknown): error is TransportError {
   return error instanceof TransportError && (error.code === 'REFUSED' || error.code === 'CONNECT');
 }
 
-/** Extends a connection error with the origin of the broker's address. Users would otherwise look for that address in their own settings. */
+/** Adds to a connection error where the broker's address came from. Without this hint, users would look for the address in their own settings. */
 function explained(error: unknown, nodeId: number): unknown {
   if (!isUnreachable(error)) return error;
   const text = `broker ${nodeId} cannot be reached at the address that it advertises (advertised.listeners): ${error.message}`;

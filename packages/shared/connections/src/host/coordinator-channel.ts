@@ -35,8 +35,9 @@ export class CoordinatorChannel {
   }
 
   /**
-   * Sends a request to the coordinator, and looks for it first if it is unknown. Call `forget` when the response says that the broker does not
-   * coordinate. `isLongPoll`: see `ClusterClient.sendLongPoll`. Errors: the same as for `NodeChannel.send`; ApiError when no coordinator is found within
+   * Sends a request to the coordinator. If the coordinator is unknown, looks it up first.
+   * Call `forget` if the response says that the broker is not the coordinator. For `isLongPoll`, see `ClusterClient.sendLongPoll`.
+   * Errors: the same as for `NodeChannel.send`; ApiError when no coordinator is found within
    * `request.timeout.ms`.
    */
   async send<Request, Response>(

@@ -1,9 +1,8 @@
 /**
- * Sends requests to one other node, over a connection that opens on the first request and is replaced after it breaks.
+ * Sends requests to one other node over a `ClientConnection`. The first request opens the connection, and a broken connection is replaced.
  *
- * Requests that arrive while it opens wait for it. A failed request is not repeated, because only its sender knows whether that is safe.
- * The address is looked up for every attempt, so a node that moves is found.
- * Shape: host around `ClientConnection`. Source: org.apache.kafka.server.network.BrokerBlockingSender, ClusterConnectionStates.
+ * While the connection is opening, new requests wait. A failed request is not repeated, because only its sender knows whether that is safe. The node's address is looked up for every connection attempt, so the channel follows a node that moves.
+ * Source: org.apache.kafka.server.network.BrokerBlockingSender, ClusterConnectionStates.
  */
 import { type BackoffSettings, ExponentialBackoff, type Random, StateError, TransportError } from '@skarab/base';
 import type { Api } from '@skarab/protocol';
@@ -20,8 +19,8 @@ export interface ChannelSettings
   readonly reconnect: BackoffSettings;
   readonly random: Random;
   /**
-   * A connection that was idle for longer is replaced by the next request, because the node may be about to close it (`connections.max.idle.ms`).
-   * Default: never.
+   * The longest time for which a connection may be idle (`connections.max.idle.ms`). After that, the next request opens a new connection, because the node may be about to close the old one.
+   * Default: no limit.
    */
   readonly maxIdleMs?: number;
   /** Called when a node rejects the credentials of a new connection. */
@@ -34,7 +33,7 @@ export interface NodeChannelOptions extends ChannelSettings {
   readonly node: string;
   /** Returns undefined while the address is unknown. */
   readonly address: () => Address | undefined;
-  /** Called when a connection attempt begins. If the attempt is slow, the returned function is called, and resolves with true to abort it. That function must never reject. */
+  /** Called when a connection attempt begins, and returns a check. The channel calls the check if the attempt is slow, and aborts the attempt if the check resolves with true. The check must never reject. */
   readonly onAttempt?: (() => () => Promise<boolean>) | undefined;
 }
 

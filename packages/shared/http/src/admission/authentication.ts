@@ -73,8 +73,8 @@ export class Authentication {
   }
 
   /**
-   * Returns the headers that a forwarded request needs besides `authorization`, so that the receiving node identifies the same caller. Returns undefined if the request
-   * cannot be forwarded, because the receiving node would mistake this node's certificate for the caller's.
+   * Returns the headers that a forwarded request needs besides `authorization`. They let the receiving node identify the same caller.
+   * Returns undefined if the request cannot be forwarded safely, because the receiving node would take this node's certificate for the caller's.
    */
   forwardingHeaders({ caller, method, url }: ForwardedRequest): Readonly<Record<string, string>> | undefined {
     const { nodes, certificates } = this.#options;
@@ -85,7 +85,7 @@ export class Authentication {
   async #passwordCaller(users: UserFile, credentials: string, network: string): Promise<Caller> {
     const basic = parseBasicCredentials(credentials);
     if (basic === undefined) throw this.#unauthorized();
-    // Record the user's state for later revocation checks before the password check, because the user file may change during that check.
+    // Record the user's state before checking the password, because the user file may change during the check. Later revocation checks compare against the recorded state.
     const isRevoked = users.revocationOf(basic.username);
     this.#passwords ??= new PasswordAuthenticator(users, this.#options.clock);
     if (!(await this.#passwords.check(network, basic))) throw this.#unauthorized();

@@ -1,7 +1,11 @@
 /**
  * Limits the connections of a port so that no client can lock others out.
  *
- * One client network may use all connections while no other network needs any, because that network may be a proxy. When the port is full, a new connection replaces a connection on which no request has been admitted yet. If there is none, it replaces a connection of a network that has far more connections than the new client's network.
+ * One client network may use all connections as long as no other network needs any, because that network may be a proxy.
+ *
+ * When the port is full, a new connection replaces an existing one. The candidates are, in order:
+ * 1. A connection on which no request has been admitted yet.
+ * 2. A connection from a network that has far more connections than the new client's network.
  */
 
 export interface Connection {
@@ -11,7 +15,7 @@ export interface Connection {
   readonly close: () => void;
 }
 
-/** Connections without an admitted request are closed first only if they exceed this share of the connection limit. While there are fewer, they probably belong to clients that are about to authenticate. */
+/** When the port is full, connections without an admitted request are closed first, but only if they exceed this share of the connection limit. A smaller number of them probably belongs to clients that are about to authenticate. */
 const UNADMITTED_SHARE = 0.1;
 
 /** Connections by network, the oldest first. */

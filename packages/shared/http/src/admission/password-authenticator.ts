@@ -1,7 +1,11 @@
 /**
- * Checks passwords and throttles guessing, without mistaking a burst of valid requests, or many users behind one proxy, for an attack.
+ * Checks passwords and throttles guessing. A burst of valid requests, or many users behind one proxy, must not be mistaken for an attack.
  *
- * The passwords from one network are checked one at a time, and not at all while the network is blocked for too many failures. A "familiar" user, who has authenticated from that network before, is exempt from the block and has a separate count of failures. An attacker thus never gets a guess for free: a response reveals whether a password is right only if a wrong password would have been counted as a failure.
+ * - The passwords from one network are checked one at a time.
+ * - After too many failures, the network is blocked, and its passwords are not checked at all.
+ * - A "familiar" user has authenticated from that network before. Such a user is exempt from the block, and has a separate count of failures.
+ *
+ * An attacker never gets a guess for free: a response reveals whether a password is right only if a wrong password would have counted as a failure.
  */
 import { type Clock, ConcurrencyLimit } from '@skarab/base';
 import { HttpError } from '../http-error.ts';

@@ -24,7 +24,10 @@ export class TrustedProxies {
     }
   }
 
-  /** Returns the client's address. That is the peer's address unless the peer is a trusted proxy, and otherwise the last hop in X-Forwarded-For that is not a trusted proxy. Earlier hops are ignored, because a client can forge them. */
+  /**
+   * Returns the client's address. Normally that is the peer's address.
+   * If the peer is a trusted proxy, it is the last hop in X-Forwarded-For that is not a trusted proxy. Earlier hops are ignored, because a client can forge them.
+   */
   clientOf({ socket, headers }: Incoming): string | undefined {
     let address = socket.remoteAddress && canonicalAddress(socket.remoteAddress);
     if (this.#networks === undefined) return address;

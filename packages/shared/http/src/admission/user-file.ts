@@ -40,7 +40,7 @@ export class UserFile {
     return isCorrect && user !== undefined && this.#isAllowed(user);
   }
 
-  /** Returns a function that reports whether, since this call, the user has been removed, has a different password, or has lost the required role. */
+  /** Returns a check for whether a user's access has been revoked since `revocationOf` was called. Access is revoked if the user is removed, gets a different password, or loses the required role. */
   revocationOf(name: string): () => boolean {
     const passwordText = this.#users.current.get(name)?.passwordText;
     return () => {

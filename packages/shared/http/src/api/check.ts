@@ -91,8 +91,8 @@ class UncheckedList {
 }
 
 /**
- * The schema of a long list. Its items are checked after the rest of the body, with yields to the event loop in between. The list must be the body of a declared route or a top-level field of that body, and no
- * transform may read it.
+ * Returns the schema of a long list. Its items are checked after the rest of the body, and the check yields to the event loop regularly.
+ * The list must be the body of a declared route, or a top-level field of that body. No transform may read the list.
  */
 export function longList<Item>(item: Schema<Item>, maxLength = Number.MAX_SAFE_INTEGER): Schema<Item[]> {
   const deferred = v.pipe(

@@ -35,7 +35,7 @@ export interface ApiStyle<Context> {
   /** The prefix of all paths. Default: none. */
   readonly prefix?: string;
   readonly defaults?: Pick<RouteDetails, 'bodyTypes' | 'responseTypes'>;
-  /** Wraps each request: it checks permissions, calls `respond` with the handler's first argument, and converts errors. Nothing is parsed before `respond` is called. */
+  /** Wraps the handling of each request. This function checks permissions, calls `respond`, and converts errors. The value that it passes to `respond` becomes the handler's first argument. Nothing is parsed before `respond` is called. */
   readonly serve: (
     request: HttpRequest,
     respond: (context: Context) => Promise<HttpResponse>,

@@ -1,12 +1,11 @@
 /**
  * Limits the number of connections of each address, of each listener, and of all listeners of a role together.
  *
- * ```
- *  accepted ─► is a slot free? ── yes ─► take ─► … ─► give back ─► `onFree` of each listener
- *                     └── no ──► waits until `onFree`
- *  the address has reached its limit ─► refused
- * ```
- * The inter-broker listener is protected if there are other listeners: it always gets a slot, for which another listener closes a connection.
+ * - A new connection takes a slot, and gives it back when it closes. The `onFree` of each listener is then called.
+ * - If no slot is free, the connection waits until `onFree` is called.
+ * - If the connection's address has reached its limit, the connection is refused.
+ *
+ * If there are several listeners, the inter-broker listener is protected. It always gets a slot, and another listener closes a connection to make room.
  * Source: kafka.network.ConnectionQuotas (`max.connections`, `listener.name.….max.connections`, `max.connections.per.ip` and its overrides).
  */
 

@@ -90,7 +90,7 @@ export class FramePool {
     return this.#classes[index];
   }
 
-  /** Frees one buffer of the least recently used size class. Returns false, and frees nothing, if that class is `own`. */
+  /** Frees one buffer of the least recently used size class. If that class is `own`, the class of the caller's buffer, frees nothing and returns false. */
   #dropOneUsedBefore(own: SizeClass): boolean {
     let oldest = own;
     for (const each of this.#classes) if (each.idle.length > 0 && each.lastUse < oldest.lastUse) oldest = each;

@@ -6,7 +6,7 @@
 
 /** The main thread confirms the bytes that it has consumed in steps of at least this size. */
 export const CONFIRMATION_BYTES: number = 32 * 1024;
-/** Each connection's own read credit. It is larger than the amount that the main thread may leave unconfirmed, so a connection that has used up its credit is sure to get a confirmation. */
+/** The read credit that each connection has for itself. It exceeds the amount that the main thread may leave unconfirmed. So a connection that has used up its credit always gets a confirmation, and can read again. */
 const OWN_BYTES = 2 * CONFIRMATION_BYTES;
 /** The most unconfirmed bytes of one connection. This is the usual size of a large request, so one request can be decrypted while the previous one is handled. */
 const MAX_CONNECTION_BYTES = 1024 * 1024;

@@ -1,10 +1,12 @@
 /**
  * Limits the number of queued requests and the memory of all requests, over all connections of a node. A queued request has not started yet.
  *
- * ```
- *  a large request begins ─► reserve ── true ─► received completely ─► onArrived ─► onStarted ─► response: release
- *                               └── false ──► its connection stops reading until `onFree` is called
- * ```
+ * A large request goes through these calls:
+ * 1. `reserve`, when its first bytes arrive. If the result is false, its connection stops reading until `onFree` is called.
+ * 2. `onArrived`, when it has been received completely.
+ * 3. `onStarted`, when it starts to run.
+ * 4. `release`, when it has its response.
+ *
  * While the budget is used up, connections with queued requests stop reading. Other connections may always begin a request, so that no connection starves.
  * The last large request that gets memory may exceed the limit, so that even a request larger than the whole budget can be received.
  * Source: `queued.max.requests` and `queued.max.request.bytes` of kafka.network.RequestChannel, SocketServer and SimpleMemoryPool.

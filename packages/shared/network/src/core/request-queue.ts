@@ -4,7 +4,9 @@
  * JVM Kafka runs one request of a connection at a time. In Skarab, a Produce request may also start while earlier Produce requests wait for replication (`overlaps`).
  * Clients cannot tell the difference, because the batches are staged in the order of the requests.
  *
- * Shape: reactor. Invariants: responses are sent in request order; a request that does not overlap starts only when no other request is running.
+ * This class does no I/O. It keeps two invariants:
+ * - Responses are sent in request order.
+ * - A request that does not overlap starts only when no other request is running.
  */
 
 /** One request from its frame to its response. */

@@ -2,7 +2,7 @@
  * Measures a rate over the last time windows, including the current window.
  *
  * Values older than all windows are dropped. The rate is always averaged over at least the length of N - 1 of the N windows, so that a first burst does not count as a high
- * rate. Pure. Source: org.apache.kafka.common.metrics.stats.Rate, SampledStat; org.apache.kafka.server.quota.QuotaUtils.
+ * rate. This class does no I/O, and gets the time as an argument. Source: org.apache.kafka.common.metrics.stats.Rate, SampledStat; org.apache.kafka.server.quota.QuotaUtils.
  */
 
 /** The number and the size of the windows over which rates are measured. */

@@ -34,7 +34,7 @@ export interface ListenerOptions {
   readonly slots?: ConnectionSlots;
   /** Counts a new connection and returns how many milliseconds it must wait. Default: 0. */
   readonly connectionDelayMs?: (nowMs: number) => number;
-  /** Returns 0, or the milliseconds after which the new connection is closed because its address creates connections too fast. Default: 0. */
+  /** Returns 0 if a new connection from this address is allowed. If the address creates connections too fast, returns the delay in milliseconds after which the connection is closed. Default: always 0. */
   readonly ipThrottleMs?: (address: string, nowMs: number) => number;
   readonly backlog: number;
   /** The socket buffer sizes of each connection. By default, the kernel tunes them. */

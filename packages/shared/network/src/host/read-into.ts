@@ -12,7 +12,11 @@ interface SocketInternals {
   [field: symbol]: unknown;
 }
 
-/** Redirects a socket's reads into `buffer`. `onRead` is called with the number of bytes read, and stops reading by returning false. Returns false, and changes nothing, if this Node version works differently or bytes have already arrived. */
+/**
+ * Redirects a socket's reads into `buffer`. `onRead` is called with the number of bytes read, and can stop the reading by returning false.
+ *
+ * The redirection is impossible if this Node version works differently, or if bytes have already arrived. `readInto` then changes nothing and returns false.
+ */
 export function readInto(buffer: Buffer, socket: Socket, onRead: (length: number) => boolean): boolean {
   const internals = socket as unknown as SocketInternals;
   const donor = new Socket({ onread: { buffer, callback: onRead } }) as unknown as SocketInternals;

@@ -1,10 +1,12 @@
 /**
  * The server side of TLS: runs the handshakes of a listener's connections.
  *
- * ```
- *  accepted ─► waiting: no ClientHello yet ─► queued ─► handshake ─┬─ done ─► frames over the secured socket
- *                                                                  └─ failed, timed out, too many ─► closed
- * ```
+ * 1. An accepted connection waits for its ClientHello.
+ * 2. It then waits in a queue for its handshake to start.
+ * 3. After a successful handshake, frames are read from the secured socket.
+ *
+ * A connection is closed if its handshake fails or times out, or if too many connections are waiting.
+ *
  * A handshake with an RSA key takes about a millisecond of CPU time, so only one handshake starts in each turn of the event loop. When a thousand clients
  * connect at once, the requests of other clients are delayed by about a millisecond, not by a second. The handshakes run in a `tls.Server` that never listens,
  * because Node verifies client certificates only in a `tls.Server`.

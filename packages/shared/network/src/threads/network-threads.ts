@@ -1,11 +1,10 @@
 /**
  * The threads to which the TLS listeners of a node move their connections.
  *
- * ```
- *  main thread:     accept ─► ThreadTransport ◄─► ServerConnection: frames, order, SASL, quotas, handlers
- *                      │ socket      ▲ ▼ decrypted bytes; responses, with files by their descriptors
- *  network thread:     └─► TlsTransport ◄─► Relay
- * ```
+ * The main thread accepts a socket and moves it to a network thread. There, a `TlsTransport` does the TLS work, and a `Relay` exchanges messages with the main thread.
+ *
+ * In the main thread, a `ThreadTransport` passes the decrypted bytes to the `ServerConnection`. So framing, ordering, SASL, quotas and handlers all stay in the main thread. Responses travel the other way, and refer to files by their descriptors.
+ *
  * A thread starts when a connection needs it. A new connection goes to the thread that has the fewest, and stays there.
  */
 import { Socket } from 'node:net';

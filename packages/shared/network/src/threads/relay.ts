@@ -157,7 +157,7 @@ export class Relay {
     this.#reportIfReleased();
   }
 
-  /** Tells the main thread once the closed connection reads no file any more. A file read may outlast the connection, and until the read ends, its descriptor must not be closed and reused for another file. */
+  /** Tells the main thread when a closed connection has finished its last file read. A read may outlast the connection. Until the read ends, the main thread must not close the file's descriptor, which could be reused for another file. */
   #reportIfReleased(): void {
     if (this.#isClosed && this.#openFiles === 0) this.#settings.mailbox.post({ kind: 'released', id: this.#id });
   }

@@ -15,6 +15,7 @@ import { MemoryObjectStore } from './memory-store.ts';
 export type Operation = 'put' | 'upload' | 'get' | 'read' | 'describe' | 'delete' | 'list';
 
 /**
+ * A fault that can be injected into a request:
  * - `error`: the request fails and has no effect.
  * - `slow`: the response takes `slowMs` longer.
  * - `hang`: no response comes, so the request fails at its deadline.

@@ -1,11 +1,10 @@
 /**
  * Splits a byte stream into Kafka frames: a 4-byte big-endian length, then that many bytes.
  *
- * ```
- *  small frames, and the start of large ones:   socket ─► shared buffer ─ push ─► copied into the frame's buffer
- *  the rest of a large frame:                   socket ─► `space` of the frame's buffer ─ fill ─► no copy
- * ```
- * Shape: reactor; calls back with each complete frame, in a buffer of its own.
+ * Small frames, and the start of large frames, are read into a shared buffer. `push` then copies them into the frame's own buffer. The rest of a large frame is read directly into the frame's buffer (`space`, then `fill`), which avoids the copy.
+ *
+ * This class does no I/O. It calls back with each complete frame.
+ *
  * Invariant: uses no more memory than what has arrived, plus one first buffer. The buffer of a larger frame has the frame's length, and the operating
  * system provides its memory as bytes are written to it.
  */
@@ -62,7 +61,7 @@ export class FrameAssembler {
     this.#frame = undefined;
   }
 
-  /** The buffer that the next bytes should be read into, followed by `fill`; undefined if they should be passed to `push`. */
+  /** The buffer into which the caller should read the next bytes, before it calls `fill`. If this is undefined, the caller should pass the bytes to `push` instead. */
   get space(): Buffer | undefined {
     if (this.#frame === undefined || this.#frameLength - this.#received < MIN_SPACE_BYTES) return undefined;
     return this.#roomFor(this.#received + MIN_SPACE_BYTES).subarray(this.#received);

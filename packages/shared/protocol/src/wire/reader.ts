@@ -1,7 +1,7 @@
 /**
  * Reads the protocol's big-endian primitives from a frame or other bytes.
  *
- * Shape: codec. Every length is checked against the remaining bytes before anything is allocated, so that memory use is limited by the size of the
+ * Every length is checked against the remaining bytes before anything is allocated, so that memory use is limited by the size of the
  * frame. Byte values are views of the frame, not copies. Errors: `ProtocolError`, never RangeError.
  */
 import type { Uuid } from '@skarab/base';

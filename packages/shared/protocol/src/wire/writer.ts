@@ -1,7 +1,7 @@
 /**
  * Writes the protocol's big-endian primitives to a list of chunks: small fields are collected in buffers, records are passed through.
  *
- * Shape: codec. Writers without a capacity take their buffers from a shared slab, so that a small message needs no allocation. The bytes that
+ * Writers without a capacity take their buffers from a shared slab, so that a small message needs no allocation. The bytes that
  * `chunks()` returns stay valid. Messages are written in a single pass, without determining their size first.
  */
 import { Buffer } from 'node:buffer';
@@ -278,7 +278,7 @@ export class Writer {
     else this.stringArray(items, flexible);
   }
 
-  /** Writes unknown tagged fields from index `next` on with tags below `limit`. Returns the index of the first one not written. */
+  /** Writes the unknown tagged fields whose tags are below `limit`, starting at index `next`. Returns the index of the first field that was not written. */
   unknownTaggedFields(fields: readonly TaggedField[] | undefined, next: number, limit: number): number {
     if (fields === undefined) return next;
     let index = next;

@@ -64,8 +64,8 @@ function aligned(size: number): number {
 }
 
 /**
- * Encodes `source[from, end)`, at most 64 KiB, to `target` at `to` with a fast search, where the bound of the format must be available. The size that
- * precedes a Snappy block is not written. Returns the position after the output.
+ * Encodes `source[from, end)` with a fast search, and writes the result to `target` at `to`. Returns the position after the output.
+ * The input may have at most 64 KiB, and `target` must have room for the format's worst case. The size that precedes a Snappy block is not written.
  */
 export function encodeBlock(
   format: 'lz4' | 'snappy',

@@ -1,7 +1,7 @@
 /**
  * Compression and decompression with all codecs.
  *
- * Decompression never returns more bytes than allowed, and throws only `CorruptDataError`. Shape: codec.
+ * Decompression never returns more bytes than allowed, and throws only `CorruptDataError`.
  */
 import { Buffer } from 'node:buffer';
 import { assert } from '@skarab/base';

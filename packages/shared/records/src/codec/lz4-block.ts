@@ -1,7 +1,7 @@
 /**
  * Encodes LZ4 blocks whose matches a thorough search has found; `block-codec.ts` encodes with a fast search, and decodes.
  *
- * Shape: sequences of `token | literal length… | literals | match offset uint16 LE | match length…`. The high four bits of the token are the
+ * Layout: a block consists of sequences of `token | literal length… | literals | match offset uint16 LE | match length…`. The high four bits of the token are the
  * literal length, the low four the match length minus 4. A value of 15 is continued in further bytes, which are added up to and including the first
  * one below 255. The last sequence ends after its literals. Source: the LZ4 block format description.
  */

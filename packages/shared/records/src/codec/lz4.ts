@@ -2,7 +2,7 @@
  * LZ4 frames as Kafka writes and reads them: with independent blocks of up to 64 KiB (when reading: 4 MiB). Frames are written without content
  * size and checksums; linked blocks are not supported.
  *
- * Shape: `magic uint32 LE | flags | block descriptor | [content size int64] | header checksum | { block size uint32 LE (bit 31: stored) |
+ * Layout: `magic uint32 LE | flags | block descriptor | [content size int64] | header checksum | { block size uint32 LE (bit 31: stored) |
  * block | [block checksum] } | 0 uint32 | [content checksum]`.
  * Source: the LZ4 frame format description; org.apache.kafka.common.compress.Lz4BlockOutputStream and Lz4BlockInputStream.
  */

@@ -1,9 +1,13 @@
 /**
  * Writes and reads the preamble of raw Snappy blocks; `block-codec.ts` encodes and decodes the elements.
  *
- * Shape: `uncompressed size as unsigned varint`, then elements whose first byte has the type in its two low bits. 0: literals, with the length minus
- * one in the upper six bits, where 60 to 63 mean that it follows in 1 to 4 bytes. 1: copy of 4 to 11 bytes with an 11-bit offset. 2: copy of 1 to 64
- * bytes with a 16-bit offset. 3: the same with a 32-bit offset. All integers are little-endian. Source: the Snappy format description.
+ * Layout: the uncompressed size as an unsigned varint, followed by the elements. The two low bits of an element's first byte give its type.
+ * - 0: literals. The upper six bits hold the length minus one. The values 60 to 63 mean that this number follows in 1 to 4 bytes instead.
+ * - 1: a copy of 4 to 11 bytes, with an 11-bit offset.
+ * - 2: a copy of 1 to 64 bytes, with a 16-bit offset.
+ * - 3: a copy of 1 to 64 bytes, with a 32-bit offset.
+ *
+ * All integers are little-endian. Source: the Snappy format description.
  */
 import { CorruptDataError } from '@skarab/base';
 

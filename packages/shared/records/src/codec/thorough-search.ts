@@ -89,8 +89,9 @@ function sequenceCost(matchLength: number): number {
 }
 
 /**
- * Chooses the cheapest match length for each position. Only two lengths can be optimal. `cost` never increases towards the end of the block, so among
- * lengths with the same sequence cost, the longest is best. The only length that can beat it is the longest one with the next lower sequence cost.
+ * Chooses the cheapest match length for each position.
+ *
+ * Only two lengths need to be tried. `cost` never increases towards the end of the block, so the longest match beats all shorter ones with the same sequence cost. The only other candidate is the longest match that has the next lower sequence cost.
  */
 function choose(size: number): void {
   cost[size] = 0;

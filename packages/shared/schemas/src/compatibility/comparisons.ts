@@ -95,7 +95,7 @@ export class Comparisons {
     try {
       const found = [...new Set(comparison.compare())].slice(0, MAX_REPORTED);
       comparison.found = found;
-      // A recursive comparison assumed that this comparison finds no incompatibility, and that was wrong. Drop the results that may rely on the assumption, so that another branch of a union does not reuse them.
+      // This comparison found an incompatibility, but a recursive use of it had assumed that there is none. Drop the cached results that may rely on that wrong assumption, so that another branch of a union does not reuse them.
       if (comparison.isAssumed && found.length > 0) this.#forgetAfter(comparison.key);
       return found;
     } finally {

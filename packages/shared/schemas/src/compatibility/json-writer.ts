@@ -87,10 +87,7 @@ export class JsonWriter {
     return getOrInsert(this.#single, `${keyword} ${keyOfValue(value)}`, () => new Map([[keyword, value]]));
   }
 
-  /**
-   * Rewrites `unevaluatedProperties` as `additionalProperties`. To keep the meaning, the result also declares the properties that the target of the `$ref` and
-   * the subschemas under `applicators` evaluate.
-   */
+  /** Rewrites `unevaluatedProperties` as `additionalProperties`. The two keywords differ in one way: the first also exempts properties that subschemas evaluate. So the result declares those properties itself. They come from the target of the `$ref`, and from the subschemas under `applicators`. */
   withEvaluated(schema: JsonObject, applicators: readonly string[]): JsonObject {
     const rest = schema.get('unevaluatedProperties');
     if (rest === undefined || schema.has('additionalProperties')) return schema;

@@ -13,7 +13,7 @@ export interface JsonPattern {
 
 /** Matches constructs that are valid in both dialects, but were certainly meant as in Java: class intersections and POSIX class names. */
 const JAVA_MEANING = /&&|\\[pP]\{(?:Alpha|Lower|Upper)\}/;
-/** Matches the Java escapes and nested classes that JavaScript misreads without the flag `u`. Omitting that flag is otherwise useful, because JavaScript then accepts `\-`, `[\w-.]` and a lone `{`. */
+/** Matches the Java escapes and nested classes that JavaScript misreads when the flag `u` is not set. For other patterns it is useful to omit the flag, because JavaScript then accepts `\-`, `[\w-.]` and a lone `{`. */
 const MISREAD = /\\[^dDwWsSbBnrtf\W_]|\[(?:\\.|[^\]\\])*\[/;
 
 /**

@@ -1,10 +1,9 @@
 /**
  * Writes a descriptor as the text of a .proto file, in the layout of Confluent's Schema Registry, because the GUID of a schema depends on its text.
  *
- * ```
- *  syntax ─ package ─ imports ─ options ─ messages ─ enums ─ extensions ─ services
- *  message: reserved ─ options ─ fields ─ oneofs ─ ranges ─ extensions ─ messages ─ enums
- * ```
+ * A file is written in this order: syntax, package, imports, options, messages, enums, extensions, services.
+ * A message is written in this order: reserved, options, fields, oneofs, ranges, extensions, messages, enums.
+ *
  * Invariant: the text declares messages in the order of the descriptor, because records refer to messages by position. So a group is written at the position of its
  * message, together with its oneof. A map's entry message is written out explicitly if ordinary messages follow it, because the parser puts the entry messages of `map<…>` fields last.
  */

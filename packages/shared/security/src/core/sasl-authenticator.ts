@@ -1,11 +1,12 @@
 /**
  * Authenticates the client of one connection with SASL, and decides which of its requests are served.
  *
- * ```
- *  ApiVersions ─► SaslHandshake ─► tokens ─► authenticated: every request is served
- *                       ▲                         │
- *                       └── before it expires ────┘ (KIP-368)
- * ```
+ * A client sends its requests in this order:
+ * 1. ApiVersions.
+ * 2. SaslHandshake.
+ * 3. The SASL tokens. After the last token, the client is authenticated and all its requests are served.
+ *
+ * Before its session expires, the client repeats steps 2 and 3 (KIP-368).
  * Any other order closes the connection. Unlike in Kafka, a session also ends when its credentials are revoked.
  * Source: org.apache.kafka.common.security.authenticator.SaslServerAuthenticator, KafkaChannel.maybeBeginServerReauthentication.
  */

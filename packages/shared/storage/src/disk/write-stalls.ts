@@ -13,7 +13,11 @@
 const STALL_MS = 10;
 /** An asynchronous write that takes this long counts as a stall. The threshold is higher than for a synchronous write, because the time includes waiting for the thread pool. */
 const ASYNC_STALL_MS = 25;
-/** A stall is remembered for this many times its duration. While it is remembered, large writes go to the thread pool. The next stall may block the event loop again, but stalls then take less than 1% of the event loop's time. Remembering longer would be wasteful, because background writes take at least a quarter more CPU time. */
+/**
+ * A stall is remembered for this many times its duration. During that time, large writes go to the thread pool.
+ *
+ * Afterwards, the next stall may block the event loop again. With this factor, stalls still take less than 1% of the event loop's time. A higher factor would be wasteful, because background writes take at least a quarter more CPU time.
+ */
 const MEMORY_FACTOR = 300;
 const MAX_MEMORY_MS = 30_000;
 /** The size from which a write counts as large. It is half of a producer's default `batch.size`, so that a full batch is large. */

@@ -1,7 +1,10 @@
 /**
  * A storage in memory with the faults of real ones: I/O errors on demand, torn writes, a full disk, and power loss.
  *
- * `crash` simulates a power loss. Each file keeps its synced content and a random prefix of the writes since then, the last of them possibly torn. Directories keep all changes (creations, renames and deletions) up to the last directory sync and a random prefix of the later ones, as on journaling file systems. A truncation survives only together with all earlier directory changes.
+ * `crash` simulates a power loss:
+ * - Each file keeps its synced content, and a random prefix of the later writes. The last of those writes may be torn.
+ * - Directory changes are creations, renames and deletions. They survive up to the last directory sync, plus a random prefix of the later changes, as on journaling file systems.
+ * - A truncation survives only together with all earlier directory changes.
  */
 import { getOrInsert, type Random } from '@skarab/base';
 import type { MemoryNode } from '../memory/memory-node.ts';

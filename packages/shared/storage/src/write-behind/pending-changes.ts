@@ -49,7 +49,11 @@ export class PendingChanges {
     }
   }
 
-  /** Returns what the path `wanted` will be once all pending changes are applied. `startedNumber` is the number of the last change that the writer may have applied already. At most one of the pending changes up to that number may be a rename. */
+  /**
+   * Returns the state that the path `wanted` will have once all pending changes are applied.
+   *
+   * The writer may already have applied the pending changes up to number `startedNumber`. At most one of those changes may be a rename.
+   */
   lookUp(wanted: string, startedNumber: number): LookUp {
     const patches: Numbered<Patch>[] = [];
     const changedNames = new Set(wanted === this.#root ? this.#byEntry.keys() : []);

@@ -1,9 +1,10 @@
 /**
  * Sends encoded metrics or spans to an OpenTelemetry collector by OTLP over HTTP.
  *
- * One request is in flight at a time and carries all messages that have arrived in the meantime. If the collector is unreachable or overloaded, the
- * request is repeated, and the oldest waiting messages are dropped once they exceed `MAX_QUEUED_BYTES`. If the collector rejects a request with several messages, they are sent again
- * one by one, so that one client's malformed metrics don't affect the metrics of other clients.
+ * One request is in flight at a time and carries all messages that have arrived in the meantime.
+ *
+ * - If the collector is unreachable or overloaded, the request is repeated. The oldest waiting messages are dropped once the queue exceeds `MAX_QUEUED_BYTES`.
+ * - If the collector rejects a request with several messages, they are sent again one by one. That way one client's malformed metrics do not affect the metrics of other clients.
  */
 import { unescape as decodePercents } from 'node:querystring';
 import { backoffMs, type Clock, type Logger, sleep } from '@skarab/base';

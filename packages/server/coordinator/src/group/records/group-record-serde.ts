@@ -1,7 +1,7 @@
 /**
  * The bytes of records in `__consumer_offsets`: keys begin with the record's type, values with their version.
  *
- * Shape: key = type int16 | key message v0; value = version int16 | value message of that version; a null value is a tombstone.
+ * Layout: key = type int16 | key message v0; value = version int16 | value message of that version; a null value is a tombstone.
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde, org.apache.kafka.coordinator.common.runtime.CoordinatorRecordSerde.
  */
 import { CorruptDataError } from '@skarab/base';

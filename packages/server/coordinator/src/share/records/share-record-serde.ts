@@ -1,7 +1,7 @@
 /**
  * Encodes and decodes the records of `__share_group_state`.
  *
- * Shape: key = int16 type, then the key's fields; value = int16 version, then its fields.
+ * Layout: key = int16 type, then the key's fields; value = int16 version, then its fields.
  * Source: org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde, org.apache.kafka.coordinator.common.runtime.CoordinatorRecordSerde.
  */
 import { CorruptDataError } from '@skarab/base';

@@ -1,7 +1,7 @@
 /**
  * Encodes and decodes the records of `__transaction_state`. Keys begin with the record's type, values with their version.
  *
- * Shape: key = type int16 | TransactionLogKey v0; value = version int16 | TransactionLogValue of that version; a null value is a tombstone.
+ * Layout: key = type int16 | TransactionLogKey v0; value = version int16 | TransactionLogValue of that version; a null value is a tombstone.
  * As in JVM Kafka, the last producer epoch is not written. So a producer that retries InitProducerId after a change of coordinator is fenced.
  * Source: org.apache.kafka.coordinator.transaction.TransactionLog.
  */

@@ -7,7 +7,7 @@
  *                            └───────── the map ───────────────┘
  * ```
  * Only reads and writes files; swapping the new segments into the log is up to the host and `CleaningPlan`.
- * Shape: steps. Source: org.apache.kafka.storage.internals.log.Cleaner.
+ * The work runs as a generator (see `steps.ts`). Source: org.apache.kafka.storage.internals.log.Cleaner.
  */
 import { MAGIC_V2, nextBatchSize, RecordBatch } from '@skarab/records';
 import type { Storage, StorageFile } from '@skarab/storage';

@@ -1,7 +1,7 @@
 /**
  * The state that deciders read: the newest image with its index, and the soft state of the active controller.
  *
- * Deciders never change the image; only `apply`, `loadSnapshot` and `deactivate` do. Shape: replayer.
+ * Deciders never change the image; only `apply`, `loadSnapshot` and `deactivate` do.
  */
 import { assert, type Steps } from '@skarab/base';
 import { isElrEnabled, metadataVersionOrThrow } from '../image/features-image.ts';

@@ -2,7 +2,7 @@
  * Changes of the metadata since an image: records are replayed into the delta, and `apply` returns the next image.
  *
  * Replay is the only way to change metadata, on controllers and brokers, while loading and afterwards.
- * Shape: replayer. Source: org.apache.kafka.image.MetadataDelta.
+ * Source: org.apache.kafka.image.MetadataDelta.
  */
 import { aclFromRecord, type StandardAcl } from '../image/acls-image.ts';
 import { type DelegationToken, tokenFromRecord } from '../image/delegation-tokens-image.ts';

@@ -1,7 +1,7 @@
 /**
  * Encodes and decodes metadata records, the values of records in the metadata log and its snapshots.
  *
- * Shape: frameVersion varint (1) | type varint | version varint | fields of the record.
+ * Layout: frameVersion varint (1) | type varint | version varint | fields of the record.
  * Source: org.apache.kafka.metadata.MetadataRecordSerde, AbstractApiMessageSerde.
  */
 import { assert, CorruptDataError } from '@skarab/base';

@@ -1,7 +1,7 @@
 /**
  * The roles of a replica in the quorum.
  *
- *                     - A replica starts as unattached. It becomes a follower when it learns of a leader.
+ * - A replica starts as unattached. It becomes a follower when it learns of a leader.
  * - An unattached voter becomes prospective after a timeout. So does a voter that follows, when its fetches time out.
  * - A prospective voter becomes a candidate when a majority grants its pre-vote. If it loses the pre-vote, it becomes unattached or a follower again.
  * - A candidate becomes the leader when a majority votes for it. After a timeout, it becomes prospective again.

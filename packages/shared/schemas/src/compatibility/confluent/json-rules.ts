@@ -129,7 +129,7 @@ export class ConfluentJsonRules {
     return this.#countPairs(members, written) === Math.min(members.length, written.length);
   }
 
-  /** Returns how many of the writer's members can be paired with distinct members of the reader that accept them: the size of a maximum matching. */
+  /** Pairs each of the writer's members with a reader's member that accepts it, and uses each reader's member at most once. Returns the largest possible number of pairs, which is the size of a maximum matching. */
   #countPairs(members: readonly JsonShape[], written: readonly JsonShape[]): number {
     const partners = new Map<number, number>();
     const pair = (index: number, tried: Set<number>): boolean => {

@@ -1,6 +1,9 @@
 /**
- * Decides whether Confluent's registry accepts a change of a Protobuf schema. That registry treats all enums as numbers and skips groups. It compares labels
- * only if the text gives both fields a label, and compares the fields of a oneof only with a oneof of the same name.
+ * Decides whether Confluent's registry accepts a change of a Protobuf schema. Confluent's rules have these special cases:
+ * - All enums are treated as numbers.
+ * - Groups are skipped.
+ * - Labels are compared only if the text gives both fields a label.
+ * - The fields of a oneof are compared only with a oneof of the same name.
  *
  * Source: the behaviour of Confluent's Schema Registry 8.3.1.
  */

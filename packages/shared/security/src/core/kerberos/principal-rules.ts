@@ -13,7 +13,10 @@ type Rule = (realm: string, ...components: readonly string[]) => string | undefi
 const RULE = /^(?:DEFAULT|RULE:\[(\d*):([^\]]*)\](?:\(([^)]*)\))?(?:s\/([^/]*)\/([^/]*)\/(g)?)?\/?([LU])?)$/;
 const PRINCIPAL = /^([^/@]*)(?:\/([^/@]*))?@([^/@]*)$/;
 
-/** Returns a function that maps `kafka/host@REALM`; its result is undefined if the name is malformed or no rule applies. Errors: StateError with Kafka's text. */
+/**
+ * Returns a function that maps a principal such as `kafka/host@REALM` to a user name. That function returns undefined if the principal is malformed or no rule applies.
+ * Errors: StateError with Kafka's text.
+ */
 export function principalRules(
   defaultRealm: string,
   rules: readonly string[],
@@ -50,7 +53,10 @@ function parseRule(defaultRealm: string, text: string): Rule {
   };
 }
 
-/** Applies one rule. Returns undefined if the rule does not match. Returns null if matching is too costly, and no later rule may apply then. */
+/**
+ * Applies one rule. Returns undefined if the rule does not match.
+ * Returns null if matching is too costly. The caller must then stop, and not try the later rules.
+ */
 function applied(rule: Rule, realm: string, components: readonly string[]): string | undefined | null {
   try {
     return rule(realm, ...components);

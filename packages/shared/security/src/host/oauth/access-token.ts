@@ -72,7 +72,7 @@ export class AccessToken {
     const wantedMs = lifetimeMs * (refresh.windowFactor + refresh.windowJitter * random.next());
     const latestMs = lifetimeMs - refresh.bufferSeconds * 1000;
     const earliestMs = refresh.minPeriodSeconds * 1000;
-    // Refreshing waits for a minimum period, and keeps a buffer before the expiry (`sasl.login.refresh.*`). If the token's lifetime is too short for both limits, neither applies.
+    // `sasl.login.refresh.*` sets two limits: a minimum time before the refresh, and a minimum time between the refresh and the expiry. If the token's lifetime is too short for both limits, neither applies.
     const isLimited = earliestMs <= latestMs;
     const refreshMs = isLimited ? Math.max(earliestMs, Math.min(wantedMs, latestMs)) : wantedMs;
     return { text, expiresAtMs, refreshAtMs: nowMs + refreshMs };

@@ -1,7 +1,12 @@
 /**
  * The public keys of an identity provider (JWKS), from a URL or a file.
  *
- * The keys are loaded at the first authentication, and again when they are older than the refresh interval or a token names an unknown key. Authentications wait until the keys are loaded. The last known keys remain in use while the provider is unreachable. Source: org.apache.kafka.common.security.oauthbearer.internals.secured.RefreshingHttpsJwks.
+ * The keys are loaded in these cases:
+ * - At the first authentication.
+ * - When they are older than the refresh interval.
+ * - When a token names an unknown key.
+ *
+ * Authentications wait until the keys are loaded. While the provider is unreachable, the last known keys remain in use. Source: org.apache.kafka.common.security.oauthbearer.internals.secured.RefreshingHttpsJwks.
  */
 
 import { Buffer } from 'node:buffer';

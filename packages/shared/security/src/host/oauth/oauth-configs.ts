@@ -30,7 +30,7 @@ export function allowedByKafkaOpts(
 interface OAuthContext {
   /** Java's system properties, which list the URLs and files that are allowed. */
   readonly systemProperties: ReadonlyMap<string, string>;
-  /** Whether an allowlist that is not set allows nothing, as on Kafka's brokers. By default, it allows everything. */
+  /** If true, an allowlist that is not set allows nothing, as on Kafka's brokers. By default, an allowlist that is not set allows everything. */
   readonly needsAllowlists?: boolean;
   /** Returns a property that Kafka 4.3 does not define. Default: there are none. */
   readonly original?: (name: string) => string | undefined;
