@@ -17,11 +17,11 @@ export interface Address {
 export interface SocketEvents {
   /** Called when the connection is open, with the socket's file descriptor if it has one. */
   onOpen(descriptor?: number): void;
-  /** `chunk[0, length)` has arrived. The chunk is only valid during the call. */
+  /** Called when the bytes `chunk[0, length)` have arrived. The chunk is valid only during the call. */
   onBytes(chunk: Buffer, length: number): void;
   /** Returns the buffer into which the next bytes should be read. `onFilled` is called once they are there. If the result is undefined, the bytes are passed to `onBytes` instead. */
   space?(): Buffer | undefined;
-  /** The next `length` bytes have been written to the buffer that `space` returned last. */
+  /** Called when the next `length` bytes have been written to the buffer that `space` returned last. */
   onFilled?(length: number): void;
   /**
    * Called when the connection has ended or could not be opened.
@@ -46,8 +46,8 @@ export interface Dialer {
 
 /** Notified of what happens on the connections to nodes, for metrics. */
 export interface ConnectionObserver {
-  /** A new connection can be used. */
+  /** Called when a new connection is ready for requests. */
   onConnected(node: string): void;
-  /** `latencyMs` is the time since the request was sent, `sizeInBytes` the size of the response. */
+  /** Called for each response. `latencyMs` is the time since the request was sent, and `sizeInBytes` is the size of the response. */
   onResponse(node: string, api: ApiInfo, latencyMs: number, sizeInBytes: number): void;
 }

@@ -13,7 +13,7 @@ export interface PeerConnection {
   readonly listenerName: string;
   readonly remoteAddress: string;
   readonly remotePort: number;
-  /** The client: authenticated by SASL, else by its certificate, else ANONYMOUS. */
+  /** The client's principal. It comes from SASL if the client has used SASL, and otherwise from its certificate. Without either, it is ANONYMOUS. */
   readonly principal: Principal;
   /** The connection's authenticator, or undefined on a listener without SASL. */
   readonly sasl: SaslAuthenticator | undefined;

@@ -40,15 +40,15 @@ export interface Transport {
 export interface TransportEvents {
   /** Returns the buffer into which the next bytes should be read. `onFilled` is called once they are there. If the result is undefined, the bytes are passed to `onBytes` instead. */
   space(): Buffer | undefined;
-  /** The next `length` bytes have been written to the buffer that `space` returned last. */
+  /** Called when the next `length` bytes have been written to the buffer that `space` returned last. */
   onFilled(length: number): void;
-  /** `chunk[0, length)` has arrived. The chunk is only valid during the call. */
+  /** Called when the bytes `chunk[0, length)` have arrived. The chunk is valid only during the call. */
   onBytes(chunk: Buffer, length: number): void;
   /** Called when the write queue has drained after it had exceeded the socket's high-water mark. */
   onDrained(): void;
-  /** The peer will send nothing more. The connection stays open until `close`. */
+  /** Called when the peer will send nothing more. The connection stays open until `close` is called. */
   onEnded(): void;
-  /** The last event, which occurs exactly once; `error` is set if the connection has failed. */
+  /** Called exactly once, as the last event. `error` is set if the connection has failed. */
   onClosed(error: Error | undefined): void;
 }
 

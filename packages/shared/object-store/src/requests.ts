@@ -4,9 +4,9 @@ import { ObjectStoreError, type ObjectStoreErrorCode, type ReadOptions } from '.
 
 export interface RequestOptions {
   readonly clock: Clock;
-  /** How long an attempt may take, besides one second for each 100 kB that it sends. Default: 30 s. */
+  /** The timeout of one attempt. One second is added for each 100 kB that the attempt sends. Default: 30 s. */
   readonly timeoutMs?: number | undefined;
-  /** How often a request is sent at most, if the store is unavailable. Default: 5. */
+  /** The maximum number of attempts for a request while the store is unavailable. Default: 5. */
   readonly maxAttempts?: number | undefined;
 }
 

@@ -11,7 +11,7 @@ const MIN_MATCH: usize = 4;
 const MATCH_START_MARGIN: usize = 12;
 const MATCH_END_MARGIN: usize = 5;
 const HASH_BITS = 13;
-/** The table has the last position with each hash, relative to the block, as uint16. */
+/** For each hash, the table holds the last position with that hash. Positions are uint16 values, relative to the block. */
 const TABLE_SIZE: usize = 2 << HASH_BITS;
 /** The step grows by one after 2^SKIP_SHIFT misses. */
 const SKIP_SHIFT: usize = 6;

@@ -27,7 +27,7 @@ export const CLUSTER_NAME = 'kafka-cluster';
  * - `if allowed`: only grants. Use it if the client can do without the permission, or did not ask for the resource.
  * - `never`: none. Use it if the decision only serves to describe the client's permissions.
  *
- *  JVM Kafka's terms are logIfAllowed and logIfDenied.
+ * JVM Kafka's terms are logIfAllowed and logIfDenied.
  */
 export type Audit = 'always' | 'if allowed' | 'never';
 

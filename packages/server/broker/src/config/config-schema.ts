@@ -1,7 +1,7 @@
 /**
  * Adapts the configuration catalogue to the controller's `ConfigSchema` port.
  *
- * Pure. Source: kafka.server.ControllerConfigurationValidator, org.apache.kafka.metadata.KafkaConfigSchema.
+ * Source: kafka.server.ControllerConfigurationValidator, org.apache.kafka.metadata.KafkaConfigSchema.
  */
 import { reasonInvalidTopicName } from '@skarab/base';
 import {

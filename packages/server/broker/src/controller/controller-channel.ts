@@ -22,7 +22,7 @@ export interface ControllerChannel {
 export interface ControllerChannels {
   /** Registration and heartbeats, which must never wait for other requests. */
   readonly lifecycle: ControllerChannel;
-  /** Requests for replicas: in-sync replicas, directories, producer IDs. */
+  /** The channel for requests about in-sync replicas, log directories and producer IDs. */
   readonly replicas: ControllerChannel;
   /** Requests of clients, in envelopes. */
   readonly forwarding: ControllerChannel;

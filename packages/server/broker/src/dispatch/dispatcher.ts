@@ -39,7 +39,7 @@ interface DispatcherOptions {
   readonly intercept?: RequestInterceptor;
 }
 
-/** Returns the handler of a request: `handler` itself, or one that injects a fault. */
+/** Chooses the handler for a request. Returns either `handler` itself, or a handler that injects a fault. */
 export type RequestInterceptor = (handler: AnyApiHandler, context: RequestContext, request: object) => AnyApiHandler;
 
 const HEADER_BYTES = 8;

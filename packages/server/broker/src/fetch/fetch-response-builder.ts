@@ -1,7 +1,7 @@
 /**
  * Builds the response to a fetch from the read results of its partitions.
  *
- * Pure. Source: kafka.server.KafkaApis.handleFetchRequest.
+ * Source: kafka.server.KafkaApis.handleFetchRequest.
  */
 import type { UpperBound } from '@skarab/log';
 import {

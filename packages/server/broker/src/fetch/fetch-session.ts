@@ -38,7 +38,7 @@ export interface FetchOutcome {
 
 const MAX_EPOCH = 0x7fffffff;
 
-/** The key of a partition in a session: by topic ID or by name, as the client requests it. */
+/** Returns the key of a partition in a session. The key uses the topic ID or the topic name, whichever the client's request uses. */
 function sessionKey(usesTopicIds: boolean, partition: Pick<FetchPartition, 'topicId' | 'topic' | 'partition'>): string {
   return `${usesTopicIds ? partition.topicId : partition.topic}\u0000${partition.partition}`;
 }

@@ -39,7 +39,7 @@ interface NodeListenersOptions {
   readonly advertised: readonly Endpoint[];
   /** Returns the current configuration. */
   readonly config: () => BrokerConfig;
-  /** Returns the current metadata: quotas of IP addresses, and credentials. */
+  /** Returns the current metadata image, which holds the IP address quotas and the credentials. */
   readonly image: () => MetadataImage;
   readonly logins: LoginContexts;
   readonly handler: ApiFrameHandler;

@@ -1,5 +1,6 @@
 /**
- * Appends to the log of a partition, as leader or as follower, and the checks before that. Source: kafka.cluster.Partition.
+ * Validates batches and appends them to a partition's log, both on the leader and on followers.
+ * Source: kafka.cluster.Partition.
  */
 import type { AppendOptions, AppendResult, PartitionLog } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';

@@ -60,7 +60,7 @@ export interface ReplicaManagerOptions {
   /** Called when a replica is in a different directory than the metadata says, or the metadata has none yet. */
   readonly onDirectoryChosen: (partition: Pick<Partition, 'topicId' | 'index'>, directoryId: string) => void;
   readonly shortened: readonly ShortenedReplica[];
-  /** Called for a future log: a restart has interrupted the replica's move to another directory. */
+  /** Called when a future log is found at startup. That means that a restart has interrupted the replica's move to another directory. */
   readonly onFutureFound: (partition: Partition, future: PartitionLog) => void;
   readonly clock: Clock;
   readonly logger: Logger;

@@ -1,4 +1,4 @@
-/** The OAUTHBEARER settings of one listener: its prefixed settings, falling back to the node's. */
+/** The OAUTHBEARER settings of one listener. A setting with the listener's prefix overrides the node's setting. */
 import type { BrokerConfig } from '@skarab/config';
 import { type LoginModule, OAuthConfigs } from '@skarab/security';
 import type { LoginContexts } from './login-contexts.ts';

@@ -20,7 +20,7 @@ interface SharePartitionManagerOptions {
   readonly clock: Clock;
 }
 
-/** Errors that show that the share partition's state is stale: the next fetch creates it again. */
+/** The errors that show that a share partition's state is stale. After such an error, the next fetch creates the share partition again. */
 const FENCING_ERRORS: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.FENCED_STATE_EPOCH,

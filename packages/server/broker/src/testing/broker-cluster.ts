@@ -51,7 +51,7 @@ export interface BrokerClusterOptions {
 }
 
 export interface ClusterTopic {
-  /** The brokers of each partition, leader first, in place of `partitions` and `replicationFactor`. */
+  /** The broker IDs of each partition's replicas, with the leader first. If set, it replaces `partitions` and `replicationFactor`. */
   readonly replicas?: readonly (readonly number[])[];
   readonly topic: string;
   readonly partitions: number;

@@ -1,7 +1,7 @@
 /**
  * The groups of one shard, by ID.
  *
- * The set of groups is hard state on the timeline. The contents of a classic group are soft state (see ClassicGroup).
+ * The set of groups follows the log, and is reverted if a write fails. The contents of a classic group change directly in memory (see ClassicGroup).
  */
 import type { Timeline } from '../runtime/timeline.ts';
 import { TimelineMap } from '../runtime/timeline-map.ts';

@@ -15,7 +15,7 @@ export abstract class ModernGroup<M> {
   abstract readonly groupEpoch: number;
   readonly groupId: string;
   readonly members: TimelineMap<string, M>;
-  /** Soft state: the group epoch as of the last check of the topics; null if a new check was requested. */
+  /** The group epoch at the last check of the topics, or null if a new check was requested. It is not persisted. */
   #metadataEpoch: number | null = null;
 
   constructor(groupId: string, timeline: Timeline) {

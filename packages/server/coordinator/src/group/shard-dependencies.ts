@@ -15,7 +15,7 @@ import type { GroupRecord } from './records/group-record.ts';
 export interface ShardDependencies {
   readonly registry: GroupRegistry;
   readonly offsets: OffsetStore;
-  /** Keeps track of uncommitted changes to the hard state of groups. */
+  /** Tracks the uncommitted changes of groups, so that they can be reverted if a write fails. */
   readonly timeline: Timeline;
   /** The cluster's topics, and the groups that subscribe to them. */
   readonly topics: SubscribedTopicsIndex;

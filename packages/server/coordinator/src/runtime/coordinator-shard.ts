@@ -14,7 +14,7 @@ export interface ReplaySource {
   readonly producerId: number;
 }
 
-/** A state machine whose hard state is derived from its log. `U` is its record type. */
+/** A state machine whose persistent state is rebuilt by replaying its log. `U` is its record type. */
 export interface CoordinatorShard<U> {
   /** Applies one record. Hard state must change only here. */
   replay(record: U, source: ReplaySource): void;

@@ -40,12 +40,12 @@ export abstract class Coordinator<S extends CoordinatorShard<U>, U, E> {
     this.runtime.onAppended(partition, appendId, nextOffset, nowMs);
   }
 
-  /** The batch of an 'append' effect is not in the log and will not be appended later. */
+  /** Called when the batch of an 'append' effect could not be appended. The batch must not be appended later either. */
   onAppendFailed(partition: number, appendId: number, error: ErrorCode, nowMs: number): void {
     this.runtime.onAppendFailed(partition, appendId, error, nowMs);
   }
 
-  /** Every offset below `highWatermark` is committed. */
+  /** Called when the high watermark has advanced. Every offset below `highWatermark` is committed. */
   onCommitted(partition: number, highWatermark: number, nowMs: number): void {
     this.runtime.onCommitted(partition, highWatermark, nowMs);
   }

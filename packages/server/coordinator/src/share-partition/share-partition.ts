@@ -40,7 +40,7 @@ export interface WriteStateEffect {
   readonly stateBatches: readonly StateBatch[];
 }
 
-/** Complete delayed fetches of the partition: they may find records now. */
+/** Tells the host to complete the partition's delayed fetches, because they may find records now. */
 export interface WakeEffect {
   readonly type: 'wake';
 }
@@ -224,7 +224,7 @@ export class SharePartition {
     });
   }
 
-  /** Completes a 'write' effect: `failure` is null if the changes are persisted. */
+  /** Called when the write of a 'write' effect has ended. `failure` is null if the changes were persisted. */
   onWritten(writeId: number, failure: ShareProblem | null): void {
     const write = this.#writes.get(writeId);
     assert(write !== undefined, 'write has already completed');

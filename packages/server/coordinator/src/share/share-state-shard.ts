@@ -1,7 +1,7 @@
 /**
  * The state machine of one partition of `__share_group_state`: the persisted states of the share partitions that hash to it.
  *
- * All state is hard: a snapshot replaces the state of its key, an update is merged into it, a tombstone removes it. Deciders have their own files.
+ * All state is persisted in the log. A snapshot replaces the state of its key, an update is merged into that state, and a tombstone removes it. Deciders have their own files.
  * Source: org.apache.kafka.coordinator.share.ShareCoordinatorShard.
  */
 import { getOrInsert, type Uuid } from '@skarab/base';

@@ -18,7 +18,7 @@ interface PendingTransaction {
   readonly metadata: TransactionMetadata;
   attempt: number;
   remaining: PartitionSet;
-  /** True if a partition fenced the marker: the transaction is left to the next coordinator. */
+  /** True if a partition has rejected the marker as fenced. The next coordinator then completes the transaction. */
   isGivenUp: boolean;
 }
 
@@ -43,7 +43,7 @@ export class PendingMarkers {
     return this.#byId.get(transactionalId)?.metadata === metadata;
   }
 
-  /** Returns the partitions that have no marker yet: all of them if no markers are being written. */
+  /** Returns the partitions that have no marker yet. If the writing of markers has not started, returns all partitions. */
   remaining(transactionalId: string, metadata: TransactionMetadata): PartitionSet {
     const markers = this.#byId.get(transactionalId);
     return markers?.metadata === metadata ? markers.remaining : metadata.partitions;

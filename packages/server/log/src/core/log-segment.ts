@@ -129,7 +129,7 @@ export class LogSegment {
     this.timeIndex.maybeAppend(this.maxTimestamp.timestamp, this.maxTimestamp.offset);
   }
 
-  /** The largest timestamp with the last offset of its batch; (-1, base offset) if there is none. */
+  /** The largest timestamp, and the last offset of the batch that contains it. If no record has a timestamp, the values are -1 and the segment's base offset. */
   get maxTimestamp(): TimestampOffset {
     return this.timestamps.value;
   }

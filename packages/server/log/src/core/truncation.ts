@@ -64,7 +64,7 @@ export function historyOf({ logStartOffset, localStartOffset, epochs, snapshots 
   return { logStartOffset, endOffset: localStartOffset, epochs: epochs.entries, producerSnapshot };
 }
 
-/** Removes everything; the log continues, locally empty, at the end of `history`. */
+/** Removes all local records. The log then continues at the end offset of `history`. */
 export function startAfter(state: LogState, history: LogHistory): void {
   const { logStartOffset, endOffset, producerSnapshot } = history;
   writeStaged(state);

@@ -48,7 +48,10 @@ async function whenWritten(host: LogHost, { logDir }: PartitionLog): Promise<voi
   });
 }
 
-/** Copies up to `maxBytes` synchronously, for the last, recently written bytes. Errors: as `copyNext`. */
+/**
+ * Copies up to `maxBytes` synchronously. Use it only for the last bytes of the log, which were written recently.
+ * Errors: as `copyNext`.
+ */
 export function copyRemaining(host: LogHost, copy: LogCopy, maxBytes: number): void {
   const { records } = readNext(host, copy, maxBytes);
   appendCopy(host, copy, toBytes(records));

@@ -1,6 +1,4 @@
-/**
- * Logs by name, with the number of logs in each log directory, which is needed for each new log.
- */
+/** The logs by name. Also counts the logs in each log directory, because a new log goes to the directory with the fewest logs. */
 import type { PartitionLog } from '../core/partition-log.ts';
 
 export class LogTable {

@@ -17,7 +17,7 @@ export class StaleCheckpoints {
     this.#host = host;
   }
 
-  /** `rewritten` resolves once the checkpoints no longer contain the removed log. */
+  /** Called when a log has been removed. `rewritten` resolves once the checkpoints no longer contain that log. */
   onRemoved(log: PartitionLog, rewritten: Promise<void>): void {
     this.#track(log, rewritten);
   }

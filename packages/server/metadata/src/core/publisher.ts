@@ -20,7 +20,7 @@ export interface LoaderManifest {
  */
 export interface MetadataPublisher {
   readonly name: string;
-  /** `delta.image` is the previous image, `image` the new one. */
+  /** Called when the metadata has changed. `delta.image` is the previous image, and `image` is the new one. */
   onMetadataUpdate?(delta: MetadataDelta, image: MetadataImage, manifest: LoaderManifest): void;
   onControllerChange?(leader: LeaderAndEpoch): void;
 }

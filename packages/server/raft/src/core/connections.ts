@@ -94,7 +94,7 @@ export class Connections {
     this.#states.set(nodeId, { kind: 'waiting', requestId, untilMs: nowMs + this.#requestTimeoutMs });
   }
 
-  /** Ends the request in flight; unless `isSuccess`, the node backs off. */
+  /** Called when the request in flight has ended. If `isSuccess` is false, the next request to the node waits for a backoff. */
   onResponse(node: NodeAddress, requestId: number, isSuccess: boolean, nowMs: number): void {
     if (!this.isExpected(node, requestId)) return;
     if (isSuccess) this.#states.delete(node.nodeId);

@@ -10,7 +10,7 @@ import { BOOTSTRAP_SNAPSHOT_ID, compareOffsetAndEpoch, type OffsetAndEpoch } fro
 export interface LogView {
   readonly startOffset: number;
   readonly endOffset: number;
-  /** Epoch of the last record, or of the snapshot that precedes an empty log; 0 without either. */
+  /** The epoch of the last record. An empty log uses the epoch of the preceding snapshot, or 0 if there is no snapshot. */
   readonly lastEpoch: number;
   /** Returns the greatest epoch that is at most `epoch` and its end offset, or null if the log has no such epoch. */
   endOffsetForEpoch(epoch: number): OffsetAndEpoch | null;

@@ -37,7 +37,7 @@ export class FlushBatcher {
     });
   }
 
-  /** The log has been truncated to `offset`. */
+  /** Called when the log has been truncated to `offset`. */
   onTruncated(offset: number): void {
     this.#truncatedOffset = Math.min(this.#truncatedOffset, offset);
   }

@@ -168,7 +168,7 @@ export class ParsedBrokerConfig {
   }
 }
 
-/** Sets broker.id from node.id, or the reverse, if only one of them is configured. */
+/** If only one of node.id and broker.id is configured, gives the other the same value. */
 function withSynonymousIds(properties: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const brokerId = properties.get('broker.id');
   const nodeId = properties.get('node.id');

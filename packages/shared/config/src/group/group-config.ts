@@ -1,5 +1,5 @@
 /**
- * The effective configuration of a group: its own, else the broker's.
+ * The effective configuration of a group. The group's own settings override those of the broker.
  *
  * Source: GroupConfig, GroupConfigManager, ConfigHelper.createGroupConfigEntry.
  */

@@ -62,7 +62,7 @@ export class Attempts {
     }
   }
 
-  /** Forgets earlier failures, after a success: the next attempt starts immediately. */
+  /** Call this after a success. It forgets the earlier failures, so the next attempt starts immediately. */
   reset(): void {
     this.lastError = undefined;
     this.#failures = 0;

@@ -51,7 +51,7 @@ export class ServerConnection implements PeerConnection {
   readonly localPort: number;
   readonly sasl: SaslAuthenticator | undefined;
   clientSoftware: PeerConnection['clientSoftware'] = { name: 'unknown', version: 'unknown' };
-  /** Time of the last received or sent byte, or when reading was last resumed; monotonic. */
+  /** The monotonic time of the last activity. Receiving a byte, sending a byte and resuming reading all count as activity. */
   lastActiveMs: number;
 
   readonly #openedAtMs: number;

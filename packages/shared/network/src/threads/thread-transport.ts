@@ -122,7 +122,7 @@ export class ThreadTransport implements Transport {
     this.#passBacklogSoon();
   }
 
-  /** `bytes` are valid only during the call. */
+  /** Called for each message from the network thread. `bytes` are valid only during the call. */
   onMessage(message: FromConnection, bytes: Buffer): void {
     switch (message.kind) {
       case 'secured':

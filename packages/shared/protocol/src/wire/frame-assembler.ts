@@ -16,7 +16,7 @@ export interface FrameError {
   readonly maxBytes: number;
 }
 
-/** Provides the buffers of frames, and takes back those that a frame outgrows or never completes. */
+/** Provides the buffers for frames. A buffer is given back if its frame needs a larger buffer, or is never completed. */
 export interface FrameMemory {
   acquire(length: number): Buffer;
   release(frame: Buffer): void;

@@ -47,7 +47,7 @@ export class SharedRing {
     return start;
   }
 
-  /** For the receiver: gives back the oldest range, which ends at `end`. */
+  /** Called by the receiver to release its oldest range, which ends at `end`. */
   release(end: number): void {
     Atomics.store(this.#released, 0, end);
   }

@@ -1,7 +1,7 @@
 /**
  * A consumer group (KIP-848): its members and their subscriptions, the target assignment, and each member's progress towards that target.
  *
- * Hard state: everything is on the timeline and changes only in replay. State that the log does not hold (counts, owners of partitions) is derived from the members in `putMember` and `removeMember`. Source: org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup, ModernGroup.
+ * All state is persisted: it changes only when records are replayed, and is reverted if their write fails. State that the log does not hold (counts, owners of partitions) is derived from the members in `putMember` and `removeMember`. Source: org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup, ModernGroup.
  */
 import type { Uuid } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';

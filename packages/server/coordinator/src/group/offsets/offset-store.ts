@@ -1,7 +1,7 @@
 /**
  * The committed offsets of a shard, and the offsets of open transactions.
  *
- * Hard state: only replay changes it. The offsets of a transaction are kept by producer until the transaction's marker is replayed. A count per partition shows whether the partition has offsets of open transactions. Source: org.apache.kafka.coordinator.group.OffsetMetadataManager (the part that stores offsets).
+ * The store changes only when records are replayed. The offsets of a transaction are kept by producer until the transaction's marker is replayed. A count per partition shows whether the partition has offsets of open transactions. Source: org.apache.kafka.coordinator.group.OffsetMetadataManager (the part that stores offsets).
  */
 
 import { getOrInsert } from '@skarab/base';

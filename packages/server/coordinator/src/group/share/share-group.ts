@@ -1,5 +1,5 @@
 /**
- * A share group (KIP-932): its members share the partitions of the topics that they subscribe to. All of it is hard state.
+ * A share group (KIP-932): its members share the partitions of the topics that they subscribe to. All its state is persisted in the log.
  *
  * Source: org.apache.kafka.coordinator.group.modern.share.ShareGroup.
  */

@@ -1,7 +1,7 @@
 /**
  * A streams group (KIP-1071): its members, the topology that they run, the target assignment, and each member's progress towards that target.
  *
- * Hard state: everything is on the timeline and changes only in replay, with three exceptions. The configured topology can be computed again. The endpoint epoch and a requested shutdown are lost when the coordinator changes, as they are in JVM Kafka. Source: org.apache.kafka.coordinator.group.streams.StreamsGroup.
+ * The state is persisted, and changes only when records are replayed. There are three exceptions. The configured topology can be computed again. The endpoint epoch and a requested shutdown are lost when the coordinator changes, as they are in JVM Kafka. Source: org.apache.kafka.coordinator.group.streams.StreamsGroup.
  */
 import type { Uuid } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
@@ -32,9 +32,9 @@ export class StreamsGroup extends ModernGroup<StreamsMember> implements Group {
   readonly topology: TimelineValue<Topology | null>;
   readonly epoch: TimelineValue<StreamsEpoch>;
   readonly target: TimelineValue<TargetMetadata>;
-  /** Soft state: the topology as applied at the last check of the topics. */
+  /** The topology as it was applied to the topics at the last check. It is not persisted. */
   configured: ConfiguredTopology | null = null;
-  /** Soft state: increases whenever the partitions of an endpoint change. */
+  /** Increases whenever the partitions of an endpoint change. It is not persisted. */
   endpointEpoch = 0;
   readonly #order = new TimelineTableOrder();
   #shutdownRequester: string | null = null;

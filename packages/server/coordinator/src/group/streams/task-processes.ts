@@ -1,7 +1,7 @@
 /**
  * The processes that run each task of a group, including tasks that they have not revoked yet.
  *
- * Hard state that is derived from the members. Source: StreamsGroup (currentActiveTaskToProcessId, currentStandbyTaskToProcessIds,
+ * This state is derived from the members. Source: StreamsGroup (currentActiveTaskToProcessId, currentStandbyTaskToProcessIds,
  * currentWarmupTaskToProcessIds).
  */
 import type { Timeline } from '../../runtime/timeline.ts';

@@ -131,7 +131,7 @@ export class LogCleaner {
     this.#states.resume(logDirectoryName(topicPartition));
   }
 
-  /** Called after a truncation: records appended in place of the removed ones are dirty. */
+  /** Called after a truncation. Records that are later appended at the truncated offsets must count as dirty. */
   onTruncated(log: PartitionLog): void {
     if (log.isFuture) return;
     this.#states.cancel(log.name);

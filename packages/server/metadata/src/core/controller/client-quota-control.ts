@@ -29,7 +29,7 @@ import { type Decision, decideAtomically, type ErrorValue, failure } from './dec
 
 const { USER, CLIENT_ID, IP } = QuotaEntityType;
 
-/** Types of quota values by key: integers up to `max`, or any number. */
+/** The allowed values of each quota key: either integers up to `max`, or any number. */
 type QuotaKeys = Readonly<Record<string, { readonly type: string; readonly max: number } | 'any'>>;
 
 const LONG = { type: 'a LONG', max: 2 ** 63 };

@@ -77,7 +77,7 @@ export class ControllerState {
     this.#heartbeats = heartbeats;
   }
 
-  /** Ends the leadership: drops the soft state and all uncommitted records. */
+  /** Called when this controller stops being active. Drops the broker sessions and all uncommitted records. */
   deactivate(): void {
     this.#heartbeats = null;
     this.#metadata.revert();
@@ -112,7 +112,7 @@ export class ControllerState {
     }
   }
 
-  /** Updates a broker's soft state after a record about that broker has been applied. */
+  /** Updates a broker's heartbeat state after a record about that broker has been applied. */
   #followBroker(record: MetadataRecord, before: MetadataImage, offset: number): void {
     const heartbeats = this.#heartbeats;
     if (record.type === 'RegisterBrokerRecord') {

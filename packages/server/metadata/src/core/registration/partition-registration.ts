@@ -12,7 +12,7 @@ import type { MetadataRecord } from '../record/metadata-record.ts';
 
 /** The leader ID of a partition that has no leader. */
 export const NO_LEADER = -1;
-/** In a PartitionChangeRecord: leader and leader epoch remain unchanged. */
+/** The leader value with which a PartitionChangeRecord leaves the leader and the leader epoch unchanged. */
 export const NO_LEADER_CHANGE = -2;
 
 /** Whether the leader is still recovering from an unclean election. */

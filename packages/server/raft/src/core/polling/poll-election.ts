@@ -1,4 +1,7 @@
-/** Polling of prospective and candidate replicas: request the outstanding votes. Source: pollProspective, pollCandidate. */
+/**
+ * What a prospective or candidate replica does when it is polled: it requests the outstanding votes.
+ * Source: pollProspective, pollCandidate.
+ */
 import type { Quorum } from '../quorum.ts';
 import type { CandidateRole } from '../roles/candidate.ts';
 import type { ProspectiveRole } from '../roles/prospective.ts';

@@ -55,7 +55,7 @@ export class FollowerRole implements RoleBase {
     this.updateVotersAtMs = nowMs + fetchTimeoutMs;
   }
 
-  /** The leader responded to a fetch. */
+  /** Called when the leader has responded to a fetch. */
   onFetched(nowMs: number): void {
     this.fetchDeadlineMs = nowMs + this.#fetchTimeoutMs;
     this.#hasFetched = true;

@@ -118,7 +118,7 @@ export class LeaderRole implements RoleBase {
       .map(({ key }) => key);
   }
 
-  /** BeginQuorumEpoch has been sent. */
+  /** Called when BeginQuorumEpoch has been sent. */
   onEpochAnnounced(nowMs: number): void {
     this.beginQuorumAtMs = nowMs + this.#beginQuorumTimeoutMs;
   }

@@ -33,7 +33,7 @@ import { describeEndpoints, describeReplica } from './kafka-messages.ts';
 
 const KRAFT_VERSION = 'kraft.version';
 
-/** Handles a request; returns null when it starts an addition, whose response follows later. */
+/** Handles a request. Returns null if it has started to add the voter, in which case the response follows later. */
 export function handleAddRaftVoterRequest(
   quorum: Quorum,
   request: AddRaftVoterRequest,

@@ -18,7 +18,7 @@ import { isSameReplica, type ReplicaKey, replicaKey } from '../replica-key.ts';
 import { voterChangeRejection, voterChangeResponse, writeVoters } from '../voter-change.ts';
 import { describeReplica } from './kafka-messages.ts';
 
-/** Handles a request; returns null when it starts a removal, whose response follows later. */
+/** Handles a request. Returns null if it has started to remove the voter, in which case the response follows later. */
 export function handleRemoveRaftVoterRequest(
   quorum: Quorum,
   request: RemoveRaftVoterRequest,

@@ -15,7 +15,10 @@ const SCHEMES: Readonly<Record<string, { readonly host: string; readonly query: 
 
 const FORMS = 'must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX, azure://CONTAINER/PREFIX or file:///DIRECTORY';
 
-/** Returns the properties, plus those that their `url` setting expands to. Errors: `ConfigError`. */
+/**
+ * Returns the properties, together with the further properties that the `url` setting implies.
+ * Errors: `ConfigError`.
+ */
 export function withUrlExpanded(properties: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const text = properties.get('url')?.trim();
   if (text === undefined) return properties;

@@ -1,4 +1,7 @@
-/** Java's calendar, which is the Julian one before 15 October 1582, and time zones. Source: java.util.GregorianCalendar. */
+/**
+ * Implements Java's calendar and time zones. Java uses the Julian calendar for dates before 15 October 1582.
+ * Source: java.util.GregorianCalendar.
+ */
 import { StateError } from '../../errors.ts';
 
 export const [MINUTE_MS, HOUR_MS, DAY_MS] = [60_000, 3_600_000, 86_400_000];
