@@ -64,7 +64,7 @@ async function build(name: string, entry: string, directory: string): Promise<Bu
         // Keep these modules out of the chunk that every command loads: few commands need JSON or Java's dates, patterns, hashes and numbers.
         {
           name: 'base',
-          test: /packages[\\/]shared[\\/]base[\\/](?!src[\\/](json|java[\\/](dates|regex|hash-|number-)))/,
+          test: /packages[\\/]shared[\\/]base[\\/](?!src[\\/](json|java[\\/](?!text)))/,
         },
         {
           name: 'shared',

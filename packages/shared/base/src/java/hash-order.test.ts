@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { intHashCode, uuidHashCode } from './hash-code.ts';
-import { inHashOrder, intSetOrder, JavaHashMap, stringSetOrder } from './hash-order.ts';
+import { JavaHashMap } from './hash-map.ts';
+import { inHashOrder, intSetOrder, stringSetOrder } from './hash-order.ts';
 
 test('integers iterate by their lowest bits', () => {
   assert.deepEqual(intSetOrder([3, 1, 2]), [1, 2, 3]);

@@ -7,7 +7,7 @@ import { intHashCode, javaHashCode } from './hash-code.ts';
 import { listToText } from './text.ts';
 
 /** Java's `hashCode` for one type of key. */
-type HashOf<K> = (key: K) => number;
+export type HashOf<K> = (key: K) => number;
 
 /** Returns the smallest power of 2 that is at least `size`. */
 export function tableSizeFor(size: number): number {
@@ -72,55 +72,4 @@ export function stringSetOrder(list: readonly string[]): string[] {
 /** Returns the distinct numbers of a list in the iteration order of `new HashSet(list)`. */
 export function intSetOrder(list: readonly number[]): number[] {
   return hashOrder(list, intHashCode, copiedSetCapacity(list.length));
-}
-
-/**
- * A `HashMap` whose iteration order matters. The entries are in JavaScript maps; only the capacity of the Java table is tracked.
- *
- * `put` appends a new key to its bucket; Java's `compute`, `computeIfAbsent` and `merge` prepend it.
- */
-export class JavaHashMap<K, V> {
-  /** Prepended keys, oldest first. */
-  readonly #front = new Map<K, V>();
-  readonly #back = new Map<K, V>();
-  readonly #hashOf: HashOf<K>;
-  #capacity: number;
-
-  constructor(hashOf: HashOf<K>, initialCapacity = 16) {
-    this.#hashOf = hashOf;
-    this.#capacity = initialCapacity;
-  }
-
-  get size(): number {
-    return this.#front.size + this.#back.size;
-  }
-
-  get(key: K): V | undefined {
-    return this.#back.get(key) ?? this.#front.get(key);
-  }
-
-  put(key: K, value: V): void {
-    (this.#front.has(key) ? this.#front : this.#back).set(key, value);
-    this.#grow();
-  }
-
-  /** Like `put`, but prepends a new key to its bucket. */
-  compute(key: K, value: V): void {
-    (this.#back.has(key) ? this.#back : this.#front).set(key, value);
-    this.#grow();
-  }
-
-  #grow(): void {
-    this.#capacity = grownCapacity(this.size, this.#capacity);
-  }
-
-  delete(key: K): void {
-    this.#front.delete(key);
-    this.#back.delete(key);
-  }
-
-  /** Returns the keys in Java's iteration order. */
-  keys(): K[] {
-    return hashOrder([...[...this.#front.keys()].reverse(), ...this.#back.keys()], this.#hashOf, this.#capacity);
-  }
 }

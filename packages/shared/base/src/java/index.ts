@@ -1,5 +1,10 @@
 /** Java's hash codes, collection order, parsing and printing, wherever they show in Kafka's bytes or messages. */
-export { intHashCode, javaHashCode, uuidHashCode, valueHashCode } from './hash-code.ts';
+
+export { bigDecimalToText } from './big-decimal.ts';
+export { dateToText } from './date-text.ts';
+export { shortestFloat } from './float.ts';
+export { intHashCode, javaHashCode, uuidHashCode } from './hash-code.ts';
+export { JavaHashMap } from './hash-map.ts';
 export {
   copiedSetCapacity,
   grownCapacity,
@@ -8,10 +13,10 @@ export {
   inHashOrder,
   inHashSetOrder,
   intSetOrder,
-  JavaHashMap,
   sortByBucket,
   stringSetOrder,
   tableSizeFor,
 } from './hash-order.ts';
-export { bigDecimalToText, doubleToText, shortestFloat } from './number-text.ts';
-export { dateToText, listToText, parseDouble, parseInteger, trimJava } from './text.ts';
+export { doubleToText } from './number-text.ts';
+export { listToText, parseDouble, parseInteger, trimJava } from './text.ts';
+export { valueHashCode } from './value-hash-code.ts';

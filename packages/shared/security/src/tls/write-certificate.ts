@@ -3,8 +3,9 @@ import { Buffer } from 'node:buffer';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { crypto } from '@skarab/base';
+import { explicit, NULL, objectId, octets, sequence, setOf } from '../core/der/pki-values.ts';
 import { DerTag, readDer, readElements, readObjectId, readOctets } from '../core/der/reader.ts';
-import { encodeDer, encodeInteger, explicit, NULL, objectId, octets, sequence, setOf } from '../core/der/writer.ts';
+import { encodeDer, encodeInteger } from '../core/der/writer.ts';
 import { parseCertificate } from './certificate-store.ts';
 
 export interface CertificateRequest {

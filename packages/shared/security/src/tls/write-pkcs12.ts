@@ -2,7 +2,8 @@
 import { Buffer } from 'node:buffer';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { crypto } from '@skarab/base';
-import { encodeDer, encodeInteger, explicit, NULL, objectId, octets, sequence, setOf } from '../core/der/writer.ts';
+import { explicit, NULL, objectId, octets, sequence, setOf } from '../core/der/pki-values.ts';
+import { encodeDer, encodeInteger } from '../core/der/writer.ts';
 import { CERTIFICATE_BAG, DATA, ENCRYPTED_KEY_BAG, FRIENDLY_NAME, LOCAL_KEY_ID, TRUSTED_KEY_USAGE } from './pkcs12.ts';
 import { computeMac, utf16PasswordOf } from './store-encryption.ts';
 
