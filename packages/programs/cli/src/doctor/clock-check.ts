@@ -1,4 +1,5 @@
 /** Compares this machine's clock with the active controller's clock. A DescribeQuorum response contains the time at which the quorum leader created it. Kafka's protocol reveals no other clock, unless a record is written. */
+
 import { systemClock } from '@skarab/base';
 import type { ClientConnection } from '@skarab/connections';
 import {
@@ -11,16 +12,18 @@ import {
   newDescribeQuorumRequestTopicData,
 } from '@skarab/protocol';
 import { type Finding, ok, warning } from './finding.ts';
+import { quorumFindings } from './quorum-check.ts';
 
 const METADATA_TOPIC = '__cluster_metadata';
 const MAX_DIFFERENCE_MS = 5_000;
 
-export async function checkClock(connection: ClientConnection): Promise<Finding> {
+/** Checks the clock, and with the same response the voters of the quorum. */
+export async function checkClockAndQuorum(connection: ClientConnection): Promise<Finding[]> {
   const partitions = [newDescribeQuorumRequestPartitionData()];
   const topics = [newDescribeQuorumRequestTopicData({ topicName: METADATA_TOPIC, partitions })];
   const sentMs = systemClock.nowMs();
   const response = await connection.send(describeQuorumApi, newDescribeQuorumRequest({ topics }));
-  return clockFinding(response, sentMs, systemClock.nowMs());
+  return [clockFinding(response, sentMs, systemClock.nowMs()), ...quorumFindings(response)];
 }
 
 /** The controller's clock was read at some time between `sentMs` and `receivedMs`. */

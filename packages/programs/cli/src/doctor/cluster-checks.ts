@@ -12,7 +12,7 @@ import {
   newMetadataRequest,
 } from '@skarab/protocol';
 import { checkCertificate } from './certificate-check.ts';
-import { checkClock } from './clock-check.ts';
+import { checkClockAndQuorum } from './clock-check.ts';
 import { type Finding, failed, ok, warning } from './finding.ts';
 import { checkPort } from './port-checks.ts';
 
@@ -37,8 +37,8 @@ export async function checkCluster(
       async (broker) => findSharedAddress(broker, brokers) ?? checkAdvertised(broker, bootstrap, tls, timeoutMs),
     ),
   );
-  const clock = await checkClock(connection);
-  return [cluster, ...addresses, clock, ...topicFindings(metadata), ...(await checkConfigs(connection, metadata))];
+  const clock = await checkClockAndQuorum(connection);
+  return [cluster, ...addresses, ...clock, ...topicFindings(metadata), ...(await checkConfigs(connection, metadata))];
 }
 
 type Broker = MetadataResponse['brokers'][number];

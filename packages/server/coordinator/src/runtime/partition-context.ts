@@ -328,7 +328,10 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     // The batch is no longer in flight, because it was already reverted together with an earlier batch.
     if (index < 0) return;
     const { baseOffset } = this.#inFlight[index]!;
-    this.#options.logger.warn({ partition: this.partition, baseOffset, error }, 'append to the coordinator log failed');
+    this.#options.logger.warn(
+      { partition: this.partition, baseOffset, errorCode: error },
+      'append to the coordinator log failed',
+    );
     this.#inFlight.splice(index);
     this.#open = null;
     this.#timeline.revertTo(baseOffset);
