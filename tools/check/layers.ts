@@ -3,6 +3,8 @@
  *
  * Usage: node tools/check/layers.ts [ROOT]
  */
+import { checkGlossary } from './glossary.ts';
+import { checkWrapping } from './wrapping.ts';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { checkCycles } from './cycles.ts';
@@ -35,6 +37,8 @@ const rules: readonly Rule[] = [
   checkSpreadLiterals,
   checkDeterministicTests,
   checkMentions,
+  checkGlossary,
+  checkWrapping,
   checkLock,
   checkSizes,
 ];

@@ -1,6 +1,7 @@
 /**
  * `npm run docs [-- --check]`: writes the generated documents, or only checks that they are up to date.
  */
+import { wrapFile } from '../format/wrap.ts';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { operatorPages } from '@skarab/operator/chart';
@@ -64,7 +65,7 @@ for (const [name, render] of Object.entries(documents)) {
   } catch {
     // The document does not exist yet.
   }
-  const fresh = render(old);
+  const fresh = wrapFile(name, render(old));
   if (fresh === old) continue;
   if (check) {
     stale++;

@@ -32,7 +32,7 @@ export async function libraryDeclarations(): Promise<Map<string, string>> {
 
 /** In object types, the plugin prints a docstring at the end of the line before its member, where TypeScript ignores it. */
 function withDocstringsOnOwnLines(code: string): string {
-  return code.replaceAll(/([;{,]) *(?=\/\*\*)/g, '$1\n  ').replaceAll(/(\/\*\*.*?\*\/)(?=\w)/g, '$1\n  ');
+  return code.replaceAll(/([;{,]) *(?=\/\*\*)/g, '$1\n  ').replaceAll(/(\*\/)(?=\w)/g, '$1\n  ');
 }
 
 /**

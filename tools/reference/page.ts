@@ -46,7 +46,8 @@ function renderDeclaration(api: readonly Declaration[], declaration: Declaration
 
 function renderDocstring(docstring: string): string {
   const [text, ...examples] = docstring.split(/\s*@example\s/);
-  return [text, ...examples.map(codeBlock)].join('\n\n');
+  const prose = text!.replaceAll(/^@throws (.*?)\.?(?=\n@|\n\n|$(?!\n))/gms, 'Throws $1.');
+  return [prose, ...examples.map(codeBlock)].join('\n\n');
 }
 
 const codeBlock = (code: string): string => `\`\`\`ts\n${code}\n\`\`\``;
