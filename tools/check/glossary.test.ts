@@ -3,12 +3,22 @@ import { test } from 'node:test';
 import { checkGlossary } from './glossary.ts';
 import { checkWrapping } from './wrapping.ts';
 
-const workspaceWith = (path: string, text: string) => ({ root: '/none', manifest: {}, packages: [], files: [{ path, text }] });
+const workspaceWith = (path: string, text: string) => ({
+  root: '/none',
+  manifest: {},
+  packages: [],
+  files: [{ path, text }],
+});
 const findings = (path: string, text: string): string =>
-  checkGlossary(workspaceWith(path, text)).map(({ where, what }) => `${where}: ${what}`).join('\n');
+  checkGlossary(workspaceWith(path, text))
+    .map(({ where, what }) => `${where}: ${what}`)
+    .join('\n');
 
 test('finds a private term in prose, in identifiers and in file names, and names the standard one', () => {
-  assert.equal(findings('a.md', 'One line.\nIt needs less processor time.'), 'a.md:2: write CPU time instead of "processor time"');
+  assert.equal(
+    findings('a.md', 'One line.\nIt needs less processor time.'),
+    'a.md:2: write CPU time instead of "processor time"',
+  );
   assert.match(findings('a.ts', 'const userRights = 1;'), /permissions/);
   assert.match(findings('a.ts', 'const AGAIN_MS = 1;'), /requeueAfterMs/);
   assert.match(findings('job-surroundings.ts', ''), /context/);

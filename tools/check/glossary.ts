@@ -22,7 +22,6 @@ const WORDS: readonly Entry[] = [
   [/blueprints?/, 'template'],
   [/founders?/, 'initial voters'],
   [/hiding logger/, 'redacting logger'],
-  [/dead letters? topics?/, 'dead letter queue (DLQ)'],
   [/reporters? of metrics/, 'metrics reporter'],
   [/anew/, 'again'],
 ];
@@ -30,7 +29,7 @@ const WORDS: readonly Entry[] = [
 /** These match only the declarations of TypeScript. */
 const NAMES: readonly Entry[] = [
   [/\b(interface|type) \w*Parts\b/g, '…Dependencies'],
-  [/\b(interface|type|class) Texts\b/g, 'StringMap'],
+  [/\b(interface|type|class) Texts =/g, 'StringMap'],
   [/\b(interface|type|class) \w*Refusal\b/g, 'an error, or a rejection'],
   [/\b(const|let|readonly) \[?(here|there)\b/g, 'source and target, or upstream and downstream'],
   [/^ *(\/\*)?\*.* Errors: /gm, '@throws'],

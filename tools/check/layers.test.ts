@@ -190,7 +190,7 @@ test('long files and functions are warnings', () => {
   });
   assert.deepEqual(findingLines(workspace), [
     'warning: packages/server/log/src/index.ts:1: function of 72 lines',
-    'warning: packages/server/log/src/b.ts: has 501 lines',
+    'warning: packages/server/log/src/b.ts: has 500 lines',
   ]);
 });
 

@@ -3,11 +3,11 @@
  *
  * Usage: node tools/check/layers.ts [ROOT]
  */
-import { checkGlossary } from './glossary.ts';
-import { checkWrapping } from './wrapping.ts';
+
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { checkCycles } from './cycles.ts';
+import { checkGlossary } from './glossary.ts';
 import { checkLock } from './lock.ts';
 import { checkMentions } from './mentions.ts';
 import {
@@ -24,6 +24,7 @@ import {
 import { checkSizes } from './sizes.ts';
 import { checkDeterministicTests } from './test-rules.ts';
 import { type Finding, readWorkspace, type Workspace } from './workspace.ts';
+import { checkWrapping } from './wrapping.ts';
 
 const rules: readonly Rule[] = [
   checkPackages,

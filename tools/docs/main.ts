@@ -1,18 +1,19 @@
 /**
  * `npm run docs [-- --check]`: writes the generated documents, or only checks that they are up to date.
  */
-import { wrapFile } from '../format/wrap.ts';
+
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { operatorPages } from '@skarab/operator/chart';
+import { wrapFile } from '../format/wrap.ts';
 import { renderCode, withoutOtherCode } from './code.ts';
+import { renderCodePaths } from './code-paths.ts';
 import { renderCoverage } from './coverage.ts';
 import { renderDashboard } from './dashboard.ts';
 import { renderKips } from './kips.ts';
 import { renderMetrics } from './metrics.ts';
 import { pluginPages } from './plugins.ts';
 import { settingsPages } from './settings.ts';
-import { renderWalks } from './walks.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const nodes = join(root, 'packages/server/broker/src/node');
@@ -42,7 +43,7 @@ const documents: Readonly<Record<string, (old: string) => string>> = {
       { listener: 'broker', file: join(nodes, 'broker-handlers.ts') },
       { listener: 'controller', file: join(nodes, 'controller-handlers.ts') },
     ]),
-  'docs/internals/code-paths.md': (old) => renderWalks(root, old),
+  'docs/internals/code-paths.md': (old) => renderCodePaths(root, old),
   'docs/kips.md': () => renderKips(root),
   'docs/metrics.md': renderMetrics,
   'docs/monitoring/dashboard.json': renderDashboard,

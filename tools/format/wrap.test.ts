@@ -17,7 +17,10 @@ test('list items and quotations keep their markers', () => {
 
 test('no line begins with a word that would become markup, and code spans and links are not split', () => {
   assert.equal(wrap('one two three fourth - five'), 'one two three\nfourth - five');
-  assert.equal(wrap('one two three `four five` [six seven eight](a)'), 'one two three\n`four five`\n[six seven eight](a)');
+  assert.equal(
+    wrap('one two three `four five` [six seven eight](a)'),
+    'one two three\n`four five`\n[six seven eight](a)',
+  );
 });
 
 test('code, tables, headings and examples are not wrapped', () => {

@@ -2,9 +2,10 @@
  * Writes the API reference in docs/api from the packed declarations, and reports exports without a docstring. With `--check`, it only checks that
  * the reference is up to date. `npm run docs` and `npm run check:api` run it.
  */
-import { wrapFile } from '../format/wrap.ts';
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { wrapFile } from '../format/wrap.ts';
 import { libraryDeclarations } from '../pack/declarations.ts';
 import { root } from '../pack/workspaces.ts';
 import { missingDocstrings } from './docstrings.ts';

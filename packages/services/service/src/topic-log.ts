@@ -126,7 +126,7 @@ export class TopicLog {
     await Promise.all([this.#consumer.close({ timeoutMs: CLOSE_TIMEOUT_MS }), this.#producer?.close().catch(() => {})]);
   }
 
-  /** Walk: registration 8 — on every node, consumes the records and applies them to the state. The leader then responds. */
+  /** Code path: registration, step 8 — on every node, consumes the records and applies them to the state. The leader then responds. */
   async #read(): Promise<never> {
     const { failsOnLoss, logger } = this.#options;
     const lastOffsets: number[] = [];

@@ -181,7 +181,7 @@ export class HttpServer {
     deadline.cancel();
   }
 
-  /** Walk: gateway-request 1 — tracks the request for logs, metrics and traces, and has its response computed and sent. */
+  /** Code path: gateway-request, step 1 — tracks the request for logs, metrics and traces, and has its response computed and sent. */
   async #serve(incoming: Incoming, outgoing: Outgoing): Promise<void> {
     const exchange = new Exchange(incoming, this.#proxies.clientOf(incoming));
     exchange.memory = this.#memory;
@@ -253,7 +253,7 @@ export class HttpServer {
   /**
    * Finds the route and admits the caller. Admission comes before a 404 or 405, so that refused callers cannot learn which paths exist. Errors: HttpError.
    *
-   * Walk: gateway-request 2 — finds the route by method and path.
+   * Code path: gateway-request, step 2 — finds the route by method and path.
    */
   async #admittedRoute(exchange: Exchange, method: string): Promise<RouteMatch<Route>> {
     let found: RouteMatch<Route>;

@@ -71,7 +71,7 @@ export class Commits {
   /**
    * Commits the finished records of these partitions, unless they have been committed. Errors: ClientError.
    *
-   * Walk: client-consume 8 — collects the offsets of done records: periodically, before a revocation, on close, or for `commit`.
+   * Code path: client-consume, step 8 — collects the offsets of done records: periodically, before a revocation, on close, or for `commit`.
    */
   async commitDone(partitions: Iterable<AssignedPartition>, limits: CallTime, isAutomatic = false): Promise<void> {
     const commits: OffsetToCommit[] = [];

@@ -114,7 +114,7 @@ export class GroupOffsets {
     );
   }
 
-  /** Walk: client-consume 9 — merges the pending commits into one OffsetCommit request, without partitions that were lost. */
+  /** Code path: client-consume, step 9 — merges the pending commits into one OffsetCommit request, without partitions that were lost. */
   async #commitPending(): Promise<void> {
     this.#isCommitting = true;
     // Wait for a microtask, so that commits made by the same synchronous code share the request.

@@ -33,7 +33,7 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
   /**
    * Errors: ClientError; StateError while the last call has not settled, and if the consumer was closed before the first call.
    *
-   * Walk: client-consume 7 — hands the record to the application's loop, and marks it as done when the loop asks for the next one.
+   * Code path: client-consume, step 7 — hands the record to the application's loop, and marks it as done when the loop asks for the next one.
    */
   next(): Promise<IteratorResult<Item, undefined>> {
     if (this.#state === 'holding') {

@@ -109,7 +109,7 @@ export class Membership {
     return rebalance.isLost || !this.#isLeaving;
   }
 
-  /** Walk: client-consume 1 — adds the partitions that the group has assigned, and calls `onAssigned`. */
+  /** Code path: client-consume, step 1 — adds the partitions that the group has assigned, and calls `onAssigned`. */
   async #carryOut(rebalance: Rebalance): Promise<void> {
     this.#current = rebalance;
     const { assignment, newPartition, loop, telemetry, context } = this.#deps;

@@ -151,7 +151,7 @@ export class RecordSupply {
   /**
    * Resolves with the next records; undefined once the consumer stops or the worker is over. Errors: ClientError.
    *
-   * Walk: client-consume 5 — waits for a partition with records, and lets the deserializers load their schemas.
+   * Code path: client-consume, step 5 — waits for a partition with records, and lets the deserializers load their schemas.
    */
   async take(max: number, worker: Worker): Promise<Delivery | undefined> {
     const isOver = (): boolean => this.#isStopped || worker.isOver;

@@ -54,7 +54,7 @@ export class StartingPositions {
     for (const [from, those] of Map.groupBy(wanted, ({ start }) => start.from)) void this.#find(from, those);
   }
 
-  /** Walk: client-consume 2 — finds each position, from the committed offset or else by `autoOffsetReset`. */
+  /** Code path: client-consume, step 2 — finds each position, from the committed offset or else by `autoOffsetReset`. */
   async #find(from: Start['from'], wanted: readonly Wanted[]): Promise<void> {
     for (const { start } of wanted) this.#inProgress.add(start);
     try {

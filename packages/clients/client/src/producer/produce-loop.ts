@@ -82,7 +82,7 @@ export class ProduceLoop {
     this.#keepAlive.stop();
   }
 
-  /** Walk: client-produce 5 — runs one step for all records that were written in this turn of the event loop. */
+  /** Code path: client-produce, step 5 — runs one step for all records that were written in this turn of the event loop. */
   #run(): void {
     const nowMs = this.#context.clock.monotonicMs();
     const heldUntilMs = this.#events.beforeStep(nowMs);
@@ -99,7 +99,7 @@ export class ProduceLoop {
     this.#arm(Math.min(wakeAtMs, heldUntilMs), nowMs);
   }
 
-  /** Walk: client-produce 8 — compresses the batches, in the background if they are large, and sends the request. */
+  /** Code path: client-produce, step 8 — compresses the batches, in the background if they are large, and sends the request. */
   async #send(call: ProduceCall): Promise<void> {
     const { nodeId } = call;
     const { cluster, clock, logger } = this.#context;

@@ -290,7 +290,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     return error;
   }
 
-  /** Walk: client-produce 1 — takes the record from `send` or `write`, checks that the producer and its transaction are open, and schedules a step. */
+  /** Code path: client-produce, step 1 — takes the record from `send` or `write`, checks that the producer and its transaction are open, and schedules a step. */
   #add(record: AnyRecord, delivery: RecordDelivery | undefined): void {
     const turn = this.#beginRecord();
     const { topic } = record;
@@ -353,7 +353,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     this.#sender.isFlushing = this.#flushes.length > 0;
   }
 
-  /** Walk: client-produce 10 — releases the batch's memory, settles the promises of `send`, and reports the failures of `write`. */
+  /** Code path: client-produce, step 10 — releases the batch's memory, settles the promises of `send`, and reports the failures of `write`. */
   #onSettled(settled: SettledBatch): void {
     const { batch, recordErrors, baseOffset, logAppendTimeMs } = settled;
     this.#intake.release(batch, settled.error === undefined);

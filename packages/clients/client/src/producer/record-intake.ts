@@ -167,7 +167,7 @@ export class RecordIntake {
   /**
    * Serializes and checks a record. Returns undefined if the record was queued to wait for an asynchronous serializer.
    *
-   * Walk: client-produce 2 — runs the serializers and checks the record's size.
+   * Code path: client-produce, step 2 — runs the serializers and checks the record's size.
    */
   #serialized(
     topic: TopicIntake,
@@ -205,7 +205,7 @@ export class RecordIntake {
     return { partition, key, value, headers: allHeaders, size, timestamp, delivery };
   }
 
-  /** Walk: client-produce 3 — queues the record if it lacks metadata or memory, or if earlier records of its topic are waiting. */
+  /** Code path: client-produce, step 3 — queues the record if it lacks metadata or memory, or if earlier records of its topic are waiting. */
   #place(topic: TopicIntake, entry: Entry, nowMs: number): void {
     const canAppend = topic.waiting.length === 0 && hasPartition(topic.queues, entry) && this.#hasMemoryFor(entry);
     if (canAppend) this.#append(topic, entry, nowMs);
@@ -300,7 +300,7 @@ export class RecordIntake {
     queues.resize(this.#cluster.metadata.partitionCountOf(queues.name));
   }
 
-  /** Walk: client-produce 4 — selects the partition and encodes the record into that partition's open batch. */
+  /** Code path: client-produce, step 4 — selects the partition and encodes the record into that partition's open batch. */
   #append({ queues, isAvailable }: TopicIntake, entry: Entry, nowMs: number): void {
     const { key, size, timestamp, delivery } = entry;
     const partition = entry.partition ?? queues.select(entry.partitionKey ?? key, size, isAvailable);

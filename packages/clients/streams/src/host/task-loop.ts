@@ -232,7 +232,7 @@ export class TaskLoop {
   /**
    * Commits all tasks that have done any work. A task commits its offsets even if they have not changed. The group coordinator needs an offset commit to fence a member that it has replaced.
    *
-   * Walk: streams-record 7 — commits the outputs, changelogs and offsets of all tasks in one transaction, and only then the changes of their stores.
+   * Code path: streams-record, step 7 — commits the outputs, changelogs and offsets of all tasks in one transaction, and only then the changes of their stores.
    */
   async #commit(): Promise<void> {
     const { context, config, telemetry, purger } = this.#dependencies;

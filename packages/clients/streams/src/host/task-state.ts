@@ -86,7 +86,7 @@ export class TaskState {
   /**
    * Writes the committed changes with their checkpoints, after the earlier writes. Never rejects, but sets `failure`.
    *
-   * Walk: streams-record 8 — hands the committed changes and their offsets to the engine, every ten seconds or when memory is short.
+   * Code path: streams-record, step 8 — hands the committed changes and their offsets to the engine, every ten seconds or when memory is short.
    */
   write(): Promise<void> {
     this.#written = this.#written.then(async () => {

@@ -13,7 +13,7 @@ interface ControllerRoutes {
 
 /**
  * Chooses the controller at every call, and again when the leadership moves during the call. Errors: ApiError NOT_CONTROLLER after `maxAttempts`.
- * Walk: create-topics 3 — uses the controller of this node if it is active, otherwise the remote one.
+ * Code path: create-topics, step 3 — uses the controller of this node if it is active, otherwise the remote one.
  */
 export function routedController({ own, remote, maxAttempts }: ControllerRoutes): ControllerApi {
   return createControllerApi((name) => async (...args) => {

@@ -30,7 +30,7 @@ const MAX_WAIT_MS = 10_000;
 
 /**
  * Returns the same controller, except that clients' changes resolve once this broker has published them.
- * Walk: create-topics 2 — delays the response until this broker has applied the change, so that the client finds its topics.
+ * Code path: create-topics, step 2 — delays the response until this broker has applied the change, so that the client finds its topics.
  */
 export function withVisibleChanges(controller: ControllerApi, deps: VisibleChangesDependencies): ControllerApi {
   return createControllerApi((name) => {

@@ -167,7 +167,7 @@ export class CoordinatorDriver<E extends AnyEffect> {
     else this.#options.execute(effect as E);
   }
 
-  /** Walk: group-heartbeat 7 — appends the batch to the partition, which replicates it like any other. */
+  /** Code path: group-heartbeat, step 7 — appends the batch to the partition, which replicates it like any other. */
   #append(effect: AppendEffect | AppendMarkerEffect): void {
     const { coordinator, log, logger, name } = this.#options;
     const { partition, leaderEpoch, appendId } = effect;

@@ -114,7 +114,7 @@ export class GroupCoordinatorHost {
   /**
    * Never rejects. The response has the error NOT_COORDINATOR if this broker is not the group's coordinator.
    *
-   * Walk: group-heartbeat 2 — submits the request to the coordinator core and awaits its response.
+   * Code path: group-heartbeat, step 2 — submits the request to the coordinator core and awaits its response.
    */
   send<K extends GroupRequestKind>(
     kind: K,

@@ -88,8 +88,8 @@ export class Dispatcher implements FrameHandler {
   }
 
   /**
-   * Walk: produce 2 — checks version and authentication, decodes the request, and applies quotas to the response.
-   * Walk: fetch 2 — checks version and authentication, decodes the request, and applies quotas to the response.
+   * Code path: produce, step 2 — checks version and authentication, decodes the request, and applies quotas to the response.
+   * Code path: fetch, step 2 — checks version and authentication, decodes the request, and applies quotas to the response.
    */
   handle(connection: PeerConnection, frame: Buffer, respond: Respond): void {
     if (this.#held !== undefined) {

@@ -32,8 +32,8 @@ interface HandledRequest {
 
 /**
  * Calls `onResponse` exactly once, synchronously or later. Never throws and leaves no promise that rejects.
- * Walk: produce 3 — calls the handler; turns its failures into responses.
- * Walk: fetch 3 — calls the handler; turns its failures into responses.
+ * Code path: produce, step 3 — calls the handler; turns its failures into responses.
+ * Code path: fetch, step 3 — calls the handler; turns its failures into responses.
  */
 export function runHandler(handled: HandledRequest, onResponse: OnResponse): void {
   const { handler, context, request, encode } = handled;

@@ -51,7 +51,7 @@ export interface ProduceDependencies extends AppendDependencies {
 
 const LEADER_HINT_VERSION = 10;
 
-/** Walk: produce 4 — checks acks, topics and authorization; appends to each partition and waits for all of them. */
+/** Code path: produce, step 4 — checks acks, topics and authorization; appends to each partition and waits for all of them. */
 export function produceHandler(deps: ProduceDependencies): HandlerOf<typeof produceApi> {
   const locks = new ConnectionLocks();
   return {

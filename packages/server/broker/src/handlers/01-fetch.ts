@@ -82,7 +82,7 @@ const MAX_COPIED_BYTES = 128 * 1024;
 /** One fetch reads at most about this much from remote storage, so that several fetches fit into the memory budget for remote reads. */
 const MAX_REMOTE_BYTES = 16 << 20;
 
-/** Walk: fetch 4 — resolves the session and reads each partition under a shared byte budget; responds or parks the request. */
+/** Code path: fetch, step 4 — resolves the session and reads each partition under a shared byte budget; responds or parks the request. */
 export function fetchHandler(deps: FetchDependencies): HandlerOf<typeof fetchApi> {
   return {
     api: fetchApi,

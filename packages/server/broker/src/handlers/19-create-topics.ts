@@ -11,7 +11,7 @@ import { createTopicsApi, newCreatableTopicResult, newCreateTopicsResponse } fro
 import { controllerContext, createTopicsAccess } from '../controller/access.ts';
 import type { HandlerOf } from '../dispatch/api-handler.ts';
 
-/** Walk: create-topics 1 — authorizes and forwards to the controller. */
+/** Code path: create-topics, step 1 — authorizes and forwards to the controller. */
 export function createTopicsHandler(controller: ControllerApi): HandlerOf<typeof createTopicsApi> {
   return {
     api: createTopicsApi,

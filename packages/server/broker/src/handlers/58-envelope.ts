@@ -34,7 +34,7 @@ interface EnvelopeDependencies {
 
 const LENGTH_BYTES = 4;
 
-/** Walk: create-topics 5 — unwraps the request on the active controller and calls its handler. */
+/** Code path: create-topics, step 5 — unwraps the request on the active controller and calls its handler. */
 export function envelopeHandler(deps: EnvelopeDependencies): HandlerOf<typeof envelopeApi> {
   return {
     api: envelopeApi,

@@ -8,7 +8,7 @@ import { consumerGroupHeartbeatApi, ErrorCode } from '@skarab/protocol';
 import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { groupHandler } from './group-handler.ts';
 
-/** Walk: group-heartbeat 1 — authorizes and passes the request to the group coordinator. */
+/** Code path: group-heartbeat, step 1 — authorizes and passes the request to the group coordinator. */
 export const consumerGroupHeartbeatHandler = (groups: GroupCoordinatorHost, isEnabled: () => boolean) =>
   groupHandler(consumerGroupHeartbeatApi, 'consumerGroupHeartbeat', groups, (context, request, reject) => {
     if (!isEnabled()) return reject(ErrorCode.UNSUPPORTED_VERSION);

@@ -71,7 +71,7 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     }
   }
 
-  /** Walk: metadata-record 8 — applies a change to the broker: configurations and replicas, then the metadata cache that clients see, and the coordinators. */
+  /** Code path: metadata-record, step 8 — applies a change to the broker: configurations and replicas, then the metadata cache that clients see, and the coordinators. */
   #apply({ delta, image }: Update): void {
     this.#deps.cache.newestImage = image;
     this.#try('configurations', () => this.#applyConfigs(delta, image));

@@ -58,7 +58,7 @@ export class FetchWatchers {
 
   /**
    * Called when the leader's high watermark has advanced.
-   * Walk: fetch 8 — wakes parked requests that can now read enough; they start again at step 5.
+   * Code path: fetch, step 8 — wakes parked requests that can now read enough; they start again at step 5.
    */
   onReplicated(highWatermark: number): void {
     let bytes = 0;

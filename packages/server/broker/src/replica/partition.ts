@@ -196,7 +196,7 @@ export class Partition {
     return this.#append(bytes, acks, { origin: 'client', inspection, ...transaction });
   }
 
-  /** Walk: produce 5 — checks leadership and the size of the ISR. */
+  /** Code path: produce, step 5 — checks leadership and the size of the ISR. */
   #append(bytes: Uint8Array, acks: number, options: Omit<AppendOptions, 'leaderEpoch'>): PartitionAppendResult | null {
     const rejection =
       this.#isOffline || this.isAwaitingHistory
@@ -258,7 +258,7 @@ export class Partition {
 
   /**
    * Called when the log has written the staged batches and its log end offset has advanced.
-   * Walk: produce 11 — advances the high watermark, and with it completes waiting produce and fetch requests.
+   * Code path: produce, step 11 — advances the high watermark, and with it completes waiting produce and fetch requests.
    */
   onWritten(): void {
     const { log } = this;
@@ -327,7 +327,7 @@ export class Partition {
 
   /**
    * Plans a read up to the offset that the reader may see. The first read of a follower's request updates the follower's state.
-   * Walk: fetch 5 — checks the leader epoch; the fetch of a follower updates the ISR and the high watermark.
+   * Code path: fetch, step 5 — checks the leader epoch; the fetch of a follower updates the ISR and the high watermark.
    */
   read(request: PartitionReadRequest): PartitionReadResult {
     const { follower: reader } = request;

@@ -189,7 +189,7 @@ export class ReplicaManager {
     for (const replica of [...(this.#missing.get(topic)?.values() ?? [])]) this.#apply(replica);
   }
 
-  /** Walk: metadata-record 9 — creates, leads, follows or removes the partition. */
+  /** Code path: metadata-record, step 9 — creates, leads, follows or removes the partition. */
   #apply(replica: LocalReplica): void {
     const { replicas, nodeId, logger } = this.#options;
     const known = replicas.get(replica.topic, replica.partition);

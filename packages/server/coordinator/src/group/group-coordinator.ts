@@ -171,7 +171,7 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
 
   /**
    * Handles a request; a 'respond' effect with the same token follows exactly once, immediately or later.
-   * Walk: group-heartbeat 3 — passes the request to the handler of its type, which finds the partition that holds the group.
+   * Code path: group-heartbeat, step 3 — passes the request to the handler of its type, which finds the partition that holds the group.
    */
   handleRequest<K extends GroupRequestKind>(
     kind: K,

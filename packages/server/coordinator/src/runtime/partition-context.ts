@@ -155,7 +155,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
   /**
    * Runs a decider, appends what it decided, and completes when the records are committed. May be called only while the partition is active.
    * Records of a transactional `producer` get a batch of their own.
-   * Walk: group-heartbeat 4 — runs the decider and collects its records into a batch.
+   * Code path: group-heartbeat, step 4 — runs the decider and collects its records into a batch.
    */
   write<R>(
     decide: (shard: S) => Verdict<R, U>,
@@ -338,7 +338,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     this.#deferred.failFrom(baseOffset, error, nowMs);
   }
 
-  /** Walk: group-heartbeat 8 — completes the requests whose records are now committed. */
+  /** Code path: group-heartbeat, step 8 — completes the requests whose records are now committed. */
   onCommitted(highWatermark: number, nowMs: number): void {
     if (this.#state === 'loading' && this.#load === null) {
       this.#timeline.commitTo(Math.min(highWatermark, this.#timeline.nextOffset));

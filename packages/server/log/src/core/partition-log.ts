@@ -193,7 +193,7 @@ export class PartitionLog {
   /**
    * Appends a batch from a producer, a coordinator or the raft leader. An accepted batch is only staged: see `AppendResult`.
    * Errors: `StorageError`.
-   * Walk: produce 6 — fails if the log directory is offline; has the batch staged and schedules the writer.
+   * Code path: produce, step 6 — fails if the log directory is offline; has the batch staged and schedules the writer.
    */
   appendAsLeader(bytes: Uint8Array, options: AppendOptions): AppendResult {
     return this.#staging(() => stageAsLeader(this.state, bytes, options));
@@ -207,7 +207,7 @@ export class PartitionLog {
   /**
    * Reads batches. The result is a view of bytes in memory, or a slice of a file that must be released.
    * Errors: `StorageError`.
-   * Walk: fetch 6 — fails if the log directory is offline.
+   * Code path: fetch, step 6 — fails if the log directory is offline.
    */
   read(options: ReadOptions): ReadResult {
     return this.state.onStorage(() => planRead(this.state, options));

@@ -30,7 +30,7 @@ const noTransactions: readonly AbortedTxn[] = [];
 /**
  * Reads from the batch that contains the start offset up to `maxBytes` or the upper bound.
  * Errors: `StorageError`. Damage found by the search is logged and returned as CORRUPT_MESSAGE.
- * Walk: fetch 7 — finds the batch in the tail cache, or by index and header scan; applies the upper bound; adds aborted transactions.
+ * Code path: fetch, step 7 — finds the batch in the tail cache, or by index and header scan; applies the upper bound; adds aborted transactions.
  */
 export function planRead(state: LogState, options: ReadOptions): ReadResult {
   try {

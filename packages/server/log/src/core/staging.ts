@@ -47,7 +47,7 @@ interface Accepted {
 /**
  * Validates the batch of a producer or coordinator, assigns its offsets and stages it.
  * Errors: `StorageError` if a new segment is needed and cannot be created.
- * Walk: produce 7 — validates, assigns offsets, checks producer state, rolls the segment; changes nothing unless everything is accepted.
+ * Code path: produce, step 7 — validates, assigns offsets, checks producer state, rolls the segment; changes nothing unless everything is accepted.
  */
 export function stageAsLeader(state: LogState, bytes: Uint8Array, options: AppendOptions): AppendResult {
   const origin = options.origin ?? 'client';

@@ -14,7 +14,7 @@ import type { StagedBatch } from './staged-batches.ts';
 /**
  * Writes the staged batches to the active segment in one call, and adds them to the indexes.
  * Errors: `StorageError`. The log is then no longer usable in this process.
- * Walk: produce 9 — writes to the active segment with one gathered write; updates leader epochs and indexes.
+ * Code path: produce, step 9 — writes to the active segment with one gathered write; updates leader epochs and indexes.
  */
 export function writeStaged(state: LogState): void {
   const { staged } = state;
@@ -45,7 +45,7 @@ export function mustSyncFirst(state: LogState): boolean {
 
 /**
  * Makes the log visible up to `end`; returns whether its end has advanced.
- * Walk: produce 10 — advances the log end offset and notifies the broker with `onAppended`.
+ * Code path: produce, step 10 — advances the log end offset and notifies the broker with `onAppended`.
  */
 export function completeAppend(state: LogState, end: LogOffsetMetadata): boolean {
   if (end.offset <= state.logEnd.offset || state.isPaused) return false;

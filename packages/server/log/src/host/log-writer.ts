@@ -63,7 +63,7 @@ export class LogWriter {
 
   /**
    * Writes and publishes all staged batches now, except those that would block the event loop for long: their logs are written in the background.
-   * Walk: produce 8 — runs once at the end of the event-loop turn, for every log with staged batches.
+   * Code path: produce, step 8 — runs once at the end of the event-loop turn, for every log with staged batches.
    */
   flushStaged(): void {
     if (this.#staged.size === 0) return;

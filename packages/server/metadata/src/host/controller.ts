@@ -164,7 +164,7 @@ export class Controller implements ControllerApi {
     this.#pending.failAll(this.#notController());
   }
 
-  /** Walk: create-topics 6 — applies the quota for partition mutations. */
+  /** Code path: create-topics, step 6 — applies the quota for partition mutations. */
   createTopics: ControllerApi['createTopics'] = (context, request, access) =>
     this.#mutate(context, STRICT_VERSIONS.createTopics, request.timeoutMs, (charged) =>
       this.#deciders.topicCreation.createTopics(charged, request, access),
@@ -305,7 +305,7 @@ export class Controller implements ControllerApi {
 
   /**
    * Makes a decision as soon as the records of the previous decision are written. Then writes the new records, and resolves with the response once they are committed.
-   * Walk: create-topics 8 — appends the records to the metadata log and responds once they are committed.
+   * Code path: create-topics, step 8 — appends the records to the metadata log and responds once they are committed.
    */
   #write<T>(makeDecision: () => Decision<T>, onAppended?: (response: T, lastOffset: number) => void): Promise<T> {
     const { busy } = this.#writer;

@@ -323,7 +323,7 @@ export class MetadataNode implements RaftListener {
     }
   }
 
-  /** Walk: metadata-record 6 — decodes committed batches and applies them to the image. */
+  /** Code path: metadata-record, step 6 — decodes committed batches and applies them to the image. */
   *handleBatches(batches: readonly CommittedBatch[]): Steps<void> {
     if (this.#fault !== null) return;
     try {
@@ -338,7 +338,7 @@ export class MetadataNode implements RaftListener {
     }
   }
 
-  /** Walk: metadata-record 7 — publishes the new image with the delta that led to it. */
+  /** Code path: metadata-record, step 7 — publishes the new image with the delta that led to it. */
   handleHighWatermark(offset: number): void {
     this.#guard(() => {
       for (const update of this.#state.commitTo(offset - 1)) this.#publish(update);

@@ -55,7 +55,7 @@ export class RecordWriter {
     return this.#append(epoch, records, values);
   }
 
-  /** Walk: metadata-record 1 — applies new records to the state of the active controller and appends them as one batch. */
+  /** Code path: metadata-record, step 1 — applies new records to the state of the active controller and appends them as one batch. */
   #append(epoch: number, records: readonly MetadataRecord[], values: readonly Uint8Array[]): number {
     const { state, raft, logger } = this.#deps;
     if (records.length > MAX_RECORDS_PER_BATCH) {

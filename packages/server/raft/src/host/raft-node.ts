@@ -207,7 +207,7 @@ export class RaftNode {
    * Appends one batch as the leader of `epoch`. The batch is flushed and committed later; `handleHighWatermark` reports it.
    * `prepare` is called with the batch's position before anything is written. If it throws, nothing is written.
    * Errors: `StateError` when this node does not lead `epoch`, the log has failed, or the batch is too large.
-   * Walk: metadata-record 2 — appends to the log of the leader, which is synced in the background.
+   * Code path: metadata-record, step 2 — appends to the log of the leader, which is synced in the background.
    */
   append(epoch: number, values: readonly Uint8Array[], prepare?: (batch: AppendedBatch) => void): AppendedBatch {
     this.#checkLeads(epoch);

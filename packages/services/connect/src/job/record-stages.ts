@@ -80,7 +80,7 @@ export class RecordStages {
   /**
    * Transforms and serializes a source record. Returns null if a transform drops it.
    *
-   * Walk: connect-source 2 — applies the transforms, and converts headers, key and value to bytes.
+   * Code path: connect-source, step 2 — applies the transforms, and converts headers, key and value to bytes.
    */
   encode(given: ConnectRecord): Eventually<EncodedRecord | null> {
     const record = this.#transform(given);
@@ -95,7 +95,7 @@ export class RecordStages {
   /**
    * Deserializes and transforms a consumed record. Returns null if a transform drops it.
    *
-   * Walk: connect-sink 2 — converts key, value and headers from bytes, and applies the transforms. The record keeps its original topic, partition and offset in `origin`.
+   * Code path: connect-sink, step 2 — converts key, value and headers from bytes, and applies the transforms. The record keeps its original topic, partition and offset in `origin`.
    */
   decode(consumed: ConsumerRecord, origin: PartitionOffset): Eventually<SinkRecord | null> {
     this.#consumed = consumed;

@@ -151,7 +151,7 @@ class SinkPump {
   /**
    * Consumes and delivers records until the task stops.
    *
-   * Walk: connect-sink 1 — takes the next batch of one partition from the consumer, once the task has taken the last one.
+   * Code path: connect-sink, step 1 — takes the next batch of one partition from the consumer, once the task has taken the last one.
    */
   async run(): Promise<void> {
     const { scope, decode, deadLetterQueue } = this.#dependencies;
@@ -193,7 +193,7 @@ class SinkPump {
   /**
    * Calls `put`, and retries with backoff after a retriable error.
    *
-   * Walk: connect-sink 3 — passes the records to the task's `put`, and again after a backoff while the target system is unavailable.
+   * Code path: connect-sink, step 3 — passes the records to the task's `put`, and again after a backoff while the target system is unavailable.
    */
   async #deliver(batch: ConsumerBatch, records: readonly SinkRecord[]): Promise<void> {
     const { scope, task } = this.#dependencies;
@@ -262,7 +262,7 @@ class SinkPump {
   /**
    * Flushes the task and commits. Returns false if the flush failed, so the task may have lost records that were not durable.
    *
-   * Walk: connect-sink 4 — has the task flush, waits for the DLQ, and commits the offsets that the task reports as durable.
+   * Code path: connect-sink, step 4 — has the task flush, waits for the DLQ, and commits the offsets that the task reports as durable.
    */
   async #flush(positions: readonly PartitionOffset[], isLast: boolean): Promise<boolean> {
     const { scope, task, deadLetterQueue } = this.#dependencies;

@@ -136,7 +136,7 @@ class SourcePump {
   /**
    * Polls the task and sends its batches until the job stops.
    *
-   * Walk: connect-source 1 — asks the task for its next batch, unless it is paused or the producer is full.
+   * Code path: connect-source, step 1 — asks the task for its next batch, unless it is paused or the producer is full.
    */
   async run(task: SourceTask): Promise<void> {
     if (!(await this.#scope.mayContinue())) return;

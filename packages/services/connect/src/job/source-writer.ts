@@ -107,7 +107,7 @@ export class AtLeastOnceWriter implements SourceWriter {
   /**
    * Queues the record in its source partition, and produces it.
    *
-   * Walk: connect-source 3 — queues the record in its source partition, and passes it to the producer.
+   * Code path: connect-source, step 3 — queues the record in its source partition, and passes it to the producer.
    */
   write(record: SourceRecord, encoded: EncodedRecord): boolean {
     const delivery = new Delivery(record, this.#submit(record), this.#onOutcome);
@@ -158,7 +158,7 @@ export class AtLeastOnceWriter implements SourceWriter {
   /**
    * Handles the acknowledgement or failure of one record.
    *
-   * Walk: connect-source 4 — when Kafka has acknowledged the record, moves the offset of its source partition up to the first record still in flight.
+   * Code path: connect-source, step 4 — when Kafka has acknowledged the record, moves the offset of its source partition up to the first record still in flight.
    */
   #settle({ record, submitted }: Delivery, metadata: PartitionOffset | undefined, error: unknown): void {
     const { scope, task, errors } = this.#dependencies;
@@ -179,7 +179,7 @@ export class AtLeastOnceWriter implements SourceWriter {
   /**
    * Waits up to `timeoutMs` for records in flight, and stores the offsets that are safe.
    *
-   * Walk: connect-source 5 — stores the offsets that have moved, and only then notifies the task, which may confirm them to its source.
+   * Code path: connect-source, step 5 — stores the offsets that have moved, and only then notifies the task, which may confirm them to its source.
    */
   async #commit(timeoutMs: number): Promise<void> {
     const { scope, task } = this.#dependencies;

@@ -51,7 +51,7 @@ export class CelProgram {
     if (this.variables.length === 0) throw new Error(`The filter uses none of ${all.join(', ')}.`);
   }
 
-  /** Walk: console-search 7 — in a worker thread, parses the fields that the expression uses, and evaluates it. */
+  /** Code path: console-search, step 7 — in a worker thread, parses the fields that the expression uses, and evaluates it. */
   evaluate(record: FilterRecord): FilterResult {
     allocatedLength = 0;
     try {

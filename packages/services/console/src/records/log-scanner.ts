@@ -54,7 +54,7 @@ export class LogScanner implements AsyncDisposable {
   /**
    * Yields the records of a range in steps. Read only one range of a partition at a time. Errors: KafkaError; the signal's abort reason.
    *
-   * Walk: console-search 3 — fetches a range of a partition as the user, and yields its records in steps.
+   * Code path: console-search, step 3 — fetches a range of a partition as the user, and yields its records in steps.
    */
   async *read(topic: string, { partition, from, to }: Range, stepLength = RECORDS_PER_STEP): AsyncGenerator<Step> {
     if (from >= to) return;

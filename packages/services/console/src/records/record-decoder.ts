@@ -64,7 +64,7 @@ export class RecordDecoder {
     return { partition, offset, timestamp, key, value, headers };
   }
 
-  /** Walk: console-search 5 — decodes a record with the schema registry or by guessing its format, and masks it. Without masks and schemas, only the records on the page need this. */
+  /** Code path: console-search, step 5 — decodes a record with the schema registry or by guessing its format, and masks it. Without masks and schemas, only the records on the page need this. */
   async decode(record: ConsumerRecord): Promise<ShownRecord> {
     const { partition, offset, timestamp } = record;
     const headers = record.headers.map(({ key: name, value }) => {

@@ -54,7 +54,7 @@ export class RecordSearch {
     );
   }
 
-  /** Walk: console-search 8 — merges the matches of the partitions into one page, which the browser gets five times a second. */
+  /** Code path: console-search, step 8 — merges the matches of the partitions into one page, which the browser gets five times a second. */
   async progress(hasEnded: boolean): Promise<SearchProgress> {
     const { direction, ranges, withheld, cursor, limit } = this.#plan;
     const type = hasEnded ? 'end' : 'progress';
@@ -116,7 +116,7 @@ export class RecordSearch {
     return mergeByTimestamp(a, b, this.#plan.direction === 'backwards', this.#plan.limit);
   }
 
-  /** Walk: console-search 4 — drops the records that lack the search string, and passes the others to the CEL filter. */
+  /** Code path: console-search, step 4 — drops the records that lack the search string, and passes the others to the CEL filter. */
   async #matchesIn(
     records: readonly ConsumerRecord[],
     passed: number,

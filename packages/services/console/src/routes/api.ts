@@ -110,7 +110,7 @@ export class Api {
     return { ...response, headers: { ...HEADERS, ...response.headers } };
   }
 
-  /** Walk: console-search 1 — checks the login, and finds the user's own Kafka clients for the cluster. */
+  /** Code path: console-search, step 1 — checks the login, and finds the user's own Kafka clients for the cluster. */
   async #createContext(request: HttpRequest, route: DeclaredRoute): Promise<RequestContext> {
     const { settings, clusters, audit } = this.dependencies;
     const caller = await this.callerOf(request);

@@ -88,7 +88,7 @@ export async function listRanges(
   }));
 }
 
-/** Walk: console-search 2 — checks the READ permission, finds the offsets to read in each partition, and compiles the CEL filter in a worker thread. */
+/** Code path: console-search, step 2 — checks the READ permission, finds the offsets to read in each partition, and compiles the CEL filter in a worker thread. */
 async function buildSearchPlan(
   context: RequestContext,
   query: QueryOf<typeof SEARCH>,

@@ -49,7 +49,7 @@ const WRITE_ONE = {
 };
 const WRITE_LIST = { headers, body: longList(NEW_RECORD), returns: RESULTS, statuses: [200, 207] };
 
-/** Walk: gateway-request 5 — reads the body as one record, as CloudEvents or as a list of records. */
+/** Code path: gateway-request, step 5 — reads the body as one record, as CloudEvents or as a list of records. */
 export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites): Route[] {
   /** Produces the records. With `isList`, the response lists the partition and offset of each record; otherwise it has those of the single record. */
   const respond = async (request: HttpRequest, given: readonly RecordToWrite[], isList: boolean) => {
@@ -95,7 +95,7 @@ export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites)
 /**
  * Produces records without a transaction. If only some succeed, the status is 207 and the response has an error for each failed record.
  *
- * Walk: gateway-request 7 — produces the records and awaits their outcomes. With an `Idempotency-Key`, `KeyedWrites` does this instead.
+ * Code path: gateway-request, step 7 — produces the records and awaits their outcomes. With an `Idempotency-Key`, `KeyedWrites` does this instead.
  */
 async function writeEach(
   { clients, clock }: GatewayContext,

@@ -60,7 +60,7 @@ export class TopicSchemas {
    * Serializes the JSON in the records with the topic's schemas. Returns the same array if the topic has no schemas. It awaits `checkPermission` before it contacts the registry or uses a schema.
    * Errors: HttpError 422 for a key or value that does not match its schema, 503 if it is unknown whether the topic has a schema.
    *
-   * Walk: gateway-request 6 — serializes JSON with the topic's schemas, if the gateway has a registry and the topic has schemas.
+   * Code path: gateway-request, step 6 — serializes JSON with the topic's schemas, if the gateway has a registry and the topic has schemas.
    */
   async encode(
     topic: string,

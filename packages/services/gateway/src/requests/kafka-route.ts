@@ -10,7 +10,7 @@ import { RestError } from './rest-error.ts';
 /** Converts a validation problem into an error: 422 for a value of the wrong JSON type, and 400 for anything else. */
 export const refuseV1: Refuse = ({ kind, message }) => new HttpError(kind === 'type' ? 422 : 400, message);
 
-/** Walk: gateway-request 4 — rejects unknown parameters, and converts Kafka errors into HTTP errors. */
+/** Code path: gateway-request, step 4 — rejects unknown parameters, and converts Kafka errors into HTTP errors. */
 export function kafkaRoutes(clock: Clock): DeclareRoute<HttpRequest> {
   return routesIn({
     prefix: '/v1',

@@ -54,7 +54,7 @@ export class Executions {
 
   /**
    * Starts executing a proposal. Resolves once the execution has been stored in the state topic.
-   * Walk: rebalance 3 — checks the rebalancer's ACLs, acquires the lease, and stores the proposal in the state topic.
+   * Code path: rebalance, step 3 — checks the rebalancer's ACLs, acquires the lease, and stores the proposal in the state topic.
    * Errors: RebalanceError BUSY; KafkaError.
    */
   start(proposal: Proposal, id: string, origin: Origin, limits: ExecutionLimits): Promise<RunningExecution> {

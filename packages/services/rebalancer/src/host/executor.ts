@@ -102,7 +102,7 @@ export class Executor {
     this.#lease.status = this.status;
   }
 
-  /** Walk: rebalance 7 — restores the throttles, checks that removed brokers and disks are empty, and stores the final status. */
+  /** Code path: rebalance, step 7 — restores the throttles, checks that removed brokers and disks are empty, and stores the final status. */
   async #finish(signal: AbortSignal): Promise<ExecutionStatus> {
     const { progress, notes } = this.#execution;
     const errors = [...this.#errors, ...(await this.#throttles.restore())];

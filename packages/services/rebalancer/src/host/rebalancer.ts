@@ -105,7 +105,7 @@ export class Rebalancer implements AsyncDisposable {
 
   /**
    * Reads a snapshot of the cluster. The first call reads two, so that it can already report rates.
-   * Walk: rebalance 1 — reads the topics, and each broker's disks, log sizes and counters. Rates are derived from two such snapshots.
+   * Code path: rebalance, step 1 — reads the topics, and each broker's disks, log sizes and counters. Rates are derived from two such snapshots.
    * Errors: KafkaError.
    */
   sample(): Promise<ClusterSnapshot> {

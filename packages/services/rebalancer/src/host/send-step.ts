@@ -11,7 +11,7 @@ import type { Lease } from './lease.ts';
 const OUTDATED = ['NO_REASSIGNMENT_IN_PROGRESS', 'UNKNOWN_TOPIC_OR_PARTITION', 'PREFERRED_LEADER_NOT_AVAILABLE'];
 
 /**
- * Walk: rebalance 6 — confirms the lease before each request, and sends the log directory changes, the reassignments and the leader elections.
+ * Code path: rebalance, step 6 — confirms the lease before each request, and sends the log directory changes, the reassignments and the leader elections.
  * Errors: KafkaError.
  */
 export async function sendStep(

@@ -78,7 +78,7 @@ export class Throttles {
 
   /**
    * Throttles the moves of a step, and restores the topics whose moves have ended.
-   * Walk: rebalance 5 — stores the original throttles, and then sets a rate that adapts to the brokers' latency.
+   * Code path: rebalance, step 5 — stores the original throttles, and then sets a rate that adapts to the brokers' latency.
    * Errors: KafkaError.
    */
   async apply(step: ExecutionStep, rate: number, brokers: readonly BrokerState[]): Promise<void> {

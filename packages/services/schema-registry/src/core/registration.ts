@@ -97,7 +97,7 @@ export function* findRegistered(
  * together with this registration.
  * Errors: RestError 40901 for an incompatible schema, 42201 for an invalid schema, 42205 if the mode forbids the change or another schema has the ID.
  *
- * Walk: registration 6 — decides: checks mode, references and compatibility, chooses ID and version, and returns records.
+ * Code path: registration, step 6 — decides: checks mode, references and compatibility, chooses ID and version, and returns records.
  */
 export function* register(
   dependencies: RegistryDependencies,

@@ -129,7 +129,7 @@ class RegistryLogic implements ServiceLogic {
     }
   }
 
-  /** Walk: registration 1 — checks the content types and parses the body of `POST /subjects/SUBJECT/versions`. */
+  /** Code path: registration, step 1 — checks the content types and parses the body of `POST /subjects/SUBJECT/versions`. */
   async #handle(endpoint: Endpoint, request: HttpRequest): Promise<HttpResponse> {
     const hasBody = request.method === 'POST' || request.method === 'PUT';
     if (acceptedType(request.headers.accept) === undefined) throw new HttpError(406, '');
@@ -143,7 +143,7 @@ class RegistryLogic implements ServiceLogic {
     }
   }
 
-  /** Walk: registration 2 — checks the caller's access. If the subject already has the schema, any node responds at once. */
+  /** Code path: registration, step 2 — checks the caller's access. If the subject already has the schema, any node responds at once. */
   async #respond(node: RegistryNode, endpoint: Endpoint, request: HttpRequest, body: unknown): Promise<HttpResponse> {
     const { dependencies } = node;
     const { read, known, write } = endpoint;
@@ -172,7 +172,7 @@ class RegistryLogic implements ServiceLogic {
     return respond(request, 200, await readOrRefresh(node.log, () => read && permitted(read)));
   }
 
-  /** Walk: registration 3 — waits for a leader, and tries again if the leader changes. */
+  /** Code path: registration, step 3 — waits for a leader, and tries again if the leader changes. */
   async #change(
     { election, writer, log }: RegistryNode,
     decide: () => Promise<RegistryDecision>,

@@ -42,7 +42,7 @@ export class RegistryWriter {
     await this.#last;
   }
 
-  /** Walk: registration 5 — on the leader, runs one change at a time, after the state has caught up with all earlier writes. */
+  /** Code path: registration, step 5 — on the leader, runs one change at a time, after the state has caught up with all earlier writes. */
   async #write(decide: () => RegistryDecision | Promise<RegistryDecision>): Promise<unknown> {
     const writer = this.#ownEpoch();
     if (this.#sequence?.writer !== writer) {

@@ -86,7 +86,7 @@ export class CallerClients {
   /**
    * Returns the caller's clients. Errors: HttpError 503 if there are too many callers, 403 if the service cannot authenticate to Kafka with this kind of credentials.
    *
-   * Walk: gateway-request 8 — supplies the producer for step 7, authenticated as the caller if the gateway is configured for that.
+   * Code path: gateway-request, step 8 — supplies the producer for step 7, authenticated as the caller if the gateway is configured for that.
    */
   of(caller: Caller): CallerClient {
     const sasl = this.#resolveCredentials(caller);

@@ -32,7 +32,7 @@ export class Admission {
   /**
    * Admits a request or rejects it. Errors: HttpError.
    *
-   * Walk: gateway-request 3 — authenticates the caller, and applies the caller's limits on rate and concurrency.
+   * Code path: gateway-request, step 3 — authenticates the caller, and applies the caller's limits on rate and concurrency.
    */
   async enter(incoming: Incoming, address: string): Promise<AdmittedRequest> {
     const caller = (await this.#authentication?.callerOf(incoming, address)) ?? ANONYMOUS_CALLER;

@@ -60,7 +60,7 @@ export class ResponseWriter {
 
   /**
    * Queues one response.
-   * Walk: produce 12 — sends responses in the order of their requests, with gathered writes.
+   * Code path: produce, step 12 — sends responses in the order of their requests, with gathered writes.
    */
   write(chunks: ResponseChunks): void {
     if (this.#transport.isClosed) {
@@ -106,7 +106,7 @@ export class ResponseWriter {
     if (!this.#transport.isClosed) this.#onStreamed();
   }
 
-  /** Walk: fetch 9 — sends file bytes with `sendfile(2)`, or piece by piece. */
+  /** Code path: fetch, step 9 — sends file bytes with `sendfile(2)`, or piece by piece. */
   async #sendSource(source: ByteSource): Promise<void> {
     const transport = this.#transport;
     try {

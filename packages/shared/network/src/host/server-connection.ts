@@ -203,8 +203,8 @@ export class ServerConnection implements PeerConnection {
 
   /**
    * Processes the next bytes, which are in `chunk` or else in the assembler's space.
-   * Walk: produce 1 — assembles the received bytes into frames and queues each as a request.
-   * Walk: fetch 1 — assembles the received bytes into frames and queues each as a request.
+   * Code path: produce, step 1 — assembles the received bytes into frames and queues each as a request.
+   * Code path: fetch, step 1 — assembles the received bytes into frames and queues each as a request.
    */
   #onReceived(length: number, chunk?: Buffer): void {
     if (this.#closing) return;

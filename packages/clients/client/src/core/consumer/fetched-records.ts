@@ -106,7 +106,7 @@ export class FetchedRecords {
   /**
    * Adds up to `max` records to `target`, which is empty. Errors: CorruptDataError at damaged records, once those before them have been taken.
    *
-   * Walk: client-consume 6 — verifies checksums, skips markers and aborted records, and creates the record objects.
+   * Code path: client-consume, step 6 — verifies checksums, skips markers and aborted records, and creates the record objects.
    */
   take(max: number, target: ConsumerRecord<unknown, unknown>[]): void {
     this.#checkpoint = {

@@ -118,7 +118,7 @@ export class Fetcher {
     this.#backoff = new ExponentialBackoff({ initialMs, maxMs }, random);
   }
 
-  /** Walk: client-consume 3 — builds one Fetch request per idle broker, for the partitions that have room for more records. */
+  /** Code path: client-consume, step 3 — builds one Fetch request per idle broker, for the partitions that have room for more records. */
   step(nowMs: number): FetchStep {
     let needsMetadata = false;
     let wakeAtMs = Number.POSITIVE_INFINITY;
@@ -306,7 +306,7 @@ export class Fetcher {
     this.#metadata.applyLeader(partition.topic, partition.partition, data.currentLeader, nodeEndpoints);
   }
 
-  /** Walk: client-consume 4 — checks for log truncation, and stores the fetched bytes undecoded in their partition. */
+  /** Code path: client-consume, step 4 — checks for log truncation, and stores the fetched bytes undecoded in their partition. */
   #onRecords(partition: AssignedPartition, position: Position, data: FetchResponsePartitionData, nowMs: number): void {
     const { isolation, metadataMaxAgeMs, checkCrcs } = this.#settings;
     const { divergingEpoch, preferredReadReplica, records, abortedTransactions } = data;

@@ -105,7 +105,7 @@ export class PartitionQueue {
   /**
    * Numbers the batch that `next` has returned, unless it has numbers already, and marks it as in flight.
    *
-   * Walk: client-produce 7 — assigns the producer ID, epoch and sequence numbers when the batch is first sent.
+   * Code path: client-produce, step 7 — assigns the producer ID, epoch and sequence numbers when the batch is first sent.
    */
   begin(batch: ProducerBatch, identity: ProducerIdentity): void {
     if (this.#mustRestart || (this.#sent.length === 0 && identity !== this.#identity)) this.#restart(identity);

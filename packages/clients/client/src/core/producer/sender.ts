@@ -131,7 +131,7 @@ export class Sender {
     this.#active.add(queue);
   }
 
-  /** Walk: client-produce 6 — expires overdue batches, and groups the batches that are due into one request per leader. */
+  /** Code path: client-produce, step 6 — expires overdue batches, and groups the batches that are due into one request per leader. */
   step(nowMs: number): Step {
     this.#wakeAtMs = Number.POSITIVE_INFINITY;
     this.#needsMetadata = false;
@@ -286,7 +286,7 @@ export class Sender {
     return broker;
   }
 
-  /** Walk: client-produce 9 — settles, retries, splits or fails the batch, depending on the error code of its partition. */
+  /** Code path: client-produce, step 9 — settles, retries, splits or fails the batch, depending on the error code of its partition. */
   #onResult(sent: SentBatch, result: PartitionProduceResponse, nowMs: number): void {
     const { queue, batch } = sent;
     const { errorCode, errorMessage, recordErrors } = result;

@@ -43,7 +43,7 @@ function writeResult(
 /**
  * Creates the operator that aggregates a grouped stream by key.
  *
- * Walk: streams-record 3 — is one of the operators: it deserializes the current aggregate, and calls the user's aggregator.
+ * Code path: streams-record, step 3 — is one of the operators: it deserializes the current aggregate, and calls the user's aggregator.
  */
 export function aggregate({ store, forwarding, initial, add }: AggregateSpec): Operator {
   return (node) => {

@@ -68,7 +68,7 @@ export class TableWriter<S extends TableStore = TableStore> {
   /**
    * Applies one update. `before` is the result of `read`, and `loggedAt` is the timestamp for the changelog record.
    *
-   * Walk: streams-record 4 — writes the store, and passes the update through the record cache to the changelog and downstream processors.
+   * Code path: streams-record, step 4 — writes the store, and passes the update through the record cache to the changelog and downstream processors.
    */
   update(
     id: ByteKey,

@@ -61,7 +61,7 @@ export class Task {
   /**
    * Queues fetched records. The task keeps the array.
    *
-   * Walk: streams-record 1 — queues what the host has fetched, by input; only the first record of each is decoded.
+   * Code path: streams-record, step 1 — queues what the host has fetched, by input; only the first record of each is decoded.
    */
   add(topic: string, records: readonly InputRecord[]): void {
     this.#queueOf(topic).add(records);
@@ -89,7 +89,7 @@ export class Task {
   /**
    * Fires due timers and processes up to `maxRecords` records. Returns the amount of work done. After 0, wait for new input, `wake` or `deadlineMs`.
    *
-   * Walk: streams-record 2 — takes the oldest record of all inputs, unless an input with lag has none yet.
+   * Code path: streams-record, step 2 — takes the oldest record of all inputs, unless an input with lag has none yet.
    */
   process(nowMs: number, maxRecords: number): number {
     return this.#working(() => this.#process(nowMs, maxRecords));
@@ -133,7 +133,7 @@ export class Task {
    *
    * Returns undefined if it is not finished: asynchronous calls are pending, or there is too much to flush in one call. Call it again after `wake` or at `deadlineMs`, and do not call `process` in between.
    *
-   * Walk: streams-record 6 — finishes asynchronous calls, flushes the caches from the sources to the sinks, and returns offsets with the stream times of all processors.
+   * Code path: streams-record, step 6 — finishes asynchronous calls, flushes the caches from the sources to the sinks, and returns offsets with the stream times of all processors.
    */
   prepareCommit(nowMs: number): TaskOffset[] | undefined {
     return this.#working(() => this.#prepareCommit(nowMs));

@@ -38,7 +38,7 @@ export type HeartbeatDependencies = FencingDependencies & TargetDependencies & P
 
 /**
  * Decides a heartbeat that has passed the validation of its fields.
- * Walk: group-heartbeat 5 — decides: updates the member, and the target assignment if the subscription has changed.
+ * Code path: group-heartbeat, step 5 — decides: updates the member, and the target assignment if the subscription has changed.
  */
 export function consumerGroupHeartbeat(
   deps: HeartbeatDependencies,

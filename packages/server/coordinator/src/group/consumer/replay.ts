@@ -16,7 +16,7 @@ import { newConsumerMember, withCurrentAssignment, withMetadata } from './consum
 
 /**
  * Applies one record.
- * Walk: group-heartbeat 6 — applies the records to the state, as after loading.
+ * Code path: group-heartbeat, step 6 — applies the records to the state, as after loading.
  */
 export function replayConsumerGroupRecord(deps: ReplayDependencies, record: ConsumerGroupRecord): void {
   const group = replayedGroup(deps, ConsumerGroup, record);

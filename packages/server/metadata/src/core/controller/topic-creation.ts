@@ -66,7 +66,7 @@ export class TopicCreation {
 
   /**
    * Creates each topic separately.
-   * Walk: create-topics 7 — decides: validates names, configurations and numbers, places the replicas, and returns records.
+   * Code path: create-topics, step 7 — decides: validates names, configurations and numbers, places the replicas, and returns records.
    */
   createTopics(
     context: ControllerRequestContext,

@@ -35,7 +35,7 @@ import { handleCommonResponse, type Outcome } from './current-leader.ts';
 
 /**
  * Responds to a request, or parks it.
- * Walk: metadata-record 3 — serves the fetches of voters and observers, and learns from them how far each has replicated.
+ * Code path: metadata-record, step 3 — serves the fetches of voters and observers, and learns from them how far each has replicated.
  */
 export function handleFetchRequest(
   quorum: Quorum,
@@ -123,7 +123,7 @@ function onReplicaFetched(quorum: Quorum, role: LeaderRole, { replica, fetchOffs
 
 /**
  * Propagates an advance of the leader's high watermark.
- * Walk: metadata-record 4 — announces the high watermark once a majority of the voters has the record.
+ * Code path: metadata-record, step 4 — announces the high watermark once a majority of the voters has the record.
  */
 export function onLeaderHighWatermark(quorum: Quorum, role: LeaderRole): void {
   quorum.advanceHighWatermark(role.highWatermark ?? -1);
@@ -142,7 +142,7 @@ function park(quorum: Quorum, fetch: ParkedFetch): void {
 
 /**
  * Handles a response: truncates the log, starts fetching a snapshot, or appends records.
- * Walk: metadata-record 5 — appends fetched records on followers and observers, and advances their high watermark.
+ * Code path: metadata-record, step 5 — appends fetched records on followers and observers, and advances their high watermark.
  */
 export function handleFetchResponse(quorum: Quorum, response: FetchResponse): Outcome {
   const [topic] = response.responses;

@@ -122,7 +122,7 @@ export class Execution {
 
   /**
    * Decides the next requests. `moves` must come from `watched`, and `snapshot` must have been read after that call.
-   * Walk: rebalance 4 — reads each move's progress from a new snapshot, and starts the moves that have disk space and enough in-sync replicas.
+   * Code path: rebalance, step 4 — reads each move's progress from a new snapshot, and starts the moves that have disk space and enough in-sync replicas.
    */
   *step(moves: readonly Move[], snapshot: ClusterSnapshot, nowMs: number): Steps<ExecutionStep> {
     const view = new ClusterView(snapshot);

@@ -38,7 +38,7 @@ const BALANCING_OPERATIONS: readonly Operation['kind'][] = ['rebalance', 'rebala
 
 /**
  * Computes a proposal. The same inputs always give the same proposal.
- * Walk: rebalance 2 — builds the cluster model, optimizes the goals in priority order, and orders the moves so that each fits on its disk.
+ * Code path: rebalance, step 2 — builds the cluster model, optimizes the goals in priority order, and orders the moves so that each fits on its disk.
  * Errors: RebalanceError.
  */
 export function* propose(given: ProposalInputs): Steps<Proposal> {
