@@ -26,7 +26,9 @@ function howToRenew(t: TestContext): string {
 /**
  * Returns the result of `ask` from its last run with JVM Kafka, after a round trip through JSON. A test has one recording.
  *
- * `inputs` is everything that the result depends on: values, functions (by their source text) and file URLs (by their content). Errors: rejects if the recording is missing or was made with other inputs.
+ * `inputs` is everything that the result depends on: values, functions (by their source text) and file URLs (by their content).
+ *
+ * @throws Error if the recording is missing or was made with other inputs.
  */
 export async function recordedFromJvm<Result>(
   t: TestContext,

@@ -122,7 +122,11 @@ export interface ThirdPartySoftware {
   go(program: string): string;
 }
 
-/** Returns third-party software. If it is not installed, skips the test and returns undefined. Errors: rejects instead if CI=true. */
+/**
+ * Returns third-party software. If it is not installed, skips the test and returns undefined.
+ *
+ * @throws Error if CI=true.
+ */
 export async function requireThirdParty(t: SkippableTest, what: Software): Promise<ThirdPartySoftware | undefined> {
   const { cache, isInstalled } = await findInstallation(what);
   if (isInstalled) {

@@ -58,7 +58,11 @@ export class ProgramProcess {
     return this.#child.exitCode;
   }
 
-  /** Waits until a condition is true. Errors: rejects with the end of the output after a timeout, or if the program exits. */
+  /**
+   * Waits until a condition is true.
+   *
+   * @throws Error with the end of the output after a timeout, or if the program exits.
+   */
   async until(holds: () => Promise<boolean>, what: string, withinMs?: number): Promise<void> {
     const poll = async (): Promise<boolean> => {
       if (this.hasEnded) throw new Error('the program exited');
@@ -71,7 +75,11 @@ export class ProgramProcess {
     }
   }
 
-  /** Stops it with SIGTERM. Errors: rejects after a timeout. */
+  /**
+   * Stops it with SIGTERM.
+   *
+   * @throws Error after a timeout.
+   */
   async stop(): Promise<void> {
     this.#child.kill('SIGTERM');
     let isLate = false;

@@ -24,7 +24,11 @@ const DECLARATION =
   /^(?:export )?(?:async |static |get |const |\*)*(?:function\*? |class )?([#\w]+)\s*(?:<.*>)?\s*[=({: ]/;
 const PLACE = /(<!-- code-path ([a-z-]+) -->\n)[\s\S]*?(<!-- end code-path -->)/g;
 
-/** Replaces the table between the markers of each code path in `document`. Errors: throws, listing every gap, duplicate or unreadable mark. */
+/**
+ * Replaces the table between the markers of each code path in `document`.
+ *
+ * @throws Error, listing every gap, duplicate or unreadable mark.
+ */
 export function renderCodePaths(root: string, document: string): string {
   const steps = globSync('packages/*/*/src/**/*.ts', { cwd: root })
     .sort()
@@ -40,7 +44,11 @@ export function renderCodePaths(root: string, document: string): string {
   });
 }
 
-/** The marks in a source file. Errors: throws for a mark without a number, a text or a declaration after it. */
+/**
+ * The marks in a source file.
+ *
+ * @throws Error for a mark without a number, a text or a declaration after it.
+ */
 export function stepsOf(file: string, source: string): Step[] {
   const lines = source.split('\n');
   return lines.flatMap((line, i) => {

@@ -14,7 +14,7 @@ import { basename, extname, join } from 'node:path';
 
 const PLACE = /(<!-- code ([^\s#]+)(?:#(\S+))? -->\n)[\s\S]*?(<!-- end code -->)/g;
 
-/** Errors: throws if a file or region does not exist. */
+/** @throws Error if a file or region does not exist. */
 export function renderCode(root: string, document: string): string {
   return document.replaceAll(PLACE, (_all, begin: string, path: string, region: string | undefined, end: string) => {
     const code = readFileSync(join(root, path), 'utf8').trimEnd();
@@ -32,7 +32,11 @@ function excerpt(code: string, region: string): string {
   return lines.replaceAll(new RegExp(`^${indentation}`, 'gm'), '');
 }
 
-/** Returns the document. Errors: throws if it has a code block in JavaScript or TypeScript that does not come from a file. */
+/**
+ * Returns the document.
+ *
+ * @throws Error if it has a code block in JavaScript or TypeScript that does not come from a file.
+ */
 export function withoutOtherCode(document: string): string {
   if (/```[jt]s/.test(document.replaceAll(PLACE, ''))) throw new Error('a code block does not come from a file');
   return document;

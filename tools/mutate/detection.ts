@@ -11,7 +11,11 @@ const FILE_TIMEOUT_MS = 300_000;
 const root = resolve(import.meta.dirname, '../..');
 const loader = pathToFileURL(join(import.meta.dirname, 'load-broken.ts')).href;
 
-/** Returns the first failing test of a file, or null. `broken` replaces a module. Errors: rejects if the process fails outside a test. */
+/**
+ * Returns the first failing test of a file, or null. `broken` replaces a module.
+ *
+ * @throws Error if the process fails outside a test.
+ */
 async function findFailure(
   test: string,
   broken: { readonly url: string; readonly source: string } | null,
@@ -49,7 +53,11 @@ async function findFailure(
 /** The first failing test of each file when no rule is broken. */
 const baselineFailures = new Map<string, Promise<string | null>>();
 
-/** Returns the test that fails when a rule is broken, or null. Errors: rejects if the rule cannot be broken or its tests fail anyway. */
+/**
+ * Returns the test that fails when a rule is broken, or null.
+ *
+ * @throws Error if the rule cannot be broken or its tests fail anyway.
+ */
 export async function findDetectingTest(rule: Rule): Promise<string | null> {
   const { file, test } = rule;
   const path = join(root, file);

@@ -36,7 +36,11 @@ export function parseRules(text: string): Rule[] {
   return rules;
 }
 
-/** Returns the source with the rule broken. Errors: throws unless the removed lines occur exactly once. */
+/**
+ * Returns the source with the rule broken.
+ *
+ * @throws Error unless the removed lines occur exactly once.
+ */
 export function breakRule(source: string, { file, removed, added }: Rule): string {
   const pattern = removed.map((line) => RegExp.escape(line)).join('\\s*\\n\\s*');
   const found = source.match(new RegExp(pattern, 'g')) ?? [];

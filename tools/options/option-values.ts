@@ -1,4 +1,8 @@
-/** Parses the values of command-line options for the programs outside packages/. Errors: all functions throw a one-sentence description. */
+/**
+ * Parses the values of command-line options for the programs outside packages/.
+ *
+ * @throws Error with a one-sentence description.
+ */
 
 export function parseInteger(option: string, text: string, minimum: number): number {
   const value = Number(text);

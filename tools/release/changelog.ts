@@ -10,7 +10,11 @@ export function withRelease(changelog: string, version: string, summaries: reado
   return changelog.replace(/^(?=## )/m, () => `${section}\n`);
 }
 
-/** Returns the text of a version's section. Errors: RangeError if there is none. */
+/**
+ * Returns the text of a version's section.
+ *
+ * @throws RangeError if there is none.
+ */
 export function notesOf(changelog: string, version: string): string {
   const section = changelog.split(/^## /m).find((text) => text.startsWith(`${version}\n`));
   if (section === undefined)

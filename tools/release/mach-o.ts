@@ -34,7 +34,11 @@ function segmentsOf(file: Buffer): Map<string, number> {
   return segments;
 }
 
-/** Returns the signed file. Errors: RangeError unless `unsigned` is a 64-bit Mach-O file with room for another load command. */
+/**
+ * Returns the signed file.
+ *
+ * @throws RangeError unless `unsigned` is a 64-bit Mach-O file with room for another load command.
+ */
 export function signedAdHoc(unsigned: Buffer, identifier: string): Buffer {
   if (unsigned.readUInt32LE(0) !== MH_MAGIC_64) throw new RangeError('The executable is not a 64-bit Mach-O file');
   const segments = segmentsOf(unsigned);

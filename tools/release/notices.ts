@@ -21,7 +21,11 @@ function licenceInReadme(directory: string, files: readonly string[]): string | 
   return /^Copyright\b[^\n]*\s+Permission is hereby granted[\s\S]*?SOFTWARE\.$/m.exec(text)?.[0];
 }
 
-/** Returns a package's licence text. Errors: Error if neither the package nor tools/release/licences has one. */
+/**
+ * Returns a package's licence text.
+ *
+ * @throws Error if neither the package nor tools/release/licences has one.
+ */
 function textOf({ name, directory, license = 'none' }: Component): string {
   const path = join(root, directory);
   const files = readdirSync(path).sort();

@@ -27,7 +27,11 @@ async function freeAddress(): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** Checks the fast paths, starts a node, and produces and consumes a record. Errors: Error if any of that fails. */
+/**
+ * Checks the fast paths, starts a node, and produces and consumes a record.
+ *
+ * @throws Error if any of that fails.
+ */
 export async function tryOut(target: Target, executable: string): Promise<Trial> {
   const launcher = launcherOf(target);
   if (launcher === undefined) return 'not run';

@@ -12,7 +12,11 @@ function placeOf(path: string): string {
   return basename(path) === 'README.md' ? join(dirname(path), 'index.md') : path;
 }
 
-/** Returns the Markdown of each page, by its path in the site. Errors: for a link to a file that does not exist. The generator checks anchors. */
+/**
+ * Returns the Markdown of each page, by its path in the site.
+ *
+ * @throws Error for a link to a file that does not exist. The generator checks anchors.
+ */
 export function readPages(root: string): Map<string, string> {
   const manuals = globSync('docs/**/*.md', { cwd: root }).map((path) => path.replaceAll('\\', '/'));
   // The loop also visits the paths that are added while it runs.

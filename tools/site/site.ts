@@ -7,7 +7,11 @@ import { readPages, sidebarOf } from './pages.ts';
 
 export const GENERATOR = join(import.meta.dirname, 'generator');
 
-/** `base` is the path at which the site will be served. The generator must be installed. Errors: for a dead link, with the generator's output. */
+/**
+ * `base` is the path at which the site will be served. The generator must be installed.
+ *
+ * @throws Error for a dead link, with the generator's output.
+ */
 export function buildSite(outDir: string, base = '/'): void {
   const site = readPages(root);
   // The pages import the generator's modules, so they must lie beside them.

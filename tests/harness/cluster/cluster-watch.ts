@@ -80,7 +80,7 @@ export class ClusterWatch {
     return leaderId < 0 ? undefined : leaderId;
   }
 
-  /** Errors: rejects if the topic cannot be created. */
+  /** @throws Error if the topic cannot be created. */
   async createTopic(partitions: number, replicas: number, configs: Readonly<Record<string, string>>): Promise<void> {
     const topic = newCreatableTopic({
       name: this.topic,
@@ -106,7 +106,11 @@ export class ClusterWatch {
     }
   }
 
-  /** Returns the first response, trying another broker first each time. Errors: rejects with the last broker's error if none responds. */
+  /**
+   * Returns the first response, trying another broker first each time.
+   *
+   * @throws Error with the last broker's error if none responds.
+   */
   async #call<Response extends object>(
     apiKey: number,
     version: number,

@@ -77,7 +77,11 @@ export class NodeProcess {
     return this.#child !== undefined;
   }
 
-  /** Formats the data directory. Errors: rejects with the tool's output. */
+  /**
+   * Formats the data directory.
+   *
+   * @throws Error with the tool's output.
+   */
   async format(args: readonly string[]): Promise<void> {
     const { properties } = this.#identity;
     await writeProperties(this.propertiesFile, { 'log.dirs': this.dataDir, ...properties });
@@ -86,7 +90,11 @@ export class NodeProcess {
     if (code !== 0) throw new Error(`kafka-storage format failed:\n${stdout}${stderr}`);
   }
 
-  /** Starts the node and resolves once it accepts requests. Errors: rejects with the end of its log if the start fails. */
+  /**
+   * Starts the node and resolves once it accepts requests.
+   *
+   * @throws Error with the end of its log if the start fails.
+   */
   async start(): Promise<void> {
     const { started } = this.launch();
     if (await started) return;
@@ -174,7 +182,11 @@ export class NodeProcess {
     throw new Error(`node ${this.id} did not shut down cleanly:\n${log.slice(-4000)}`);
   }
 
-  /** Shuts the node down cleanly and starts another distribution with the same configuration and files. Errors: as `start`. */
+  /**
+   * Shuts the node down cleanly and starts another distribution with the same configuration and files.
+   *
+   * @throws the same errors as `start`.
+   */
   async replaceWith(distribution: Distribution): Promise<void> {
     await this.stop();
     this.#distribution = distribution;

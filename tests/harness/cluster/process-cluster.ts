@@ -51,7 +51,11 @@ export class ProcessCluster {
     this.#directory = directory;
   }
 
-  /** Formats and starts all nodes; resolves once all accept requests. Errors: rejects if a node does not start; nothing is left running. */
+  /**
+   * Formats and starts all nodes; resolves once all accept requests.
+   *
+   * @throws Error if a node does not start; nothing is left running.
+   */
   static async start(plan: ClusterPlan): Promise<ProcessCluster> {
     const cluster = await ProcessCluster.prepare(plan);
     try {
@@ -131,7 +135,11 @@ export class ProcessCluster {
     return this.brokers.map(({ port }) => `127.0.0.1:${port}`).join(',');
   }
 
-  /** Returns the process of a node, or of its host. Errors: throws for an unknown ID. */
+  /**
+   * Returns the process of a node, or of its host.
+   *
+   * @throws Error for an unknown ID.
+   */
   node(id: number): NodeProcess {
     const found = this.nodes.find((node) => node.id === id || node.brokerPorts.some(([broker]) => broker === id));
     if (found === undefined) throw new Error(`unknown node ${id}`);

@@ -28,7 +28,11 @@ export class ConnectClient {
     return { status: response.status, body: text === '' ? undefined : JSON.parse(text) };
   }
 
-  /** Sends a request, and repeats it while the group is rebalancing. Errors: rejects unless it succeeds. */
+  /**
+   * Sends a request, and repeats it while the group is rebalancing.
+   *
+   * @throws Error unless it succeeds.
+   */
   async call(method: string, path: string, body?: unknown): Promise<RestResponse['body']> {
     const attempt = async (): Promise<RestResponse | false> => {
       const response = await this.request(method, path, body);
@@ -40,13 +44,21 @@ export class ConnectClient {
     return (await until(attempt, { what: `the worker to accept ${method} ${path}`, timeoutMs: 600_000 })).body;
   }
 
-  /** Creates or changes a connector, and waits until it runs with `taskCount` tasks. Errors: rejects with the trace if it fails. */
+  /**
+   * Creates or changes a connector, and waits until it runs with `taskCount` tasks.
+   *
+   * @throws Error with the trace if it fails.
+   */
   async run(name: string, config: Readonly<Record<string, string>>, taskCount = 1): Promise<void> {
     await this.call('PUT', `/connectors/${name}/config`, config);
     await this.reaches(name, 'RUNNING', taskCount);
   }
 
-  /** Waits until a connector and its `taskCount` tasks are in a state. Errors: rejects with the trace if one fails. */
+  /**
+   * Waits until a connector and its `taskCount` tasks are in a state.
+   *
+   * @throws Error with the trace if one fails.
+   */
   async reaches(name: string, state: string, taskCount = 1): Promise<void> {
     await until(async () => {
       const { status, body } = await this.request('GET', `/connectors/${name}/status`);

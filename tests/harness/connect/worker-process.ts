@@ -42,7 +42,11 @@ export function workerProperties(bootstrapServers: string, group = 'connect'): R
   };
 }
 
-/** Starts a worker on a free port, and resolves once it is healthy. Errors: rejects with the end of its log if it exits. */
+/**
+ * Starts a worker on a free port, and resolves once it is healthy.
+ *
+ * @throws Error with the end of its log if it exits.
+ */
 export async function startWorkerProcess(
   distribution: Distribution,
   properties: Readonly<Record<string, string>>,

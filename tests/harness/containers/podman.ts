@@ -16,7 +16,11 @@ import { type RunOptions, runProgram, type ToolResult } from '../kafka-jvm/progr
 const TIMEOUT_MS = 300_000;
 const HEALTH_INTERVAL_MS = 1000;
 
-/** Returns the standard output of a program. Errors: AssertionError with all its output if it has failed. */
+/**
+ * Returns the standard output of a program.
+ *
+ * @throws AssertionError with all its output if it has failed.
+ */
 export function outputOf({ code, stdout, stderr }: ToolResult): string {
   assert.equal(code, 0, `exit code ${code}\n${stdout}${stderr}`);
   return stdout.trim();
@@ -77,7 +81,11 @@ export class Podman implements AsyncDisposable {
     });
   }
 
-  /** Resolves with a container's log once it matches. Errors: AssertionError with the log if the container ends first. */
+  /**
+   * Resolves with a container's log once it matches.
+   *
+   * @throws AssertionError with the log if the container ends first.
+   */
   async untilLogged(container: string, pattern: RegExp): Promise<string> {
     const log = await eventually(async () => {
       const { State } = (await this.#get(`/containers/${container}/json`)) as { State: { Running: boolean } };

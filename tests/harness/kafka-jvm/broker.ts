@@ -53,7 +53,11 @@ const STARTED = '] Kafka Server started';
 const START_TIMEOUT_MS = 60_000;
 const STOP_TIMEOUT_MS = 120_000;
 
-/** Starts a broker and resolves once it accepts requests. Errors: rejects with the end of its log if the start fails. */
+/**
+ * Starts a broker and resolves once it accepts requests.
+ *
+ * @throws Error with the end of its log if the start fails.
+ */
 export async function startBrokerProcess(
   distribution: Distribution,
   options: StartBrokerOptions,

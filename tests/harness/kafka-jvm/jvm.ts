@@ -53,7 +53,11 @@ export class KafkaJvm {
     throw new Error(`JVM Kafka has no tool named ${name}`);
   }
 
-  /** Runs a script and resolves with its output and exit code. Errors: rejects if the script times out or cannot be started. */
+  /**
+   * Runs a script and resolves with its output and exit code.
+   *
+   * @throws Error if the script times out or cannot be started.
+   */
   run(tool: string, args: readonly string[], options: RunOptions = {}): Promise<ToolResult> {
     return runProgram(this.bin(tool), args, options);
   }
@@ -106,7 +110,11 @@ export class KafkaJvm {
 
 let installation: Promise<KafkaJvm | string> | undefined;
 
-/** Returns JVM Kafka. If it is not installed, skips the test and returns undefined. Errors: rejects instead if CI=true. */
+/**
+ * Returns JVM Kafka. If it is not installed, skips the test and returns undefined.
+ *
+ * @throws Error if CI=true.
+ */
 export async function requireKafkaJvm(t?: SkippableTest): Promise<KafkaJvm | undefined> {
   installation ??= findInstallation();
   const found = await installation;

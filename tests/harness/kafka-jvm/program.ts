@@ -21,7 +21,11 @@ export interface RunOptions {
   readonly cwd?: string;
 }
 
-/** Runs a program and resolves with its output and exit code. Errors: rejects if it times out or cannot be started. */
+/**
+ * Runs a program and resolves with its output and exit code.
+ *
+ * @throws Error if it times out or cannot be started.
+ */
 export function runProgram(program: string, args: readonly string[], options: RunOptions): Promise<ToolResult> {
   const { input = '', timeoutMs = 60_000, env = {}, cwd = process.cwd() } = options;
   return new Promise((resolve, reject) => {

@@ -28,7 +28,11 @@ export class ToolServer {
     this.#jvm = jvm;
   }
 
-  /** Runs a tool by the name of its script, such as `tool('topics', ['--list', …])`. Errors: rejects after a timeout, by default 30 s. */
+  /**
+   * Runs a tool by the name of its script, such as `tool('topics', ['--list', …])`.
+   *
+   * @throws Error after a timeout, by default 30 s.
+   */
   tool(name: string, args: readonly string[], options: ToolCallOptions = {}): Promise<ToolResult> {
     const mainClass = mainClassOf(this.#jvm.bin(name));
     const words = [options.input ?? '', mainClass, ...args].map(encode).join(' ');

@@ -62,7 +62,11 @@ export class Kubernetes {
     return this.#run([program!, '--namespace', this.namespace, ...args], input);
   }
 
-  /** Like `attempt`, but returns the output. Errors: after a failure, with the state and the logs of all pods. */
+  /**
+   * Like `attempt`, but returns the output.
+   *
+   * @throws after a failure, with the state and the logs of all pods.
+   */
   async run(command: readonly string[], input?: string): Promise<string> {
     const result = await this.attempt(command, input);
     return outputOf(result.code === 0 ? result : { ...result, stderr: result.stderr + (await this.#state()) }, command);
@@ -99,7 +103,11 @@ export class Kubernetes {
     return this.kubectl('exec', 'client', '--', 'bash', '-euo', 'pipefail', '-c', script);
   }
 
-  /** Waits until `problem` returns undefined. Errors: the last problem, if that takes very long. */
+  /**
+   * Waits until `problem` returns undefined.
+   *
+   * @throws the last problem, if that takes very long.
+   */
   async untilNo(problem: () => Promise<string | undefined>): Promise<void> {
     let found: string | undefined;
     const isGone = async (): Promise<boolean> => {

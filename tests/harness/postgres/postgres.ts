@@ -86,7 +86,11 @@ export class Postgres implements AsyncDisposable {
     return server;
   }
 
-  /** Starts the server again, on the same port and with any `changed` parameters, and resolves once it accepts connections. Errors: rejects with its log if it exits. */
+  /**
+   * Starts the server again, on the same port and with any `changed` parameters, and resolves once it accepts connections.
+   *
+   * @throws Error with its log if it exits.
+   */
   async start(changed: Readonly<Record<string, string>> = {}): Promise<void> {
     const parameters = Object.entries({ ...DEFAULTS, ...this.#options.parameters, ...changed, port: this.port });
     const [program, ...args] = this.#command('postgres', [
@@ -183,7 +187,11 @@ async function isAnyAlive(pids: readonly string[]): Promise<boolean> {
   return /^\s*[^Z\s]/m.test(stdout);
 }
 
-/** Starts a server that ends with the test. If PostgreSQL is not installed, skips the test and returns undefined. Errors: rejects instead if CI=true. */
+/**
+ * Starts a server that ends with the test. If PostgreSQL is not installed, skips the test and returns undefined.
+ *
+ * @throws Error if CI=true.
+ */
 export async function startPostgres(t: TestContext, options: PostgresOptions = {}): Promise<Postgres | undefined> {
   const isNewest = options.version === 'newest';
   const software = await requireThirdParty(t, isNewest ? 'postgres-newest' : 'postgres-15');

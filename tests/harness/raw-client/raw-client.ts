@@ -77,7 +77,7 @@ export class RawClient {
     socket.on('error', () => {});
   }
 
-  /** Errors: rejects if the connection fails. */
+  /** @throws Error if the connection fails. */
   static connect(
     port: number,
     options: { host?: string; clientId?: string | null; tls?: SecureContextOptions } = {},
@@ -105,7 +105,11 @@ export class RawClient {
     return this.#waiting.size;
   }
 
-  /** Sends a request and resolves with the decoded response. Errors: ConnectionClosed, ResponseTimeout, ProtocolError. */
+  /**
+   * Sends a request and resolves with the decoded response.
+   *
+   * @throws ConnectionClosed, ResponseTimeout, ProtocolError.
+   */
   async call<Response extends object>(
     apiKey: number,
     version: number,

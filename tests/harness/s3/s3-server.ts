@@ -28,7 +28,11 @@ export interface S3Server {
 const PORTS = ['s3', 'master', 'volume', 'filer'].flatMap((part) => [`${part}.port`, `${part}.port.grpc`]);
 const credentials = { accessKeyId: 'access', secretAccessKey: 'secret-of-the-bucket' };
 
-/** Starts the program `weed` with one bucket, and resolves once that takes objects. Errors: rejects with the end of its log if it exits. */
+/**
+ * Starts the program `weed` with one bucket, and resolves once that takes objects.
+ *
+ * @throws Error with the end of its log if it exits.
+ */
 export async function startS3Server(weed: string): Promise<S3Server> {
   const directory = await mkdtemp(join(tmpdir(), 's3-'));
   const keys = [{ accessKey: credentials.accessKeyId, secretKey: credentials.secretAccessKey }];

@@ -63,7 +63,7 @@ async function execute(batch: ConsumerBatch<Buffer, string>, producer: Producer,
   tell('committed', attempt);
 }
 
-/** Errors: only new clients can continue. */
+/** @throws only new clients can continue. */
 async function run(): Promise<void> {
   const timeouts = { transactionTimeoutMs: 10_000, deliveryTimeoutMs: 10_000, maxBlockMs: 10_000 };
   await using producer = kafka.producer({ transactionalId, ...timeouts });

@@ -87,7 +87,11 @@ function asBroker(node: NodeProcess) {
   };
 }
 
-/** Runs a script on a cluster of Skarab. Errors: rejects if its transcript differs from the recorded one of JVM Kafka. */
+/**
+ * Runs a script on a cluster of Skarab.
+ *
+ * @throws Error if its transcript differs from the recorded one of JVM Kafka.
+ */
 export async function compareClusters(
   t: TestContext,
   mask: Mask,

@@ -32,7 +32,11 @@ export async function startCluster(t: TestContext, plan: ClusterPlan): Promise<P
   return cluster;
 }
 
-/** Calls a tool and returns its standard output. Errors: rejects with the whole output if the tool fails. */
+/**
+ * Calls a tool and returns its standard output.
+ *
+ * @throws Error with the whole output if the tool fails.
+ */
 export async function mustRun({ server }: Tools, name: string, command: string, input?: string): Promise<string> {
   const result = await server.tool(name, command.split(' '), input === undefined ? {} : { input });
   assert.equal(result.code, 0, `${name} ${command}\n${result.stdout}${result.stderr}`);

@@ -67,7 +67,11 @@ export class Visitor {
     }
   }
 
-  /** Confirms the dialog. Errors: AssertionError with what the dialog says if the change fails. */
+  /**
+   * Confirms the dialog.
+   *
+   * @throws AssertionError with what the dialog says if the change fails.
+   */
   async confirm(): Promise<void> {
     await this.dialog.locator('[type=submit]').click();
     await this.page.locator('body:not(:has(dialog)), dialog [role=alert]').waitFor();

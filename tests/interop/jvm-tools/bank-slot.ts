@@ -54,7 +54,11 @@ export class BankSlot {
     this.#process!.resume();
   }
 
-  /** Kills the processor. Errors: rejects if it had already exited. */
+  /**
+   * Kills the processor.
+   *
+   * @throws Error if it had already exited.
+   */
   async kill(): Promise<void> {
     if (this.#process!.hasEnded) throw new Error(`a processor has exited\n${this.output}`);
     await this.#process!.kill();
@@ -63,7 +67,11 @@ export class BankSlot {
     if (this.#last === 'committing') this.cutCommits++;
   }
 
-  /** Stops the processor cleanly. Errors: rejects if it fails. */
+  /**
+   * Stops the processor cleanly.
+   *
+   * @throws Error if it fails.
+   */
   async finish(): Promise<void> {
     const code = await this.#process!.finish();
     if (code !== 0) throw new Error(`a processor exited with code ${code}\n${this.output}`);

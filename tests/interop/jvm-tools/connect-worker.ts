@@ -107,7 +107,11 @@ export class ConnectWorker {
     return text;
   }
 
-  /** Waits until a condition is true. Errors: rejects with the states of all connectors. */
+  /**
+   * Waits until a condition is true.
+   *
+   * @throws Error with the states of all connectors.
+   */
   async until(holds: () => Promise<boolean>, what: string, withinMs = TIMEOUT_MS): Promise<void> {
     try {
       await this.#process.until(holds, what, withinMs);

@@ -158,7 +158,11 @@ const isStable: Condition = (history, members) => history.isStable(members, PART
 const isSettled: Condition = (history, members) =>
   isStable(history, members) && Date.now() > history.changedMs + MAX_POLL_INTERVAL_MS + 2000;
 
-/** Waits until each group meets a condition. Errors: rejects after SETTLE_MS. */
+/**
+ * Waits until each group meets a condition.
+ *
+ * @throws Error after SETTLE_MS.
+ */
 async function untilEach(churn: GroupChurn, what: string, condition: Condition): Promise<void> {
   const deadlineMs = Date.now() + SETTLE_MS;
   for (const group of churn.groups) {

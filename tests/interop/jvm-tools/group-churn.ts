@@ -114,7 +114,11 @@ export class GroupChurn {
     return offsetsOf(wrote()!);
   }
 
-  /** Closes all members. Errors: rejects if a process fails. */
+  /**
+   * Closes all members.
+   *
+   * @throws Error if a process fails.
+   */
   async close(): Promise<void> {
     for (const process of [...this.#homes, this.#feed!]) {
       const code = await process.finish();
@@ -169,8 +173,9 @@ export class GroupChurn {
   }
 
   /**
-   * In the classic protocol, the existing member must be fenced, and in the consumer protocol the new one. Errors: rejects if this does not
-   * happen.
+   * In the classic protocol, the existing member must be fenced, and in the consumer protocol the new one.
+   *
+   * @throws Error if this does not happen.
    */
   async #intrude(group: string): Promise<void> {
     const { generations } = this.history(group);

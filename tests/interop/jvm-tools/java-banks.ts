@@ -68,7 +68,11 @@ export class JavaBanks {
     for (const { slots } of this.banks) for (const slot of slots) await slot.start();
   }
 
-  /** Stops writing orders, and waits until all of them are executed and audited. Errors: rejects after a timeout. */
+  /**
+   * Stops writing orders, and waits until all of them are executed and audited.
+   *
+   * @throws Error after a timeout.
+   */
   async settle(withinMs: number): Promise<void> {
     await finish(this.#orders!);
     for (const { name, audit, slots } of this.banks) {
@@ -81,7 +85,11 @@ export class JavaBanks {
     }
   }
 
-  /** Stops all processes cleanly. Errors: rejects if one fails. */
+  /**
+   * Stops all processes cleanly.
+   *
+   * @throws Error if one fails.
+   */
   async close(): Promise<void> {
     for (const { slots } of this.banks) for (const slot of slots) await slot.finish();
     this.#auditor!.send('');

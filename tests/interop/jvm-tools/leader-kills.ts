@@ -21,7 +21,11 @@ export class LeaderKills {
     this.#watches = new Map(topics.map((topic) => [topic, new ClusterWatch(topic, ports)]));
   }
 
-  /** Resolves once the node has restarted and all topics are in sync. Errors: rejects if there is no leader, or after a timeout. */
+  /**
+   * Resolves once the node has restarted and all topics are in sync.
+   *
+   * @throws Error if there is no leader, or after a timeout.
+   */
   async kill({ topic, partition }: TopicPartition, downMs: number): Promise<void> {
     await this.#untilInSync();
     const node = this.#cluster.node(this.#watches.get(topic)!.partitions.get(partition)!.leaderId);

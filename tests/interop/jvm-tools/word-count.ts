@@ -33,7 +33,11 @@ export class WordCount {
     return new WordCount(process);
   }
 
-  /** Waits until a condition is true. Errors: rejects if the instance exits. */
+  /**
+   * Waits until a condition is true.
+   *
+   * @throws Error if the instance exits.
+   */
   until(holds: () => Promise<boolean>, what: string, withinMs?: number): Promise<void> {
     return this.#process.until(holds, what, withinMs);
   }

@@ -51,7 +51,11 @@ export class Prometheus {
     return server;
   }
 
-  /** Evaluates an expression now. Errors: rejects with Prometheus' message if the expression is invalid. */
+  /**
+   * Evaluates an expression now.
+   *
+   * @throws Error with Prometheus' message if the expression is invalid.
+   */
   async query(expression: string): Promise<readonly Sample[]> {
     const response = await fetch(`${this.#url}/api/v1/query?${new URLSearchParams({ query: expression })}`);
     const { error, data } = (await response.json()) as { error?: string; data?: { result: Sample[] } };

@@ -13,7 +13,11 @@ const WITHIN_MS = 300_000;
 const PATH = '/usr/sbin:/usr/bin:/sbin:/bin';
 
 export interface Machine {
-  /** Runs a script of bash as root in /tmp, and returns its standard output, trimmed. Errors: rejects if a command of it fails. */
+  /**
+   * Runs a script of bash as root in /tmp, and returns its standard output, trimmed.
+   *
+   * @throws Error if a command of it fails.
+   */
   run(script: string): Promise<string>;
   /** Repeats a script until it succeeds. */
   until(script: string): Promise<void>;

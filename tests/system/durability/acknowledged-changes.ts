@@ -85,7 +85,7 @@ export class AcknowledgedChanges {
     }
   }
 
-  /** Errors: rejects if an acknowledged change is lost. */
+  /** @throws Error if an acknowledged change is lost. */
   async verify(client: RawClient): Promise<void> {
     await waitForTopics(client, Object.fromEntries([...this.#topics].map((name) => [name, 1])));
     this.#retention.expectKept(await this.#describeRetention(client), 'retention.ms');

@@ -82,7 +82,11 @@ export class Clerk {
     this.#enter(producerId, producerEpoch);
   }
 
-  /** Makes transfers until it is stopped or the broker dies. Errors: rejects if the broker rejects a valid request. */
+  /**
+   * Makes transfers until it is stopped or the broker dies.
+   *
+   * @throws Error if the broker rejects a valid request.
+   */
   async run(port: number, control: LoadControl): Promise<void> {
     const client = await RawClient.connect(port);
     try {

@@ -39,7 +39,11 @@ async function fetchCommitted(
   }, `a fetch of ${topic}-${partition}`);
 }
 
-/** Waits until no transaction of a partition is open. Errors: rejects after a timeout. */
+/**
+ * Waits until no transaction of a partition is open.
+ *
+ * @throws Error after a timeout.
+ */
 export async function waitUntilStable(client: RawClient, topic: string, partition: number): Promise<void> {
   await until(async () => {
     const { lastStableOffset, highWatermark } = await fetchCommitted(client, topic, partition, 0);

@@ -51,7 +51,11 @@ function batchAt(partition: number, offset: number, timestamp: number): Uint8Arr
   });
 }
 
-/** Appends one batch to each partition, which must get the given offset. Errors: rejects if a batch is rejected or gets another offset. */
+/**
+ * Appends one batch to each partition, which must get the given offset.
+ *
+ * @throws Error if a batch is rejected or gets another offset.
+ */
 export async function appendAt(
   client: RawClient,
   topic: string,

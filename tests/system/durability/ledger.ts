@@ -64,7 +64,11 @@ export class PartitionLedger {
     return batch;
   }
 
-  /** Records a successful response. Errors: throws if this is not the oldest pending batch, or if it has the wrong offset. */
+  /**
+   * Records a successful response.
+   *
+   * @throws Error if this is not the oldest pending batch, or if it has the wrong offset.
+   */
   acknowledge(batch: SentBatch, baseOffset: number): void {
     const where = `${this.topic}-${this.partition}`;
     if (this.pending[0] !== batch)
@@ -88,7 +92,11 @@ export class PartitionLedger {
     return true;
   }
 
-  /** Checks a batch of the log from `offset` on, and returns the offset after it. Errors: throws if a record is missing or wrong. */
+  /**
+   * Checks a batch of the log from `offset` on, and returns the offset after it.
+   *
+   * @throws Error if a record is missing or wrong.
+   */
   check(batch: RecordBatch, offset: number): number {
     const where = `${this.topic}-${this.partition} at ${offset}`;
     if (!batch.isValidCrc()) throw new Error(`${where}: wrong checksum`);

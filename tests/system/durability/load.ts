@@ -48,7 +48,11 @@ export class LoadingProducer {
     this.#random = seededRandom(seed);
   }
 
-  /** Produces until it is stopped or the broker dies. Errors: rejects if the broker returns an unexpected error. */
+  /**
+   * Produces until it is stopped or the broker dies.
+   *
+   * @throws Error if the broker returns an unexpected error.
+   */
   async run(port: number, control: LoadControl): Promise<void> {
     const client = await RawClient.connect(port);
     try {

@@ -40,7 +40,11 @@ export class ShareReader {
     this.#group = group;
   }
 
-  /** Joins the group and waits until partition 0 of the topic is assigned. Errors: rejects after a timeout. */
+  /**
+   * Joins the group and waits until partition 0 of the topic is assigned.
+   *
+   * @throws Error after a timeout.
+   */
   async join(topic: string): Promise<void> {
     let memberEpoch = 0;
     this.#topicId = await until(async () => {
@@ -57,7 +61,11 @@ export class ShareReader {
     }, 'the assignment of the partition');
   }
 
-  /** Fetches until `count` records are acquired. Errors: rejects after a timeout. */
+  /**
+   * Fetches until `count` records are acquired.
+   *
+   * @throws Error after a timeout.
+   */
   async acquire(count: number): Promise<Acquired[]> {
     const all: Acquired[] = [];
     let total = 0;

@@ -23,7 +23,11 @@ export interface TopicPlan {
   readonly configs?: Readonly<Record<string, string>>;
 }
 
-/** Creates topics and waits until they have leaders. Errors: rejects if a topic cannot be created, or exists already without `mayExist`. */
+/**
+ * Creates topics and waits until they have leaders.
+ *
+ * @throws Error if a topic cannot be created, or exists already without `mayExist`.
+ */
 export async function createTopics(client: RawClient, plans: readonly TopicPlan[], mayExist = false): Promise<void> {
   const request = newCreateTopicsRequest({
     timeoutMs: 10_000,

@@ -18,7 +18,11 @@ import type { PartitionLedger } from './ledger.ts';
 
 const FETCH_VERSION = 12;
 
-/** Fetches from a partition; retries until it has a leader. Errors: rejects with any other error, or after a timeout. */
+/**
+ * Fetches from a partition; retries until it has a leader.
+ *
+ * @throws Error with any other error, or after a timeout.
+ */
 export async function fetchPartition(
   client: RawClient,
   topic: string,
@@ -58,7 +62,9 @@ export async function fetchPartition(
 
 /**
  * Reads a partition from `from` to its high watermark, and returns the end offset. `check` receives each batch with the expected offset, and
- * returns the offset after the batch. Errors: rejects with the errors of `check`, or if the log start offset is not `start`.
+ * returns the offset after the batch.
+ *
+ * @throws Error with the errors of `check`, or if the log start offset is not `start`.
  */
 export async function readPartition(
   client: RawClient,
@@ -83,7 +89,11 @@ export async function readPartition(
   }
 }
 
-/** Reads a partition from `from` to its high watermark, checks every record, and sets `readBack` of the ledger. Errors: see `readPartition`. */
+/**
+ * Reads a partition from `from` to its high watermark, checks every record, and sets `readBack` of the ledger.
+ *
+ * @throws the same errors as `readPartition`.
+ */
 export async function verifyPartition(client: RawClient, ledger: PartitionLedger, from = 0, start = 0): Promise<void> {
   const { topic, partition } = ledger;
   const offset = await readPartition(client, topic, partition, (batch, at) => ledger.check(batch, at), from, start);

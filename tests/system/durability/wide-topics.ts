@@ -31,7 +31,7 @@ export class WideTopics {
     this.#partitions = partitions;
   }
 
-  /** Errors: rejects if a topic cannot be created. */
+  /** @throws Error if a topic cannot be created. */
   async create(port: number, replicationFactor: number): Promise<void> {
     const client = await RawClient.connect(port);
     try {
@@ -46,7 +46,11 @@ export class WideTopics {
     }
   }
 
-  /** Appends a record to every partition with acks=all. `ports` contains the running nodes by ID. Errors: rejects after a timeout. */
+  /**
+   * Appends a record to every partition with acks=all. `ports` contains the running nodes by ID.
+   *
+   * @throws Error after a timeout.
+   */
   async write(ports: ReadonlyMap<number, number>): Promise<void> {
     const clients = new Map<number, RawClient>();
     try {
@@ -65,7 +69,11 @@ export class WideTopics {
     }
   }
 
-  /** Waits until `condition` is true for every partition in the metadata of the node at `port`. Errors: rejects after a timeout. */
+  /**
+   * Waits until `condition` is true for every partition in the metadata of the node at `port`.
+   *
+   * @throws Error after a timeout.
+   */
   async until(port: number, condition: (partition: PartitionMetadata) => boolean): Promise<void> {
     const client = await RawClient.connect(port);
     try {

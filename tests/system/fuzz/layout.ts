@@ -41,7 +41,7 @@ function readLayouts(): ReadonlyMap<number, RequestLayout> {
   return new Map(layouts.map((layout) => [layout.apiKey, layout]));
 }
 
-/** Errors: throws if the text contains no layout of a request. */
+/** @throws Error if the text contains no layout of a request. */
 export function parseLayout(text: string, where: string): RequestLayout {
   const [, apiKey, range, rows] = LAYOUT.exec(text) ?? [];
   if (apiKey === undefined || range === undefined || rows === undefined) throw new Error(`${where} contains no layout`);
@@ -93,7 +93,7 @@ export const has = (versions: Versions | undefined, version: number): boolean =>
 
 const layouts = readLayouts();
 
-/** Errors: throws for an unknown API key. */
+/** @throws Error for an unknown API key. */
 export function layoutOf(apiKey: number): RequestLayout {
   const layout = layouts.get(apiKey);
   if (layout === undefined) throw new Error(`unknown API key ${apiKey}`);

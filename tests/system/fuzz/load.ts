@@ -36,7 +36,11 @@ export class Load {
     await this.#stopped;
   }
 
-  /** Resolves to the number of acknowledged records. Errors: rejects if one of them is missing. */
+  /**
+   * Resolves to the number of acknowledged records.
+   *
+   * @throws Error if one of them is missing.
+   */
   async check(): Promise<number> {
     const found = new Map<number, string>();
     const last = this.#offsets.at(-1) ?? -1;

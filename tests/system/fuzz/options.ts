@@ -36,7 +36,7 @@ record. The requests that cause a finding are reduced and written to a file for 
 Exit code: 1 if there are findings, 2 for an error such as an invalid option.
 `;
 
-/** Errors: throws a one-sentence description of an invalid argument. */
+/** @throws Error with a one-sentence description of an invalid argument. */
 export function parseOptions(args: readonly string[], nowMs: number): FuzzArguments {
   const { values } = parseArgs({
     args: [...args],

@@ -22,12 +22,20 @@ export interface DebianPackage {
   readonly entries: readonly Entry[];
 }
 
-/** Fetches the newest packages for all architectures into `directory`. Errors: throws if apt fails, which has printed the reason. */
+/**
+ * Fetches the newest packages for all architectures into `directory`.
+ *
+ * @throws Error if apt fails, which has printed the reason.
+ */
 export function downloadPackages(directory: string): void {
   execFileSync(join(import.meta.dirname, 'download-packages'), [directory], { stdio: 'inherit' });
 }
 
-/** Unpacks the packages of packages.txt from `downloads` into `scratch`. Errors: Error if one is missing, or has none of the selected files. */
+/**
+ * Unpacks the packages of packages.txt from `downloads` into `scratch`.
+ *
+ * @throws Error if one is missing, or has none of the selected files.
+ */
 export function unpackPackages(downloads: string, architecture: Architecture, scratch: string): DebianPackage[] {
   const archives = readdirSync(join(downloads, architecture));
   const lines = readFileSync(join(import.meta.dirname, 'packages.txt'), 'utf8').match(/^[a-z].*/gm) ?? [];

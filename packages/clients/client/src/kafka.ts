@@ -22,24 +22,40 @@ import type { ShareConsumer, ShareConsumerOptions } from './share/share-consumer
  * await producer.close();
  */
 export class Kafka extends Cluster {
-  /** Creates a producer. Without serializers, keys and values are strings or bytes. Errors: `ConfigError` for unknown or invalid options. */
+  /**
+   * Creates a producer. Without serializers, keys and values are strings or bytes.
+   *
+   * @throws ConfigError for unknown or invalid options.
+   */
   producer<Key = string | Uint8Array, Value = string | Uint8Array>(
     options?: ProducerOptions<Key, Value>,
   ): Producer<Key, Value> {
     return createProducer(this, options);
   }
 
-  /** Creates a consumer. Without deserializers, keys and values are buffers. Errors: `ConfigError` for unknown or invalid options. */
+  /**
+   * Creates a consumer. Without deserializers, keys and values are buffers.
+   *
+   * @throws ConfigError for unknown or invalid options.
+   */
   consumer<Key = Buffer, Value = Buffer>(options?: ConsumerOptions<Key, Value>): Consumer<Key, Value> {
     return createConsumer(this, options);
   }
 
-  /** Creates a member of a share group, which acknowledges records one by one. Errors: `ConfigError` for unknown or invalid options. */
+  /**
+   * Creates a member of a share group, which acknowledges records one by one.
+   *
+   * @throws ConfigError for unknown or invalid options.
+   */
   shareConsumer<Key = Buffer, Value = Buffer>(options: ShareConsumerOptions<Key, Value>): ShareConsumer<Key, Value> {
     return createShareConsumer(this, options);
   }
 
-  /** Creates an admin client. Errors: `ConfigError` for unknown or invalid options. */
+  /**
+   * Creates an admin client.
+   *
+   * @throws ConfigError for unknown or invalid options.
+   */
   admin(options?: AdminOptions): Admin {
     return createAdmin(this, options);
   }

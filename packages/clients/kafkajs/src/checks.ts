@@ -1,7 +1,7 @@
 /** Validates arguments from plain JavaScript. The error messages are those of kafkajs, because applications match on them. */
 import { KafkaJSNonRetriableError } from './errors.ts';
 
-/** Errors: KafkaJSNonRetriableError with `message` unless the condition is true. */
+/** @throws KafkaJSNonRetriableError with `message` unless the condition is true. */
 export function ensure(condition: unknown, message: string | (() => string)): asserts condition {
   if (!condition) throw new KafkaJSNonRetriableError(typeof message === 'string' ? message : message());
 }
@@ -11,7 +11,11 @@ export function isIndex(value: unknown): boolean {
   return Number.isInteger(value) && (value as number) >= 0;
 }
 
-/** Returns an offset that was passed as digits or as a number. Errors: KafkaJSNonRetriableError. */
+/**
+ * Returns an offset that was passed as digits or as a number.
+ *
+ * @throws KafkaJSNonRetriableError
+ */
 export function offsetOf(offset: string): number {
   if (offset === null || offset === '' || !Number.isInteger(Number(offset)))
     throw new KafkaJSNonRetriableError(`Invalid offset, expected a long received ${offset}`);

@@ -71,7 +71,11 @@ export class Cluster implements AssignerCluster {
     return this.#options.allowAutoTopicCreation ?? true;
   }
 
-  /** The underlying `Kafka` object. It outlives `disconnect`, so that the brokers' addresses are remembered. Errors: those of `openKafka`. */
+  /**
+   * The underlying `Kafka` object. It outlives `disconnect`, so that the brokers' addresses are remembered.
+   *
+   * @throws the errors of `openKafka`.
+   */
   get kafka(): Kafka {
     this.#kafka ??= this.#options.openKafka((event, payload) => this.observe(event, payload));
     return this.#kafka;
@@ -79,7 +83,10 @@ export class Cluster implements AssignerCluster {
 
   /**
    * Connects to a broker, once `disconnecting` has resolved.
-   * Errors: KafkaJSNumberOfRetriesExceeded, KafkaJSSASLAuthenticationError; KafkaJSNonRetriableError after `cancelConnects`.
+   *
+   * @throws KafkaJSNumberOfRetriesExceeded
+   * @throws KafkaJSSASLAuthenticationError
+   * @throws KafkaJSNonRetriableError after `cancelConnects`.
    */
   async connect(disconnecting?: Promise<void>): Promise<void> {
     const cancellations = this.#cancellations;
@@ -114,7 +121,11 @@ export class Cluster implements AssignerCluster {
     this.#topics.clear();
   }
 
-  /** Sends a request to a broker, or to any. Errors: those of kafkajs. */
+  /**
+   * Sends a request to a broker, or to any.
+   *
+   * @throws the errors of kafkajs.
+   */
   async send<Request, Response>(
     api: Api<Request, Response>,
     request: Request,
@@ -150,7 +161,11 @@ export class Cluster implements AssignerCluster {
     return response;
   }
 
-  /** Returns the partitions of a topic, from memory while they are recent. Errors: KafkaJSNumberOfRetriesExceeded if there is no such topic. */
+  /**
+   * Returns the partitions of a topic, from memory while they are recent.
+   *
+   * @throws KafkaJSNumberOfRetriesExceeded if there is no such topic.
+   */
   partitionsOf(name: string): Promise<PartitionMetadata[]> {
     const known = this.#topics.get(name);
     const nowMs = this.clock.monotonicMs();

@@ -52,7 +52,11 @@ export class Instrumentation<Events extends Readonly<Record<string, string>>> {
     if (event in this.events) this.emit(event, payload);
   };
 
-  /** Returns a function that removes the listener. Errors: KafkaJSNonRetriableError for an unknown event. */
+  /**
+   * Returns a function that removes the listener.
+   *
+   * @throws KafkaJSNonRetriableError for an unknown event.
+   */
   readonly on = (eventName: string, listener: InstrumentationListener): RemoveInstrumentationEventListener => {
     if (!Object.values(this.events).includes(eventName)) {
       const names = Object.keys(this.events).map((key) => `${this.#owner}.events.${key}`);

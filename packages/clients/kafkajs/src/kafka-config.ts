@@ -65,7 +65,12 @@ export interface KafkaConfig {
   environment?: Pick<KafkaOptions, 'dialer' | 'clock' | 'random'> | undefined;
 }
 
-/** Creates the client. `observe` is called with the events of its connections. Errors: ConfigError, KafkaJSNonRetriableError. */
+/**
+ * Creates the client. `observe` is called with the events of its connections.
+ *
+ * @throws ConfigError
+ * @throws KafkaJSNonRetriableError
+ */
 export function openKafka(config: KafkaConfig, logger: Logger, observe: NetworkObserver): Kafka {
   const { brokers, ssl, sasl, clientId = 'kafkajs', connectionTimeout = 1000, requestTimeout, socketFactory } = config;
   const { dialer = ssl || socketFactory ? socketDialer(ssl || undefined, socketFactory) : tcpDialer, ...environment } =

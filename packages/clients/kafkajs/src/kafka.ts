@@ -48,7 +48,11 @@ export class Client {
     return Client.factories.createProducer({ ...config, retry, cluster, logger: this.#logger, members: this.#members });
   }
 
-  /** Creates a consumer. Call `connect`, `subscribe` and `run` to receive messages. Errors: KafkaJSNonRetriableError for invalid options. */
+  /**
+   * Creates a consumer. Call `connect`, `subscribe` and `run` to receive messages.
+   *
+   * @throws KafkaJSNonRetriableError for invalid options.
+   */
   consumer(options: ConsumerConfig): Consumer {
     const config = lenient(options);
     const retry = { ...this.#config.retry, ...(config.retry ?? { retries: 5 }) };

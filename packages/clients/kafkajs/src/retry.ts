@@ -72,7 +72,11 @@ export class Retries {
     this.#time = this.#jittered(this.#options.initialRetryTime);
   }
 
-  /** Resolves when the next attempt is due. Errors: KafkaJSNonRetriableError or KafkaJSNumberOfRetriesExceeded if there will be no further attempt. */
+  /**
+   * Resolves when the next attempt is due.
+   *
+   * @throws KafkaJSNonRetriableError or KafkaJSNumberOfRetriesExceeded if there will be no further attempt.
+   */
   async next(error: Error, signal?: AbortSignal): Promise<void> {
     const { retriable } = error as { readonly retriable?: boolean };
     if (retriable === false || PROGRAMMING_ERRORS.includes(error.name))
@@ -91,7 +95,11 @@ export class Retries {
   }
 }
 
-/** Retries `attempt` while its errors are retriable. Errors: the last error, wrapped. */
+/**
+ * Retries `attempt` while its errors are retriable.
+ *
+ * @throws the last error, wrapped.
+ */
 export async function retrying<Result>(
   options: RetryOptions | undefined,
   clock: Clock,

@@ -25,7 +25,11 @@ import { LoadingCache } from './registry/loading-cache.ts';
 import type { RegisteredSchema, SchemaRegistry } from './registry/schema-registry.ts';
 import { SerializationError } from './serialization-error.ts';
 
-/** Serializes a JSON value, prefixed with its schema's ID. Errors: SerializationError if the value does not fit the schema. */
+/**
+ * Serializes a JSON value, prefixed with its schema's ID.
+ *
+ * @throws SerializationError if the value does not fit the schema.
+ */
 export type JsonWriter = (value: unknown) => Uint8Array;
 
 /** How many schemas a codec keeps in their compiled form. */
@@ -67,7 +71,12 @@ export class JsonCodec {
     this.#registry = registry;
   }
 
-  /** Returns a function that writes values with a schema and its ID. Errors: RegistryError, SchemaError. */
+  /**
+   * Returns a function that writes values with a schema and its ID.
+   *
+   * @throws RegistryError
+   * @throws SchemaError
+   */
   writer(registered: RegisteredSchema): Promise<JsonWriter> {
     return this.#writers.load(keyOf(registered), async () => {
       const write = await payloadWriter(await this.#registry.parse(registered), registered.id, this.#isReadable);
@@ -83,7 +92,12 @@ export class JsonCodec {
 
   /**
    * Decodes a key or value to JSON. `header` is the record's schema header, if it has one. `subject`, such as `orders-value`, decides in which context the ID
-   * is looked up. Errors: RegistryError, SerializationError, SchemaError; CorruptDataError if the bytes name no schema.
+   * is looked up.
+   *
+   * @throws RegistryError
+   * @throws SerializationError
+   * @throws SchemaError
+   * @throws CorruptDataError if the bytes name no schema.
    */
   async read(bytes: Uint8Array, header?: Uint8Array | null, subject?: string): Promise<unknown> {
     const { schema } = readSchemaTag(bytes, header, false);

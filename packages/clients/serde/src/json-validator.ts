@@ -39,7 +39,11 @@ const INHERITED = new RegExp(`"(${Object.getOwnPropertyNames(Object.prototype).j
 /** Takes what `JSON.parse` returns. Throws a TypeError that says where and why a value is invalid. */
 export type Validator = (value: unknown) => void;
 
-/** Loads the validator, which is large, when it is first needed. Errors: SchemaError. */
+/**
+ * Loads the validator, which is large, when it is first needed.
+ *
+ * @throws SchemaError
+ */
 export async function jsonValidator(schema: JsonSchema): Promise<Validator> {
   const { Ajv2020 } = await import('ajv/dist/2020.js');
   let validate: ValidateFunction;

@@ -83,7 +83,7 @@ function indexesOf(message: DescMessage): number[] {
  * - If the writer's schema also has a message `wanted`, the record is refused.
  * - Otherwise, the record is accepted, because the message may have been renamed.
  *
- * Errors: TypeError.
+ * @throws TypeError
  */
 function checkMessage(written: ProtobufSchema, indexes: readonly number[], wanted: string): void {
   const name = written.messageName(indexes);

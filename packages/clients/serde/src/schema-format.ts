@@ -43,7 +43,11 @@ export function definitionOf(
 
 type SchemaOf<Type> = Extract<ReturnType<typeof parseSchema>, { type: Type }>;
 
-/** Returns `schema` if it has this type. Errors: `TypeError` otherwise. */
+/**
+ * Returns `schema` if it has this type.
+ *
+ * @throws TypeError otherwise.
+ */
 export function ofType<Type extends SchemaType>(type: Type, schema: ParsedSchema): SchemaOf<Type> {
   if (schema.type !== type) throw new TypeError(`the schema has the type ${schema.type}, not ${type}`);
   return schema as SchemaOf<Type>;

@@ -85,7 +85,11 @@ const QUICK: RunSize = {
   freshServers: false,
 };
 
-/** Parses the arguments. Errors: Error that names the wrong option. */
+/**
+ * Parses the arguments.
+ *
+ * @throws Error that names the wrong option.
+ */
 export function parseOptions(args: readonly string[], now: Date): BenchOptions {
   const { values } = parseArgs({
     args: [...args],

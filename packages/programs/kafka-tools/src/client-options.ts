@@ -1,7 +1,11 @@
 /** Options that set the properties of clients, readers and formatters: `KEY=VALUE` pairs and files. */
 import { readClientProperties } from '@skarab/command-line/client-properties';
 
-/** Returns the properties of a file, overridden by `KEY=VALUE` pairs. A pair without a value sets the empty string. Errors: `StateError`. */
+/**
+ * Returns the properties of a file, overridden by `KEY=VALUE` pairs. A pair without a value sets the empty string.
+ *
+ * @throws StateError
+ */
 export function mergedProperties(file: string | undefined, pairs: readonly string[]): Map<string, string> {
   const properties = readClientProperties(file);
   for (const pair of pairs) {

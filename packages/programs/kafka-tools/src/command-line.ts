@@ -40,7 +40,11 @@ const HELP = ['-h', '--help'];
 
 const shown = (name: string, { short }: ToolOption): string => `--${name}${short === undefined ? '' : `/-${short}`}`;
 
-/** Parses all arguments, or only `--help`. Errors: `UsageError`. */
+/**
+ * Parses all arguments, or only `--help`.
+ *
+ * @throws UsageError
+ */
 export function parseCommandLine({ options, commands, words }: CommandLine, args: readonly string[]): ToolArguments {
   const values = new Map<string, string[]>();
   if (words !== undefined) {
@@ -230,7 +234,7 @@ function packLines(prefix: string, items: readonly string[]): string {
   return `${[...lines, line].join('\n')}\n`;
 }
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 export function parseBrokerId(text: string): number {
   if (/^[+-]?\d+$/.test(text)) return Number(text);
   throw new StateError(`For input string: "${text}"`);

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { StateError } from '@skarab/base';
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 export function readBytes(file: string): Buffer {
   try {
     return readFileSync(file);
@@ -11,17 +11,21 @@ export function readBytes(file: string): Buffer {
   }
 }
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 export function readTextFile(file: string): string {
   return readBytes(file).toString();
 }
 
-/** Reads a file with a JSON object. Errors: `StateError`. */
+/**
+ * Reads a file with a JSON object.
+ *
+ * @throws StateError
+ */
 export function readJsonFile(file: string): Record<string, unknown> {
   return parseObject(readTextFile(file), `${file} does not contain a JSON object`);
 }
 
-/** Errors: `StateError` with `message` if the text is not a JSON object. */
+/** @throws StateError with `message` if the text is not a JSON object. */
 export function parseObject(text: string, message: string): Record<string, unknown> {
   try {
     const value: unknown = JSON.parse(text);

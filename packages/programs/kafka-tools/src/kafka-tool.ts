@@ -64,9 +64,13 @@ export interface KafkaTool<Name extends string = string> {
   readonly commands?: Readonly<Record<string, ToolCommand>>;
   /** The positional arguments of the tool, if it has no subcommands. */
   readonly words?: PositionalArguments;
-  /** Converts the arguments of older versions of the script into the current form. Errors: `TerseFailure`. */
+  /**
+   * Converts the arguments of older versions of the script into the current form.
+   *
+   * @throws TerseFailure
+   */
   modernize?(words: readonly string[], stdout: Output): readonly string[];
-  /** Errors: `UsageError` if the options don't fit together. */
+  /** @throws UsageError if the options don't fit together. */
   check?(args: ToolArguments<Name>, output: { readonly stdout: Output; readonly stderr: Output }): void;
   /** Resolves with the exit code, or with nothing for 0. */
   run(context: ToolContext<Name>): Promise<number> | Promise<void>;

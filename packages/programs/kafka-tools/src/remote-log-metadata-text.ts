@@ -23,7 +23,7 @@ interface Partition {
   readonly partition: number;
 }
 
-/** Errors: `KafkaError` if the record cannot be decoded. */
+/** @throws KafkaError if the record cannot be decoded. */
 export function remoteLogMetadataText(value: Uint8Array): string {
   const reader = new Reader(value);
   const frameVersion = reader.unsignedVarint();

@@ -15,7 +15,7 @@ export class SegmentFile implements Disposable {
   /** Size of the file, or the limit if that is less. */
   readonly size: number;
 
-  /** Errors: `StateError`. */
+  /** @throws StateError */
   constructor(path: string, maxBytes: number = Number.POSITIVE_INFINITY) {
     try {
       this.#descriptor = openSync(path, 'r');
@@ -25,7 +25,11 @@ export class SegmentFile implements Disposable {
     this.size = Math.min(fstatSync(this.#descriptor).size, maxBytes);
   }
 
-  /** Yields the complete batches from a position on. Errors: `CorruptDataError`. */
+  /**
+   * Yields the complete batches from a position on.
+   *
+   * @throws CorruptDataError
+   */
   *batchesFrom(start: number): Generator<{ batch: RecordBatch; position: number }, void, undefined> {
     let position = start;
     while (position + HEADER_SIZE_UP_TO_MAGIC <= this.size) {

@@ -65,7 +65,7 @@ export class ToolArguments<Name extends string = string> {
     return this.#values.get(name) ?? [];
   }
 
-  /** Errors: `UsageError` if the option has several values. */
+  /** @throws UsageError if the option has several values. */
   value(name: Name): string | undefined {
     const values = this.values(name);
     if (values.length > 1)
@@ -73,7 +73,7 @@ export class ToolArguments<Name extends string = string> {
     return values[0];
   }
 
-  /** Errors: `UsageError` if the value is not an integer of `bits` bits. */
+  /** @throws UsageError if the value is not an integer of `bits` bits. */
   long(name: Name, bits = 64): bigint | undefined {
     const text = this.value(name);
     if (text === undefined) return undefined;
@@ -83,19 +83,19 @@ export class ToolArguments<Name extends string = string> {
     return value;
   }
 
-  /** Errors: `UsageError` if the value is not an integer of 32 bits. */
+  /** @throws UsageError if the value is not an integer of 32 bits. */
   integer(name: Name): number | undefined {
     const value = this.long(name, 32);
     return value === undefined ? undefined : Number(value);
   }
 
-  /** Errors: `UsageError` if one of the options is absent. */
+  /** @throws UsageError if one of the options is absent. */
   require(...names: Name[]): void {
     const missing = names.find((name) => !this.has(name));
     if (missing !== undefined) throw new UsageError(`Missing required argument "${shown(missing)}"`);
   }
 
-  /** Errors: `UsageError` if `used` is present together with one of the other options. */
+  /** @throws UsageError if `used` is present together with one of the other options. */
   exclude(used: Name, ...names: Name[]): void {
     const rival = this.has(used) ? names.find((name) => this.has(name)) : undefined;
     if (rival !== undefined)
@@ -103,7 +103,7 @@ export class ToolArguments<Name extends string = string> {
   }
 }
 
-/** Errors: `UsageError` for unknown options and missing values. */
+/** @throws UsageError for unknown options and missing values. */
 export function parseToolArguments<Name extends string>(
   options: ToolOptions<Name>,
   args: readonly string[],

@@ -3,7 +3,7 @@
 import { StateError } from '@skarab/base';
 import { JavaPattern } from '@skarab/base/java-regex';
 
-/** Errors: `StateError` if the expression is invalid. */
+/** @throws StateError if the expression is invalid. */
 export function topicPattern(text: string): (topic: string) => boolean {
   const source = text
     .trim()
@@ -18,7 +18,11 @@ export function topicPattern(text: string): (topic: string) => boolean {
   }
 }
 
-/** Returns the subscription for `--include`. Errors: `StateError` if the expression is invalid. */
+/**
+ * Returns the subscription for `--include`.
+ *
+ * @throws StateError if the expression is invalid.
+ */
 export function includedTopics(source: string): (topic: string) => boolean {
   try {
     const pattern = new JavaPattern(source);

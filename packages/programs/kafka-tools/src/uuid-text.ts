@@ -1,7 +1,7 @@
 /** IDs as users type them. Source: org.apache.kafka.common.Uuid. */
 import { StateError } from '@skarab/base';
 
-/** Errors: `StateError` with Kafka's messages. */
+/** @throws StateError with Kafka's messages. */
 export function checkUuidText(text: string): void {
   if (text.length > 24)
     throw new StateError(

@@ -42,7 +42,11 @@ export interface Results {
   readonly maxMs: number;
 }
 
-/** Yields the results of each load when it ends. Errors: rejects at the first response with an error code, and if the topic cannot be deleted. */
+/**
+ * Yields the results of each load when it ends.
+ *
+ * @throws rejects at the first response with an error code, and if the topic cannot be deleted.
+ */
 export async function* loadCluster(options: ClusterLoadOptions): AsyncGenerator<Results> {
   const { partitions, size } = options;
   const name = `skarab-load-${randomUuid(systemRandom.bytes).replaceAll('_', '-')}`;

@@ -12,7 +12,11 @@ export type Security = Pick<ClientSecurity, 'dialer' | 'sasl'>;
 
 export const PLAINTEXT: Security = { dialer: tcpDialer, sasl: undefined };
 
-/** Opens a connection. Errors: TransportError, immediately if the broker refuses connections. */
+/**
+ * Opens a connection.
+ *
+ * @throws TransportError, immediately if the broker refuses connections.
+ */
 export function connect(address: Address, { dialer, sasl }: Security = PLAINTEXT): Promise<ClientConnection> {
   return ClientConnection.open(address, {
     dialer,

@@ -71,7 +71,11 @@ export class Pipeline {
     return pipeline;
   }
 
-  /** Sends requests until `tryStart` returns false; resolves after the last response. Errors: rejects at the first bad response. */
+  /**
+   * Sends requests until `tryStart` returns false; resolves after the last response.
+   *
+   * @throws rejects at the first bad response.
+   */
   run(): Promise<void> {
     this.#stream.cork();
     for (let i = 0; i < this.#slots.length && this.#control.tryStart(); i++) this.#send(i);

@@ -21,7 +21,7 @@ export interface StreamEvents {
   onClosed(error: Error): void;
 }
 
-/** Errors: rejects if the broker cannot be reached, or if authentication fails. */
+/** @throws Error if the broker cannot be reached, or if authentication fails. */
 export function openStream(address: Address, security: Security, events: StreamEvents): Promise<Stream> {
   const isPlain = security.dialer === PLAINTEXT.dialer && security.sasl === undefined;
   return isPlain ? openSocket(address, events) : takeOverConnection(address, security, events);

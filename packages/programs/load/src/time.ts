@@ -11,7 +11,7 @@ export const pause = (milliseconds: number): Promise<void> => sleep(milliseconds
 /**
  * Calls `attempt` until it returns a value. `what` names that value in the error.
  *
- * Errors: rejects after `timeoutMs` with the last failure; a FatalError of `attempt` is rethrown immediately.
+ * @throws Error after `timeoutMs` with the last failure; a FatalError of `attempt` is rethrown immediately.
  */
 export async function retry<T>(
   what: string,

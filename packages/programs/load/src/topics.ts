@@ -35,7 +35,11 @@ export interface TopicName {
   readonly topicId: Uuid;
 }
 
-/** Creates a topic unless it exists. Errors: rejects with the error code's name. */
+/**
+ * Creates a topic unless it exists.
+ *
+ * @throws Error with the error code's name.
+ */
 export async function createTopic(
   client: ClientConnection,
   name: string,

@@ -39,7 +39,7 @@ Exit code: 1 if a run failed, 2 for an invalid option.
   npm run sim -- --scenario power-loss-of-all --seed 7 --verbose
 `;
 
-/** Errors: throws a one-sentence description of an invalid argument. */
+/** @throws Error with a one-sentence description of an invalid argument. */
 export function parseOptions(args: readonly string[]): SimOptions {
   const { values } = parseArgs({
     args: [...args],

@@ -27,7 +27,11 @@ export class KafkaContainer {
     return this;
   }
 
-  /** Selects a port of this machine with `{ container: 9093, host: 9092 }`. Errors: TypeError for ports other than 9093. */
+  /**
+   * Selects a port of this machine with `{ container: 9093, host: 9092 }`.
+   *
+   * @throws TypeError for ports other than 9093.
+   */
   withExposedPorts(...ports: readonly (number | { readonly container: number; readonly host: number })[]): this {
     for (const port of ports) {
       const { container, host } = typeof port === 'number' ? { container: port, host: 0 } : port;
@@ -47,7 +51,11 @@ export class KafkaContainer {
     return this;
   }
 
-  /** Starts the broker, and resolves once clients can connect. Errors: those of `startBroker()`. */
+  /**
+   * Starts the broker, and resolves once clients can connect.
+   *
+   * @throws the errors of `startBroker()`.
+   */
   async start(): Promise<StartedKafkaContainer> {
     return new StartedKafkaContainer(await startBroker({ port: this.#port, config: this.#config }));
   }
@@ -68,7 +76,11 @@ export class StartedKafkaContainer implements AsyncDisposable {
     return '127.0.0.1';
   }
 
-  /** Returns the port of this machine that stands for the container's port 9093. Errors: RangeError for other ports. */
+  /**
+   * Returns the port of this machine that stands for the container's port 9093.
+   *
+   * @throws RangeError for other ports.
+   */
   getMappedPort(port: number): number {
     if (port !== KAFKA_PORT) throw new RangeError(`port ${port} is not exposed; clients use ${KAFKA_PORT}`);
     return this.broker.port;

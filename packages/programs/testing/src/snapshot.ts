@@ -17,7 +17,11 @@ export function takeSnapshot(storage: MemoryStorage): BrokerSnapshot {
   return snapshot;
 }
 
-/** Returns a new storage with the content of the snapshot. Errors: TypeError for another object. */
+/**
+ * Returns a new storage with the content of the snapshot.
+ *
+ * @throws TypeError for another object.
+ */
 export function storageOf(snapshot: BrokerSnapshot): MemoryStorage {
   const storage = storages.get(snapshot);
   if (storage === undefined) throw new TypeError("'from' must be the result of broker.snapshot() in the same process");

@@ -129,12 +129,20 @@ export class TestBroker extends Inspector implements AsyncDisposable {
     return this.#listeners.portOf(MAIN_LISTENER);
   }
 
-  /** Returns the address for clients of one of the `listeners`. Errors: RangeError if there is none of this name. */
+  /**
+   * Returns the address for clients of one of the `listeners`.
+   *
+   * @throws RangeError if there is none of this name.
+   */
   addressOf(listener: string): string {
     return this.#listeners.addressOf(listener);
   }
 
-  /** The address of the schema registry. Errors: StateError without the option `schemaRegistry`. */
+  /**
+   * The address of the schema registry.
+   *
+   * @throws StateError without the option `schemaRegistry`.
+   */
   get schemaRegistryUrl(): string {
     if (this.#registry === undefined) throw new StateError('start the broker with schemaRegistry: true');
     return this.#registry.url;
@@ -177,7 +185,11 @@ export class TestBroker extends Inspector implements AsyncDisposable {
     await Promise.all(inLongForm(this.#options.topics ?? []).map((topic) => this.createTopic(topic)));
   }
 
-  /** Creates a topic unless it exists, and resolves once clients can use it. Errors: ApiError with Kafka's error code, TypeError for an invalid option. */
+  /**
+   * Creates a topic unless it exists, and resolves once clients can use it.
+   *
+   * @throws ApiError with Kafka's error code, TypeError for an invalid option.
+   */
   async createTopic(given: TestTopic): Promise<void> {
     const { topic, partitions, configs } = checkedTopic(given);
     await keepingAlive(() => this.#running().createTopic(topic, partitions, configs));

@@ -140,7 +140,11 @@ export class TestCluster extends Inspector implements AsyncDisposable {
     return this.bootstrapServers.split(',');
   }
 
-  /** Creates a topic unless it exists, and resolves once clients can use it. Errors: ApiError with Kafka's error code, TypeError for an invalid option. */
+  /**
+   * Creates a topic unless it exists, and resolves once clients can use it.
+   *
+   * @throws ApiError with Kafka's error code, TypeError for an invalid option.
+   */
   async createTopic(given: ClusterTestTopic): Promise<void> {
     const { topic, partitions, configs } = checkedTopic(given, ['replicationFactor']);
     const { replicationFactor } = given;
@@ -157,7 +161,11 @@ export class TestCluster extends Inspector implements AsyncDisposable {
     this.#initialImage = this.localBrokers.image();
   }
 
-  /** Returns the current leader and replicas of a partition. Errors: RangeError if the partition does not exist. */
+  /**
+   * Returns the current leader and replicas of a partition.
+   *
+   * @throws RangeError if the partition does not exist.
+   */
   partitionState(topic: string, partition: number): PartitionState {
     const registration = this.#cluster.registration(topic, partition);
     if (registration === undefined) throw new RangeError(`unknown partition ${topic}-${partition}`);
@@ -175,7 +183,11 @@ export class TestCluster extends Inspector implements AsyncDisposable {
     return this.#whileOpen(() => this.#cluster.broker(id).stop());
   }
 
-  /** Restarts a killed or stopped broker with the same port and data. Errors: rejects if it is running. */
+  /**
+   * Restarts a killed or stopped broker with the same port and data.
+   *
+   * @throws Error if it is running.
+   */
   start(id: number): Promise<void> {
     const broker = this.#cluster.broker(id);
     return this.#whileOpen(async () => {
@@ -210,7 +222,11 @@ export class TestCluster extends Inspector implements AsyncDisposable {
     this.#cluster.heal();
   }
 
-  /** Resolves once all replicas of the topics are running and in sync. Errors: rejects after `timeoutMs`, and for an unknown topic. */
+  /**
+   * Resolves once all replicas of the topics are running and in sync.
+   *
+   * @throws Error after `timeoutMs`, and for an unknown topic.
+   */
   async untilInSync(topics: readonly string[], timeoutMs = 20_000): Promise<void> {
     const isInSync = ({ isr, replicas }: PartitionState): boolean =>
       isr.length === replicas.length && replicas.every((id) => this.#cluster.broker(id).isRunning);

@@ -16,10 +16,15 @@ export interface RaftLog {
   readonly lastEpoch: number;
   /**
    * Stages one batch; all batches of an event-loop turn are written together. The batch must already contain its base offset and epoch.
-   * Errors: `StorageError`; asserts that the batch starts at `endOffset`.
+   *
+   * @throws StorageError; asserts that the batch starts at `endOffset`.
    */
   append(batch: Uint8Array, epoch: number): void;
-  /** Stages whole batches fetched from the leader of `epoch`; none may have a later epoch. Errors: as `append`. */
+  /**
+   * Stages whole batches fetched from the leader of `epoch`; none may have a later epoch.
+   *
+   * @throws the same errors as `append`.
+   */
   appendFetched(batches: Uint8Array, epoch: number): void;
   /** Writes the staged batches and calls back when they are durable. The callback's `endOffset` is the log end offset at the time of the `flush` call, even if the log has been truncated since. */
   flush(onFlushed: (error: StorageError | null, endOffset: number) => void): void;
@@ -43,10 +48,9 @@ export interface RaftLog {
 /** Sends requests to the controller listeners of other nodes. */
 export interface RaftTransport {
   /**
-   * Sends a request at most once and resolves with the response. Errors: rejects with an `ApiError` of UNSUPPORTED_VERSION when the node supports
-   * no version that can express the request (a pre-vote needs Vote 2), and of REQUEST_TIMED_OUT after `timeoutMs`. Rejects with a `KafkaError` of
-   * code REFUSED when the address refuses the connection, which counts as evidence that the process has ended. Rejects with any other error when
-   * the node is unreachable or the connection breaks.
+   * Sends a request at most once and resolves with the response.
+   *
+   * @throws ApiError of UNSUPPORTED_VERSION when the node supports no version that can express the request (a pre-vote needs Vote 2), and of REQUEST_TIMED_OUT after `timeoutMs`. Rejects with a `KafkaError` of code REFUSED when the address refuses the connection, which counts as evidence that the process has ended. Rejects with any other error when the node is unreachable or the connection breaks.
    */
   send(destination: NodeAddress, request: RaftRequest, timeoutMs: number): Promise<RaftResponse>;
 }

@@ -65,13 +65,22 @@ export class Endpoint {
         : undefined;
   }
 
-  /** Loads the TLS files and creates the endpoint. Errors: `ConfigError` if a keystore or truststore cannot be read. */
+  /**
+   * Loads the TLS files and creates the endpoint.
+   *
+   * @throws ConfigError if a keystore or truststore cannot be read.
+   */
   static async open(context: Context): Promise<Endpoint> {
     const tls = await loadTls('http.', context.settings);
     return new Endpoint(context, { ...tls, rejectUnauthorized: !context.settings['http.ssl.trust.all.certs'] });
   }
 
-  /** Posts a body. Returns undefined once it is delivered, or the reason if the endpoint rejects it permanently. Errors: `RetriableError`; `Error` if the connector is misconfigured. */
+  /**
+   * Posts a body. Returns undefined once it is delivered, or the reason if the endpoint rejects it permanently.
+   *
+   * @throws RetriableError
+   * @throws Error if the connector is misconfigured.
+   */
   async post(body: Uint8Array): Promise<string | undefined> {
     const { settings: values, logger, signal } = this.#context;
     for (let retries = 0; ; retries++) {

@@ -38,13 +38,23 @@ export class PartitionCursor implements AsyncDisposable {
     options.signal?.addEventListener('abort', this.#onAbort);
   }
 
-  /** Looks up the partition's start or end offset. Errors: ClientError. */
+  /**
+   * Looks up the partition's start or end offset.
+   *
+   * @throws ClientError
+   */
   async offsetAt(end: 'earliest' | 'latest'): Promise<number> {
     const [offset] = await this.#reader.offsetsAt(end, [this.#partition], { signal: this.#options.signal });
     return offset!;
   }
 
-  /** Yields the records from the current position up to `end`, and possibly a few beyond it. If the position has become invalid, the cursor restarts at the beginning of the log. Errors: ClientError; CorruptDataError; TransportError if nothing arrives for a minute. */
+  /**
+   * Yields the records from the current position up to `end`, and possibly a few beyond it. If the position has become invalid, the cursor restarts at the beginning of the log.
+   *
+   * @throws ClientError
+   * @throws CorruptDataError
+   * @throws TransportError if nothing arrives for a minute.
+   */
   async *readTo(end: number): AsyncGenerator<CursorBatch> {
     const { clock } = this.#options;
     const slice = new TimeSlice(clock);

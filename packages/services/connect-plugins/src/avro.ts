@@ -12,15 +12,20 @@ export type { AvroMapping };
 export interface AvroEncoder {
   /** The Avro schema, as Confluent's converter would register it. */
   readonly schemaText: string;
-  /** Returns a value in Avro's binary encoding. Errors: `DataError`. */
+  /**
+   * Returns a value in Avro's binary encoding.
+   *
+   * @throws DataError
+   */
   encode(value: unknown): Uint8Array;
 }
 
 const NO_PREFIX = new Uint8Array(0);
 
 /**
- * Returns the encoder for a schema, or for values without one. Errors: `DataError` if Avro cannot express the schema.
+ * Returns the encoder for a schema, or for values without one.
  *
+ * @throws DataError if Avro cannot express the schema.
  * @example
  * const { schemaText, encode } = avroEncoder(record.valueSchema);
  */

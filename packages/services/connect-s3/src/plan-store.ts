@@ -34,7 +34,12 @@ export class PlanStore {
     );
   }
 
-  /** Reads the stored plan, and checks which of its files exist. Errors: `ObjectStoreError`; `PermanentError` if the plan cannot be parsed. */
+  /**
+   * Reads the stored plan, and checks which of its files exist.
+   *
+   * @throws ObjectStoreError
+   * @throws PermanentError if the plan cannot be parsed.
+   */
   async find(signal: AbortSignal): Promise<RecoveredPlan | undefined> {
     const { store } = this.#bucket;
     const object = await store.get(this.#key, signal);
@@ -47,7 +52,11 @@ export class PlanStore {
     return { plan, missing: plan.files.filter((_, index) => found[index]!.includes(undefined)) };
   }
 
-  /** Stores a new plan, conditionally on the version that was last seen. Errors: `ObjectStoreError`, with the code CONFLICT if another task has replaced the plan. */
+  /**
+   * Stores a new plan, conditionally on the version that was last seen.
+   *
+   * @throws ObjectStoreError, with the code CONFLICT if another task has replaced the plan.
+   */
   async replace(plan: Plan, signal: AbortSignal): Promise<void> {
     const { store, settings } = this.#bucket;
     const bytes = encodePlan(plan);
@@ -63,7 +72,11 @@ export class PlanStore {
     }
   }
 
-  /** Clears the plan after an offset reset, so that records are written again instead of being skipped. Errors: `ObjectStoreError`. */
+  /**
+   * Clears the plan after an offset reset, so that records are written again instead of being skipped.
+   *
+   * @throws ObjectStoreError
+   */
   async reset(signal: AbortSignal): Promise<void> {
     await this.#bucket.store.put(this.#key, [encodePlan(undefined)], { signal });
   }

@@ -158,7 +158,11 @@ export class S3SinkTask implements SinkTask {
         );
   }
 
-  /** Waits up to `UPLOAD_WAIT_MS`, and returns false on a timeout. Errors: the error that stopped an uploader. */
+  /**
+   * Waits up to `UPLOAD_WAIT_MS`, and returns false on a timeout.
+   *
+   * @throws the error that stopped an uploader.
+   */
   async #awaitUploads(uploads: Promise<unknown>): Promise<boolean> {
     const hasEnded = await withDeadline(
       this.#context.clock,

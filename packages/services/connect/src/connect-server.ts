@@ -96,7 +96,12 @@ const STATUS_MESSAGES: Readonly<Record<number, string>> = {
 export class ConnectServer extends Service {
   #logic!: ConnectLogic;
 
-  /** Starts a worker, by default on port 8083, and resolves when it has joined its group. Errors: those of `ConnectWorker.start`; TransportError LISTEN. */
+  /**
+   * Starts a worker, by default on port 8083, and resolves when it has joined its group.
+   *
+   * @throws the errors of `ConnectWorker.start`.
+   * @throws TransportError LISTEN.
+   */
   static async start(options: ConnectServerOptions): Promise<ConnectServer> {
     const ownOptions = [...Object.keys(taskSettings), ...Object.keys(clusterSettings), ...OWN_OPTIONS];
     let logic!: ConnectLogic;

@@ -134,7 +134,14 @@ export class ConnectWorker implements AsyncDisposable {
     if (options.offsetFile !== undefined) onRebalanced();
   }
 
-  /** Starts a worker, and resolves when it has joined its group. Errors: ConfigError, AdminError, StateError; the reason of the signal. */
+  /**
+   * Starts a worker, and resolves when it has joined its group.
+   *
+   * @throws ConfigError
+   * @throws AdminError
+   * @throws StateError
+   * @throws the signal's abort reason.
+   */
   static async start(options: ConnectWorkerOptions): Promise<ConnectWorker> {
     const worker = new ConnectWorker(options, await openResources(options));
     const { signal } = options;

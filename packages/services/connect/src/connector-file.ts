@@ -9,7 +9,11 @@ import { GIVEN_CONFIG, NEW_CONNECTOR } from './rest/api-schemas.ts';
 import { parseConfigJson } from './rest/api-style.ts';
 import { withoutNulls } from './rest/connector-routes.ts';
 
-/** Reads a connector file, which may be Java properties, a JSON configuration, or the JSON body of `POST /connectors`. Errors: ConfigError. */
+/**
+ * Reads a connector file, which may be Java properties, a JSON configuration, or the JSON body of `POST /connectors`.
+ *
+ * @throws ConfigError
+ */
 export function readConnectorFile(path: string): InitialConnector {
   const fileError = ({ message }: { message: string }): Error =>
     new ConfigError(path, null, '', `Connector configuration at '${path}' ${message}`);

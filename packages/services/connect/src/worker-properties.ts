@@ -34,7 +34,11 @@ const catalogue = new PropertyCatalogue({
 const trimmed = (properties: Properties): Properties =>
   new Map([...properties].map(([name, value]) => [name, catalogue.has(name) ? value.trim() : value]));
 
-/** Converts the properties of Kafka's worker into the options of a `ConnectWorker`, for programs that embed one. Errors: ConfigError. */
+/**
+ * Converts the properties of Kafka's worker into the options of a `ConnectWorker`, for programs that embed one.
+ *
+ * @throws ConfigError
+ */
 export function parseWorkerOptions(
   untrimmed: Properties,
   clients: ServiceEnvironment['clients'] = {},
@@ -48,7 +52,11 @@ export function parseWorkerOptions(
   return { ...readSettings(taskSettings, given), ...readSettings(clusterSettings, given), properties, kafka };
 }
 
-/** Translates the JVM's REST server properties into Skarab's HTTP properties. Properties under `tlsPrefix` replace `ssl.*`. Errors: ConfigError. */
+/**
+ * Translates the JVM's REST server properties into Skarab's HTTP properties. Properties under `tlsPrefix` replace `ssl.*`.
+ *
+ * @throws ConfigError
+ */
 export function toHttpProperties(given: Properties, tlsPrefix = HTTPS): Map<string, string> {
   const { extensions } = readSettings(addressSettings, given);
   const prefixed = [...given].filter(([name]) => name.startsWith(tlsPrefix));
@@ -70,7 +78,11 @@ export function toHttpProperties(given: Properties, tlsPrefix = HTTPS): Map<stri
   return properties;
 }
 
-/** Returns the options of all listeners, with the advertised one first. Errors: ConfigError. */
+/**
+ * Returns the options of all listeners, with the advertised one first.
+ *
+ * @throws ConfigError
+ */
 function parseListeners(given: Properties, environment: ServiceEnvironment) {
   const settings = readSettings(addressSettings, given);
   const headers = responseHeaders(settings.responseHeaders);

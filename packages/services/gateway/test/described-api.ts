@@ -28,7 +28,7 @@ interface Description {
 
 const descriptions = new Map<string, Promise<DescribedApi>>();
 
-/** Errors: AssertionError if the description says something else. */
+/** @throws AssertionError if the description says something else. */
 export async function compareWithDescription(made: Made): Promise<void> {
   const { origin } = new URL(made.url);
   const description = descriptions.get(origin) ?? DescribedApi.read(origin);

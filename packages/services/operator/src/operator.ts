@@ -107,7 +107,7 @@ export class Operator implements AsyncDisposable {
     this.#running = this.#lease?.run(work, lose) ?? Promise.resolve(work());
   }
 
-  /** Errors: TransportError LISTEN if the metrics port cannot be opened. */
+  /** @throws TransportError LISTEN if the metrics port cannot be opened. */
   static async start(options: OperatorOptions): Promise<Operator> {
     const operator = new Operator(options);
     await operator.#http?.start();

@@ -13,7 +13,12 @@ export interface WaitContext {
   readonly onUnavailable: (error: KafkaError) => void;
 }
 
-/** Resolves when the cluster responds. Errors: non-retriable ones, such as an authentication failure; the reason of the signal. */
+/**
+ * Resolves when the cluster responds.
+ *
+ * @throws non-retriable ones, such as an authentication failure.
+ * @throws the signal's abort reason.
+ */
 export async function untilReachable(kafka: Kafka, { clock, signal, onUnavailable }: WaitContext): Promise<void> {
   await using admin = kafka.admin();
   for (let timeoutMs = FIRST_TIMEOUT_MS; ; timeoutMs = TIMEOUT_MS)

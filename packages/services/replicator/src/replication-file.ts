@@ -15,13 +15,21 @@ export interface FileOptions {
 export const providersOf = ({ providers }: FileOptions): ConfigProviderFactory =>
   providers ?? kafkaProviders(process.env);
 
-/** Calls `use` with the file's placeholders resolved. Errors: ConfigError, which never quotes a resolved value. */
+/**
+ * Calls `use` with the file's placeholders resolved.
+ *
+ * @throws ConfigError, which never quotes a resolved value.
+ */
 export function withResolvedFile<Result>(options: FileOptions, use: (file: Properties) => Result): Result {
   const unresolved = new Map(Object.entries(options.properties));
   return withResolvedVariables(unresolved, providersOf(options), (resolved) => use(Object.fromEntries(resolved)));
 }
 
-/** Calls `use` for each flow, with the file both resolved by that flow's config providers and unresolved. Errors: those of `withResolvedFile`. */
+/**
+ * Calls `use` for each flow, with the file both resolved by that flow's config providers and unresolved.
+ *
+ * @throws the errors of `withResolvedFile`.
+ */
 export function mapFlows<Result>(
   options: FileOptions,
   use: (flow: Flow, resolved: Properties, unresolved: Properties) => Result,

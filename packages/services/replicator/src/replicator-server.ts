@@ -21,7 +21,8 @@ const INTERNAL_REST = 'dedicated.mode.enable.internal.rest';
  * - The file enables the internal REST API.
  * - `address` is given. It overrides the file.
  *
- * Errors: those of `Replicator.start`; TransportError LISTEN.
+ * @throws the errors of `Replicator.start`.
+ * @throws TransportError LISTEN.
  */
 export async function startReplication(options: Options): Promise<Service | Replicator> {
   const file = withResolvedFile(options, (resolved) => resolved);
@@ -83,7 +84,11 @@ function createServiceLogic(
   };
 }
 
-/** Returns the URL at which other processes reach this one, from `rest.advertised.*` and the listener. Errors: ConfigError. */
+/**
+ * Returns the URL at which other processes reach this one, from `rest.advertised.*` and the listener.
+ *
+ * @throws ConfigError
+ */
 function advertisedUrl(file: Properties, context: ServiceContext): string {
   const own = context.address();
   const { 'rest.advertised.listener': scheme = own.scheme, 'rest.advertised.port': port = own.port } = file;

@@ -102,7 +102,13 @@ export class Replicator implements AsyncDisposable {
     this.#fail = reject;
   }
 
-  /** Starts all flows. Resolves when the workers have joined their groups and the leaders have configured the connectors. A flow whose target cluster is unavailable starts later, and does not delay the others. Errors: ConfigError; ClientError if no target responds for a minute; those of `ConnectWorker.start`. */
+  /**
+   * Starts all flows. Resolves when the workers have joined their groups and the leaders have configured the connectors. A flow whose target cluster is unavailable starts later, and does not delay the others.
+   *
+   * @throws ConfigError
+   * @throws ClientError if no target responds for a minute.
+   * @throws the errors of `ConnectWorker.start`.
+   */
   static async start(options: ReplicatorOptions): Promise<Replicator> {
     const replicator = new Replicator();
     for (const warning of withResolvedFile(options, collectWarnings)) options.logger?.warn({}, warning);

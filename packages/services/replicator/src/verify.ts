@@ -51,7 +51,12 @@ type OnRead = (count: number) => void;
 
 const PARTITIONS_AT_ONCE = 4;
 
-/** Reads both sides up to their current end offsets, and reports on each partition. Heartbeat topics are skipped, because they change constantly. Errors: ConfigError; ClientError. */
+/**
+ * Reads both sides up to their current end offsets, and reports on each partition. Heartbeat topics are skipped, because they change constantly.
+ *
+ * @throws ConfigError
+ * @throws ClientError
+ */
 export async function verify(options: VerifyOptions): Promise<VerifiedPartition[]> {
   const { onProgress, clock = systemClock } = options;
   const flows = mapFlows(options, (flow, file) =>

@@ -31,8 +31,9 @@ export function registryVariables(env: HttpEnvironment['env']): Map<string, stri
 }
 
 /**
- * Converts the properties of Confluent's registry into options, and reads the files that they name. Errors: ConfigError for an invalid value.
+ * Converts the properties of Confluent's registry into options, and reads the files that they name.
  *
+ * @throws ConfigError for an invalid value.
  * @example
  * const { client, options } = parseRegistryProperties(new Map([['kafkastore.bootstrap.servers', 'localhost:9092']]));
  * await using registry = await SchemaRegistryServer.start({ ...options, kafka: Kafka.fromProperties(client) });

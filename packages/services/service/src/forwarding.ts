@@ -18,7 +18,11 @@ export class ForwardingError extends KafkaError {
   }
 }
 
-/** Sends a request in this node's own name, and resolves with the response, whatever its status. Errors: ForwardingError. */
+/**
+ * Sends a request in this node's own name, and resolves with the response, whatever its status.
+ *
+ * @throws ForwardingError
+ */
 export async function sendToNode(
   url: string,
   request: OutgoingRequest,
@@ -36,7 +40,11 @@ export async function sendToNode(
   }
 }
 
-/** Forwards a request with its caller's identity. `changes` provides the body, additional headers, and optionally a different path. Errors: ForwardingError. */
+/**
+ * Forwards a request with its caller's identity. `changes` provides the body, additional headers, and optionally a different path.
+ *
+ * @throws ForwardingError
+ */
 export async function forwardRequest(
   url: string,
   request: HttpRequest,

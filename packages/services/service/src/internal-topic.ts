@@ -24,7 +24,12 @@ export interface PreparedTopic extends Pick<InternalTopic, 'name' | 'from'> {
   readonly starts: readonly { readonly partition: number; readonly offset: number }[];
 }
 
-/** Creates the topic if it is missing. Errors: AdminError; StateError if an existing topic would lose the service's records or their order. */
+/**
+ * Creates the topic if it is missing.
+ *
+ * @throws AdminError
+ * @throws StateError if an existing topic would lose the service's records or their order.
+ */
 export async function prepareTopic(
   admin: Admin,
   { name, partitions, replicationFactor, configs, isOrdered, mayBeUnchecked, from }: InternalTopic,

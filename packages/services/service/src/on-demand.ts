@@ -16,7 +16,11 @@ export class OnDemand<Opened extends Resource> {
     this.#open = open;
   }
 
-  /** Resolves with the resource, and opens it if necessary. Errors: those of opening it; the next call then tries again. */
+  /**
+   * Resolves with the resource, and opens it if necessary.
+   *
+   * @throws the errors of opening it; the next call then tries again.
+   */
   async get(): Promise<Opened> {
     this.#opening ??= this.#open();
     const opening = this.#opening;

@@ -65,7 +65,8 @@ export class PropertyCatalogue {
 
   /**
    * Returns the options that all services take from their properties, and reads the files that those name.
-   * Errors: ConfigError for an invalid value, and for a property that is meant to restrict access but has no effect.
+   *
+   * @throws ConfigError for an invalid value, and for a property that is meant to restrict access but has no effect.
    */
   commonOptions(
     properties: Properties,
@@ -76,7 +77,7 @@ export class PropertyCatalogue {
     return { host, port, http, ...readSettings(serviceSettings, properties) };
   }
 
-  /** Errors: ConfigError if this ignored property is meant to restrict access. */
+  /** @throws ConfigError if this ignored property is meant to restrict access. */
   checkIgnored(name: string, value: string): void {
     const reason = reasonToReject(name, value, this.#restricting);
     if (reason !== undefined) throw withoutEffect(name, reason);

@@ -116,7 +116,11 @@ export class Service implements AsyncDisposable {
   #failure: Error | undefined;
   #closing: Promise<void> | undefined;
 
-  /** `ownOptions` names the options that this service accepts in addition to `ServiceOptions`. Errors: ConfigError. */
+  /**
+   * `ownOptions` names the options that this service accepts in addition to `ServiceOptions`.
+   *
+   * @throws ConfigError
+   */
   protected constructor(
     kind: ServiceKind,
     options: ServiceOptions,
@@ -194,7 +198,12 @@ export class Service implements AsyncDisposable {
     return this.close();
   }
 
-  /** Starts listening, and opens the logic. If either fails, it closes the service. Errors: TransportError LISTEN; those of `ServiceLogic.open`. */
+  /**
+   * Starts listening, and opens the logic. If either fails, it closes the service.
+   *
+   * @throws TransportError LISTEN.
+   * @throws the errors of `ServiceLogic.open`.
+   */
   protected async open(): Promise<this> {
     try {
       await this.#http.start();
@@ -215,7 +224,11 @@ export class Service implements AsyncDisposable {
   }
 }
 
-/** Rejects unknown options, because a misspelled one may be meant to restrict access. Errors: ConfigError. */
+/**
+ * Rejects unknown options, because a misspelled one may be meant to restrict access.
+ *
+ * @throws ConfigError
+ */
 function checkNames(names: readonly string[], options: object): void {
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || names.includes(name)) continue;

@@ -55,7 +55,11 @@ export interface ServiceEnvironment extends HttpEnvironment {
 /** The code of a service, which its package exports as `serviceCode`. */
 export interface ServiceCode<Options extends ServiceOptions = ServiceOptions> {
   readonly catalogue: PropertyCatalogue;
-  /** Converts properties into the options of `start`, and reads the files that they name. Errors: ConfigError. */
+  /**
+   * Converts properties into the options of `start`, and reads the files that they name.
+   *
+   * @throws ConfigError
+   */
   optionsOf(properties: Properties, environment: ServiceEnvironment): Options;
   start(options: Options): Promise<Service>;
 }
@@ -76,7 +80,12 @@ export interface ServiceLaunch extends Omit<ServiceOptions, 'kafka' | 'http' | '
   readonly operands?: readonly string[];
 }
 
-/** Loads a service and starts it. It logs a warning for each property that has no effect. Errors: ConfigError; those of the service's start. */
+/**
+ * Loads a service and starts it. It logs a warning for each property that has no effect.
+ *
+ * @throws ConfigError
+ * @throws the errors of the service's start.
+ */
 export async function startService(definition: LoadableService, launch: ServiceLaunch): Promise<Service> {
   const { file = [], env = {}, overrides = [], bootstrapServers, clients = {}, operands = [], ...given } = launch;
   const { clock, logger } = given;

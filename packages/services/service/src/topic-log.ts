@@ -70,18 +70,31 @@ export class TopicLog {
     return this.#consumer.positions().find((position) => position.partition === partition)?.offset ?? 0;
   }
 
-  /** Looks up the offset that follows the last record of a partition. Errors: ClientError. */
+  /**
+   * Looks up the offset that follows the last record of a partition.
+   *
+   * @throws ClientError
+   */
   async endOf(partition: number): Promise<number> {
     const [end] = await this.#consumer.offsetsAt('latest', [{ topic: this.topic, partition }]);
     return end?.offset ?? 0;
   }
 
-  /** Resolves when all records that were in the partition before the call have been applied. Errors: those of `endOf` and `readTo`. */
+  /**
+   * Resolves when all records that were in the partition before the call have been applied.
+   *
+   * @throws the errors of `endOf` and `readTo`.
+   */
   async readToEnd(partition: number): Promise<void> {
     await this.readTo(partition, await this.endOf(partition));
   }
 
-  /** Resolves when all records before `offset` have been applied. Errors: the error of `failed`; StateError if no record arrives for 10 s. */
+  /**
+   * Resolves when all records before `offset` have been applied.
+   *
+   * @throws the error of `failed`.
+   * @throws StateError if no record arrives for 10 s.
+   */
   async readTo(partition: number, offset: number): Promise<void> {
     if (!(await this.reaches(partition, offset, STALL_MS)))
       throw new StateError(`cannot read the records of ${this.topic} in time`);
@@ -105,7 +118,8 @@ export class TopicLog {
 
   /**
    * Appends a record without delay, and resolves when the broker has acknowledged it. Without a partition, the key selects one.
-   * Errors: ClientError, after 5 s at the latest.
+   *
+   * @throws ClientError, after 5 s at the latest.
    */
   async append(partition: number | undefined, key: string, value: string | null): Promise<void> {
     if (this.#isClosed) throw this.#error;

@@ -25,7 +25,11 @@ export interface ByteSource {
   release(): void;
 }
 
-/** Returns all bytes of the source, and blocks the event loop while local storage reads them. Errors: any error of the source. */
+/**
+ * Returns all bytes of the source, and blocks the event loop while local storage reads them.
+ *
+ * @throws any error of the source.
+ */
 export function toBytes(source: Uint8Array | ByteSource): Uint8Array {
   if (source instanceof Uint8Array) return source;
   const bytes = new Uint8Array(source.byteLength);
@@ -41,7 +45,11 @@ export function toBytes(source: Uint8Array | ByteSource): Uint8Array {
   }
 }
 
-/** Returns all bytes of the source without blocking the event loop. Errors: rejects with any error of the source. */
+/**
+ * Returns all bytes of the source without blocking the event loop.
+ *
+ * @throws Error with any error of the source.
+ */
 export async function readBytes(source: Uint8Array | ByteSource): Promise<Uint8Array> {
   if (source instanceof Uint8Array) return source;
   const bytes = new Uint8Array(source.byteLength);

@@ -7,7 +7,11 @@ import { nextTurn } from './waiting.ts';
 /** A task that yields between steps and returns its result. */
 export type Steps<Result> = Generator<void, Result>;
 
-/** Runs the task to completion without yielding to the event loop. Errors: those of the task. */
+/**
+ * Runs the task to completion without yielding to the event loop.
+ *
+ * @throws the errors of the task.
+ */
 export function finishNow<Result>(work: Steps<Result>): Result {
   for (;;) {
     const step = work.next();
@@ -15,7 +19,11 @@ export function finishNow<Result>(work: Steps<Result>): Result {
   }
 }
 
-/** Runs the task one step per turn of the event loop, starting immediately. Errors: rejects with those of the task. */
+/**
+ * Runs the task one step per turn of the event loop, starting immediately.
+ *
+ * @throws the errors of the task.
+ */
 export async function finishInTurns<Result>(work: Steps<Result>, clock: Pick<Clock, 'soon'>): Promise<Result> {
   for (;;) {
     const step = work.next();

@@ -13,13 +13,17 @@ export type { ConfigType, Validator } from './config-key.ts';
 /**
  * Parses and validates one value, like ConfigDef.
  *
- * Errors: `ConfigError` with Kafka's message.
+ * @throws ConfigError with Kafka's message.
  */
 export function parseConfigValue(key: ValueRule, text: string): ConfigValue {
   return checkedValue(key, parseType(key.name, key.type, text));
 }
 
-/** Validates a parsed value, such as a broker's default for a topic. Errors: `ConfigError`. */
+/**
+ * Validates a parsed value, such as a broker's default for a topic.
+ *
+ * @throws ConfigError
+ */
 function checkedValue(key: ValueRule, parsed: ConfigValue): ConfigValue {
   // In lists, duplicates are removed instead of rejected.
   const value = key.validator?.kind === 'list' && Array.isArray(parsed) ? [...new Set(parsed)] : parsed;
@@ -56,7 +60,7 @@ export class ConfigDef {
    * Returns the values of all configurations: the given ones, else defaults. Given texts are parsed, and all values are validated. Undefined names
    * are ignored.
    *
-   * Errors: `ConfigError` for the first configuration that is invalid, or required and missing.
+   * @throws ConfigError for the first configuration that is invalid, or required and missing.
    */
   parse(given: ReadonlyMap<string, ConfigValue>): Map<string, ConfigValue> {
     const values = new Map<string, ConfigValue>();

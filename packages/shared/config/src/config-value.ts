@@ -14,7 +14,7 @@ export type ConfigValue = boolean | number | bigint | string | readonly string[]
 /**
  * Parses `text` as the given type. `name` is used for error messages.
  *
- * Errors: `ConfigError` with Kafka's message.
+ * @throws ConfigError with Kafka's message.
  */
 export function parseType(name: string, type: ConfigType, text: string): ConfigValue {
   const trimmed = trimJava(text);

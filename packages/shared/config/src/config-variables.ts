@@ -21,7 +21,11 @@ export type ConfigProviderFactory = (
 const MIN_QUOTED_LENGTH = 3;
 const variablePattern = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
 
-/** Returns the properties with all variables replaced. Errors: `ConfigError` for an unknown provider class. */
+/**
+ * Returns the properties with all variables replaced.
+ *
+ * @throws ConfigError for an unknown provider class.
+ */
 export function resolveConfigVariables(
   properties: ReadonlyMap<string, string>,
   providerFor: ConfigProviderFactory,
@@ -31,7 +35,11 @@ export function resolveConfigVariables(
   return new Map([...properties].map(([name, value]) => [name, replaceVariables(value, providers)]));
 }
 
-/** Replaces the variables in one string, and passes each to `onReplaced` with its value. Errors: `ConfigError` if a provider fails. */
+/**
+ * Replaces the variables in one string, and passes each to `onReplaced` with its value.
+ *
+ * @throws ConfigError if a provider fails.
+ */
 export function replaceVariables(
   text: string,
   providers: ReadonlyMap<string, ConfigProvider>,
@@ -44,7 +52,11 @@ export function replaceVariables(
   });
 }
 
-/** Calls `use` with the resolved properties. Errors: those of `resolveConfigVariables` and of `use`. Their messages never quote a value that came from a provider, because it may be secret. */
+/**
+ * Calls `use` with the resolved properties.
+ *
+ * @throws the errors of `resolveConfigVariables` and of `use`. Their messages never quote a value that came from a provider, because it may be secret.
+ */
 export function withResolvedVariables<Result>(
   properties: ReadonlyMap<string, string>,
   providerFor: ConfigProviderFactory,
@@ -87,7 +99,11 @@ export function providerDefinitions(properties: ReadonlyMap<string, string>): Pr
   });
 }
 
-/** Creates the providers that the properties configure, by name. Errors: `ConfigError` for an unknown class. */
+/**
+ * Creates the providers that the properties configure, by name.
+ *
+ * @throws ConfigError for an unknown class.
+ */
 export function configuredProviders(
   properties: ReadonlyMap<string, string>,
   providerFor: ConfigProviderFactory,
@@ -105,7 +121,11 @@ export function configuredProviders(
   return providers;
 }
 
-/** Rejects a provider's allowlist that has a wrong prefix, because the provider would then read everything. Errors: `ConfigError`. */
+/**
+ * Rejects a provider's allowlist that has a wrong prefix, because the provider would then read everything.
+ *
+ * @throws ConfigError
+ */
 function checkRestrictionNames(properties: ReadonlyMap<string, string>): void {
   for (const name of properties.keys()) {
     if (!/^config\.providers?\..*allow(ed|list)/.test(name) || name.endsWith('.class')) continue;

@@ -9,7 +9,11 @@ import { ConfigError } from '@skarab/base';
 const blank = /[ \t\f]/;
 const namedEscapes: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
 
-/** If a key occurs more than once, the last value is used. Errors: `ConfigError` for a malformed `\uXXXX`. */
+/**
+ * If a key occurs more than once, the last value is used.
+ *
+ * @throws ConfigError for a malformed `\uXXXX`.
+ */
 export function parseProperties(text: string): Map<string, string> {
   const properties = new Map<string, string>();
   for (const line of logicalLines(text)) {

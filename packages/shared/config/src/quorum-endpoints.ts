@@ -19,7 +19,7 @@ export interface QuorumVoter extends HostPort {
 /**
  * Parses entries of the form `{id}@{host}:{port}`. Returns the voters by ID, in the given order. `routable` rejects the host 0.0.0.0.
  *
- * Errors: `ConfigError`.
+ * @throws ConfigError
  */
 export function parseQuorumVoters(entries: readonly string[], routable: boolean): Map<number, QuorumVoter> {
   const found = new Map<number, QuorumVoter>();
@@ -32,7 +32,11 @@ export function parseQuorumVoters(entries: readonly string[], routable: boolean)
   return found;
 }
 
-/** Parses entries of the form `{host}:{port}`. Errors: `ConfigError`. */
+/**
+ * Parses entries of the form `{host}:{port}`.
+ *
+ * @throws ConfigError
+ */
 export function parseQuorumBootstrapServers(entries: readonly string[]): HostPort[] {
   return entries.map((entry) => {
     const address = parseHostPort(entry);

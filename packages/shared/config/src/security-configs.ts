@@ -4,7 +4,11 @@ import { ConfigValues } from './config-values.ts';
 import type { BrokerConfigValues } from './generated/broker-configs.ts';
 import { securityConfigKeys } from './generated/security-configs.ts';
 
-/** Returns the `ssl.*` and `sasl.*` configurations of a client, and ignores its others. Errors: `ConfigError`. */
+/**
+ * Returns the `ssl.*` and `sasl.*` configurations of a client, and ignores its others.
+ *
+ * @throws ConfigError
+ */
 export function parseSecurityConfigs(properties: ReadonlyMap<string, string>): ConfigValues<BrokerConfigValues> {
   return new ConfigValues(new ConfigDef(securityConfigKeys).parse(properties));
 }

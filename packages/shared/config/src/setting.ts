@@ -119,7 +119,11 @@ export const secret = <T>(setting: Setting<T>): Setting<T> => ({ ...setting, isS
 
 export const restricting = <T>(setting: Setting<T>): Setting<T> => ({ ...setting, isRestricting: true });
 
-/** Returns every setting of the table, from `options` or its default. Other options are ignored. Errors: `ConfigError` for an invalid value. */
+/**
+ * Returns every setting of the table, from `options` or its default. Other options are ignored.
+ *
+ * @throws ConfigError for an invalid value.
+ */
 export function resolveSettings<Table extends SettingTable>(table: Table, options: object): SettingsOf<Table> {
   const settings: Record<string, unknown> = {};
   for (const [name, setting] of Object.entries(table)) {
@@ -130,7 +134,11 @@ export function resolveSettings<Table extends SettingTable>(table: Table, option
   return settings as SettingsOf<Table>;
 }
 
-/** Returns every setting of the table, from `properties` or its default. Other properties are ignored. Errors: `ConfigError` for an invalid value. */
+/**
+ * Returns every setting of the table, from `properties` or its default. Other properties are ignored.
+ *
+ * @throws ConfigError for an invalid value.
+ */
 export function readSettings<Table extends SettingTable>(
   table: Table,
   properties: ReadonlyMap<string, string>,
@@ -142,7 +150,11 @@ export function readSettings<Table extends SettingTable>(
   return Object.fromEntries(settings) as SettingsOf<Table>;
 }
 
-/** Converts the value of one property. Errors: `ConfigError` if it is invalid. */
+/**
+ * Converts the value of one property.
+ *
+ * @throws ConfigError if it is invalid.
+ */
 export function readSetting<T>(setting: Setting<T>, given: string): T {
   const value = setting.parse(given);
   if (!setting.accepts(value)) throw invalidValue(setting, setting.kafkaName, given);

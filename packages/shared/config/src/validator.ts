@@ -12,7 +12,7 @@ import { parseThrottledReplicas } from './throttled-replicas.ts';
 
 type ListRule = Extract<Validator, { kind: 'list' }>;
 
-/** Errors: `ConfigError` if the value is invalid. */
+/** @throws ConfigError if the value is invalid. */
 export function ensureValid(key: ValueRule, value: ConfigValue): void {
   const validator = key.validator;
   if (validator === null) return;

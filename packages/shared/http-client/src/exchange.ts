@@ -15,9 +15,11 @@ export interface RawResponse {
 }
 
 /**
- * Sends one request and reads its response. Errors: those of node:http; an Error with the code TIMEOUT or RESPONSE_TOO_LARGE.
+ * Sends one request and reads its response.
  *
  * This function must use nothing outside itself, because `requestSync` runs its source text in another thread.
+ *
+ * @throws the errors of node:http; an Error with the code TIMEOUT or RESPONSE_TOO_LARGE.
  */
 export function exchange(
   url: string,

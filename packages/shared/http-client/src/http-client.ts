@@ -44,7 +44,7 @@ export interface ReceivedResponse extends RawResponse {
   /** Whether the status is between 200 and 299. */
   readonly ok: boolean;
   text(): string;
-  /** Errors: SyntaxError. */
+  /** @throws SyntaxError */
   json(): unknown;
 }
 

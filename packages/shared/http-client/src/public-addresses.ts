@@ -61,7 +61,11 @@ export const publicLookup: LookupFunction = (hostname, options, callback) => {
   });
 };
 
-/** Checks a host that is an IP address, because Node does not call `publicLookup` for such hosts. Errors: KafkaError PRIVATE_ADDRESS. */
+/**
+ * Checks a host that is an IP address, because Node does not call `publicLookup` for such hosts.
+ *
+ * @throws KafkaError PRIVATE_ADDRESS.
+ */
 export function checkHost(hostname: string): void {
   const address = hostname.replace(/^\[(.*)\]$/, '$1');
   if (isIP(address) !== 0 && !isPublicAddress(address)) throw privateAddress(hostname);

@@ -23,7 +23,8 @@ const SCRIPT = `
 
 /**
  * Sends a GET request from another thread, and blocks until its response is complete. Use it only where no promise can be awaited.
- * Errors: TransportError, with the codes of `HttpClient.request`.
+ *
+ * @throws TransportError, with the codes of `HttpClient.request`.
  */
 export function requestSync(url: URL, request: SyncRequest): { readonly status: number; readonly text: string } {
   const { headers, ca, ...limits } = request;

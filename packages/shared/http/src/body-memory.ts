@@ -33,7 +33,11 @@ export class BodyMemory {
     this.#leftBytes = maxBytes;
   }
 
-  /** Reserves `bytes` more for a body, and may abort other bodies to make room. Errors: HttpError 503 if there is no room. */
+  /**
+   * Reserves `bytes` more for a body, and may abort other bodies to make room.
+   *
+   * @throws HttpError 503 if there is no room.
+   */
   take(body: Body, bytes: number): void {
     while (bytes > this.#leftBytes) {
       const displaced = this.#displacedBy(body, bytes);

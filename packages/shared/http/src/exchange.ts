@@ -59,7 +59,11 @@ export class Exchange {
     this.#controller?.abort(CLIENT_GONE);
   }
 
-  /** Authenticates the caller and applies the caller's limits. Errors: HttpError if the request must not be served. */
+  /**
+   * Authenticates the caller and applies the caller's limits.
+   *
+   * @throws HttpError if the request must not be served.
+   */
   async admit(admission: Admission): Promise<void> {
     const { caller, leave } = await admission.enter(this.incoming, this.address ?? '');
     this.caller = caller;
@@ -72,7 +76,11 @@ export class Exchange {
     if (!this.#isOver) this.#unwatch = watch.add(this.caller, close);
   }
 
-  /** Reserves memory for a part of the body until the request ends. Errors: HttpError 503. */
+  /**
+   * Reserves memory for a part of the body until the request ends.
+   *
+   * @throws HttpError 503.
+   */
   reserve(bytes: number): void {
     if (this.#isOver) return;
     const { incoming, caller, address } = this;

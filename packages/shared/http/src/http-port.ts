@@ -62,7 +62,7 @@ export class HttpPort {
   /** Connections that have sent nothing yet. */
   readonly #silent = new Set<Socket>();
 
-  /** Errors: throws if a key, certificate or cipher is invalid. */
+  /** @throws Error if a key, certificate or cipher is invalid. */
   constructor(options: HttpPortOptions) {
     const { limits, tls, keepsProcessAlive, onUpgrade } = options;
     this.#options = options;
@@ -105,7 +105,7 @@ export class HttpPort {
     return typeof address === 'object' && address !== null ? address.port : 0;
   }
 
-  /** Errors: TransportError LISTEN. */
+  /** @throws TransportError LISTEN. */
   listen(host: string, port: number): Promise<void> {
     return new Promise((resolve, reject) => {
       const onError = (error: NodeJS.ErrnoException): void => reject(listenError(`${host}:${port}`, error));
@@ -118,7 +118,11 @@ export class HttpPort {
     });
   }
 
-  /** Replaces the TLS options for new connections. Errors: throws if a key, certificate or cipher is invalid. */
+  /**
+   * Replaces the TLS options for new connections.
+   *
+   * @throws Error if a key, certificate or cipher is invalid.
+   */
   replaceTls(options: TlsOptions): void {
     (this.#server as HttpsServer).setSecureContext(options);
   }

@@ -79,7 +79,11 @@ export function withoutEffect(name: string, reason: string): ConfigError {
   return new ConfigError(name, null, text, text);
 }
 
-/** Converts the properties into options for `HttpServer`, and reads the files that they name. Errors: ConfigError. */
+/**
+ * Converts the properties into options for `HttpServer`, and reads the files that they name.
+ *
+ * @throws ConfigError
+ */
 export function parseHttpProperties(
   properties: Properties,
   environment: HttpEnvironment,
@@ -131,7 +135,11 @@ export function parseHttpProperties(
   };
 }
 
-/** Returns the TLS context for connections to another service, with the key and the trusted CAs from the `ssl.*` properties. Errors: ConfigError. */
+/**
+ * Returns the TLS context for connections to another service, with the key and the trusted CAs from the `ssl.*` properties.
+ *
+ * @throws ConfigError
+ */
 export function parseClientTls(properties: Properties): SecureContext {
   return clientTlsContext(securityConfigs(properties), new StoreFiles().read, false);
 }

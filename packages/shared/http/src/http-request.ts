@@ -54,7 +54,8 @@ export class HttpRequest {
 
   /**
    * Reads the whole body. Call it only once.
-   * Errors: HttpError 413 if the body is too large, 503 if all bodies together take too much memory, 408 if it arrives too slowly, 400 if the client gives up.
+   *
+   * @throws HttpError 413 if the body is too large, 503 if all bodies together take too much memory, 408 if it arrives too slowly, 400 if the client gives up.
    */
   async bytes(): Promise<Uint8Array> {
     if (Number(this.headers['content-length'] ?? 0) > this.#limits.maxBodyBytes) throw this.#tooLarge();
@@ -103,7 +104,11 @@ export class HttpRequest {
     return parts.whole();
   }
 
-  /** Collects a body within the limits. Errors: HttpError 413, 503. */
+  /**
+   * Collects a body within the limits.
+   *
+   * @throws HttpError 413, 503.
+   */
   #newBodyCollector(): { readonly add: (chunk: Uint8Array) => void; readonly whole: () => Uint8Array } {
     const collected = new ByteCollector();
     return {
@@ -122,7 +127,11 @@ export class HttpRequest {
     };
   }
 
-  /** Returns the body as it arrives, without a limit on its length or duration. Errors: HttpError 400 when the client gives up. */
+  /**
+   * Returns the body as it arrives, without a limit on its length or duration.
+   *
+   * @throws HttpError 400 when the client gives up.
+   */
   async *chunks(): AsyncIterable<Uint8Array> {
     try {
       yield* this.#exchange.incoming.iterator({ destroyOnReturn: false }) as AsyncIterable<Uint8Array>;
@@ -131,7 +140,12 @@ export class HttpRequest {
     }
   }
 
-  /** Reads the body as JSON. Errors: the same as for `bytes`; HttpError 400 if the body is not valid JSON. */
+  /**
+   * Reads the body as JSON.
+   *
+   * @throws the same errors as `bytes`.
+   * @throws HttpError 400 if the body is not valid JSON.
+   */
   async json(): Promise<unknown> {
     const bytes = await this.bytes();
     try {

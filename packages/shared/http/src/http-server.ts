@@ -27,7 +27,11 @@ import type { ServerCertificates } from './tls/server-certificates.ts';
 /** What the server passes to the handler of a `NodeRoute` besides Node's request and response. */
 export interface NodeRequestDetails {
   readonly caller: Caller;
-  /** Call this for each chunk of a body that the handler keeps in memory. Errors: HttpError 503 if all bodies together take too much memory. */
+  /**
+   * Call this for each chunk of a body that the handler keeps in memory.
+   *
+   * @throws HttpError 503 if all bodies together take too much memory.
+   */
   readonly reserve: (bytes: number) => void;
 }
 
@@ -161,7 +165,11 @@ export class HttpServer {
     return this.#port.number;
   }
 
-  /** Starts listening, and watches the certificate files for changes. Errors: TransportError LISTEN. */
+  /**
+   * Starts listening, and watches the certificate files for changes.
+   *
+   * @throws TransportError LISTEN.
+   */
   async start(): Promise<void> {
     await this.#port.listen(this.#options.host, this.#options.port);
     this.#options.certificates?.watch((tls) => this.#port.replaceTls(tls));
@@ -251,9 +259,11 @@ export class HttpServer {
   }
 
   /**
-   * Finds the route and admits the caller. Admission comes before a 404 or 405, so that refused callers cannot learn which paths exist. Errors: HttpError.
+   * Finds the route and admits the caller. Admission comes before a 404 or 405, so that refused callers cannot learn which paths exist.
    *
    * Code path: gateway-request, step 2 — finds the route by method and path.
+   *
+   * @throws HttpError
    */
   async #admittedRoute(exchange: Exchange, method: string): Promise<RouteMatch<Route>> {
     let found: RouteMatch<Route>;

@@ -43,7 +43,7 @@ export class RouteTable<Found extends Pick<Route, 'method' | 'path' | 'acceptsEn
     }
   }
 
-  /** Errors: HttpError 404, 405 with `Allow`, 400 for a path that is badly encoded. */
+  /** @throws HttpError 404, 405 with `Allow`, 400 for a path that is badly encoded. */
   find(method: string, givenPath: string): RouteMatch<Found> {
     const path = method === 'GET' || method === 'HEAD' ? givenPath.replace(/(?<=.)\/$/, '') : givenPath;
     const [matches] = this.#router.match(ANY_METHOD, decodeExceptSlashes(path)) as [[Found, Record<string, string>][]];

@@ -17,9 +17,11 @@ export interface SendOptions {
 const PIECE_BYTES = 256 << 10;
 
 /**
- * Resolves once the response is sent or the client has gone. Errors: any error of the body's iterator; the caller must then close the connection.
+ * Resolves once the response is sent or the client has gone.
  *
  * Code path: gateway-request, step 9 — sends the response, as fast as the client reads it.
+ *
+ * @throws any error of the body's iterator; the caller must then close the connection.
  */
 export async function sendResponse(outgoing: Outgoing, response: HttpResponse, options: SendOptions): Promise<void> {
   // The responses of HTTP/1.1 and HTTP/2 have the same methods, but TypeScript cannot combine their overloads.

@@ -90,7 +90,7 @@ export class SocketServer {
     this.#webSockets?.closeAll(GOING_AWAY);
   }
 
-  /** Errors: HttpError if the upgrade is refused. */
+  /** @throws HttpError if the upgrade is refused. */
   async #accept(exchange: Exchange, incoming: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     const { admission, cors, guard, credentials, limits, clock } = this.#options;
     const { headers } = incoming;

@@ -48,7 +48,11 @@ export interface ServerListener {
   readonly name: string;
   /** The bound port; 0 before `bind`. */
   readonly port: number;
-  /** Binds the port. Errors: TransportError LISTEN. */
+  /**
+   * Binds the port.
+   *
+   * @throws TransportError LISTEN.
+   */
   bind(): Promise<void>;
   /** Starts to serve connections. */
   open(): void;

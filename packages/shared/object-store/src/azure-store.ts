@@ -54,7 +54,11 @@ export class AzureStore implements ObjectStore {
   readonly #container: ContainerClient;
   readonly #requests: Requests;
 
-  /** Creates the client without connecting. Errors: `ObjectStoreError` if the connection string or the endpoint is malformed. */
+  /**
+   * Creates the client without connecting.
+   *
+   * @throws ObjectStoreError if the connection string or the endpoint is malformed.
+   */
   static async open(options: AzureStoreOptions): Promise<AzureStore> {
     const {
       connectionString,

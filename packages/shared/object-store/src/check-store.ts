@@ -3,7 +3,11 @@ import { type ObjectStore, ObjectStoreError } from './object-store.ts';
 
 const CONTENT = Buffer.from('Skarab has written this object to check its access. It can be deleted.\n');
 
-/** Writes, reads, lists and deletes a small object at `key`. Errors: `ObjectStoreError`, with one sentence that says what is wrong. */
+/**
+ * Writes, reads, lists and deletes a small object at `key`.
+ *
+ * @throws ObjectStoreError, with one sentence that says what is wrong.
+ */
 export async function checkStore(store: ObjectStore, key: string, signal: AbortSignal): Promise<void> {
   const wrong = (what: string): ObjectStoreError =>
     new ObjectStoreError('REFUSED', `The store ${what} the object ${key} that it has just taken; check the endpoint`);

@@ -36,7 +36,11 @@ export interface PutOptions {
   readonly replaces?: string | null | undefined;
 }
 
-/** Every request has a deadline, is retried a few times if a cloud is unavailable, and ends when its signal is aborted. Errors: `ObjectStoreError`. */
+/**
+ * Every request has a deadline, is retried a few times if a cloud is unavailable, and ends when its signal is aborted.
+ *
+ * @throws ObjectStoreError
+ */
 export interface ObjectStore {
   /** Stores the concatenation of `parts`. Readers see all of it or nothing. A put that has failed may still take effect later. */
   put(key: string, parts: readonly Uint8Array[], options: PutOptions): Promise<ObjectInfo>;

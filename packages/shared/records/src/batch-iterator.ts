@@ -14,7 +14,7 @@ import type { RecordBatch } from './record-batch.ts';
  * Iterates over the batches in `bytes[start, end)`. An incomplete batch at the end is ignored, as in Kafka. A message of the formats v0 and
  * v1 is returned as a `LegacyBatch`.
  *
- * Errors: `CorruptDataError` for invalid sizes and magics, and for an old message with a wrong CRC.
+ * @throws CorruptDataError for invalid sizes and magics, and for an old message with a wrong CRC.
  */
 export function* iterateBatches(
   bytes: Uint8Array,

@@ -5,7 +5,7 @@ import * as layout from './batch-layout.ts';
 /**
  * Returns the size of the batch or legacy message at `position`, or -1 if its size and magic are not completely before `end`.
  *
- * Errors: `CorruptDataError` for an invalid size or magic.
+ * @throws CorruptDataError for an invalid size or magic.
  */
 export function nextBatchSize(bytes: Uint8Array, position: number, end: number = bytes.length): number {
   if (end - position < layout.LOG_OVERHEAD) return -1;

@@ -34,7 +34,7 @@ export function compressionTypeId(type: CompressionType): number {
 /**
  * Returns the codec with this ID.
  *
- * Errors: `CorruptDataError` for unknown IDs (5 to 7).
+ * @throws CorruptDataError for unknown IDs (5 to 7).
  */
 export function compressionTypeOf(id: number): CompressionType {
   const type = compressionTypes[id];

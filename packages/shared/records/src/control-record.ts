@@ -50,7 +50,7 @@ export function encodeControlRecordKey(type: ControlRecordType): Uint8Array {
 /**
  * Parses the key of a control record.
  *
- * Errors: `CorruptDataError` if the key is too short or its version is negative. Additional fields of later versions are ignored.
+ * @throws CorruptDataError if the key is too short or its version is negative. Additional fields of later versions are ignored.
  */
 export function parseControlRecordType(key: Uint8Array | null): ControlRecordType {
   if (key === null || key.length < KEY_SIZE) {
@@ -76,7 +76,7 @@ function encodeEndTransactionMarkerValue(coordinatorEpoch: number): Uint8Array {
 /**
  * Parses an end transaction marker; null if the record has another type.
  *
- * Errors: `CorruptDataError` for a damaged key or value.
+ * @throws CorruptDataError for a damaged key or value.
  */
 export function parseEndTransactionMarker(record: Pick<DecodedRecord, 'key' | 'value'>): EndTransactionMarker | null {
   const type = parseControlRecordType(record.key);

@@ -18,7 +18,7 @@ export interface HeaderRules {
 /**
  * Returns why the header is not valid for an append of this origin; null if it is.
  *
- * Errors: `CorruptDataError` for integers out of range.
+ * @throws CorruptDataError for integers out of range.
  */
 export function headerFailure(batch: RecordBatch, rules: HeaderRules): ValidationFailure | null {
   return appendFailure(batch, rules) ?? (rules.origin === 'client' ? clientFailure(batch, rules) : null);

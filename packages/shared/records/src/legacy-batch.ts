@@ -31,7 +31,7 @@ export class LegacyBatch extends RecordBatch {
   /** The first offset and the number of records. A compressed message must be decompressed to find them. */
   #extent: { readonly baseOffset: number; readonly count: number } | undefined;
 
-  /** Errors: `CorruptDataError` if a compressed message is damaged. */
+  /** @throws CorruptDataError if a compressed message is damaged. */
   override get baseOffset(): number {
     return this.#readExtent().baseOffset;
   }
@@ -96,7 +96,11 @@ export class LegacyBatch extends RecordBatch {
     checkMessageCrc(this.bytes, this.position, this.position + this.sizeInBytes);
   }
 
-  /** Returns the messages with the fields of their own format. Errors: `CorruptDataError`. */
+  /**
+   * Returns the messages with the fields of their own format.
+   *
+   * @throws CorruptDataError
+   */
   messages(maxDecompressedBytes?: number): Generator<LegacyMessage, void, undefined> {
     return readMessageSet(this.view, maxDecompressedBytes);
   }
@@ -109,7 +113,7 @@ export class LegacyBatch extends RecordBatch {
     }
   }
 
-  /** Errors: `CorruptDataError`. */
+  /** @throws CorruptDataError */
   override inCurrentFormat(maxDecompressedBytes?: number): RecordBatch {
     const records = [...this.records(maxDecompressedBytes)];
     if (records.some(({ offset }, i) => i > 0 && offset <= records[i - 1]!.offset))

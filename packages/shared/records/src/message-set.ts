@@ -53,7 +53,7 @@ function readSized(bytes: Uint8Array, position: number, end: number): { field: U
 /**
  * Checks the CRC of the message in `bytes[position, end)`.
  *
- * Errors: `CorruptDataError`.
+ * @throws CorruptDataError
  */
 export function checkMessageCrc(bytes: Uint8Array, position: number, end: number): void {
   const stored = readUint32(bytes, position + CRC);
@@ -133,7 +133,7 @@ function* innerMessages(wrapper: RawMessage, maxBytes: number): Generator<Legacy
 /**
  * Returns all messages of a set in order. Each compressed message is decompressed to at most `maxDecompressedBytes`, and every CRC is checked.
  *
- * Errors: `CorruptDataError` at the first damaged message.
+ * @throws CorruptDataError at the first damaged message.
  */
 export function* readMessageSet(
   bytes: Uint8Array,

@@ -68,7 +68,7 @@ export class RecordBatch {
     return readInt16(this.bytes, this.position + layout.ATTRIBUTES);
   }
 
-  /** Errors: `CorruptDataError` for an unknown codec ID. */
+  /** @throws CorruptDataError for an unknown codec ID. */
   get compressionType(): CompressionType {
     return compressionTypeOf(this.attributes & layout.COMPRESSION_MASK);
   }
@@ -158,7 +158,7 @@ export class RecordBatch {
     );
   }
 
-  /** Errors: `CorruptDataError` if the batch is incomplete or its CRC does not match. */
+  /** @throws CorruptDataError if the batch is incomplete or its CRC does not match. */
   ensureValid(): void {
     const size = this.sizeInBytes;
     if (size < layout.RECORD_BATCH_OVERHEAD || size > this.bytes.length - this.position) {
@@ -211,7 +211,7 @@ export class RecordBatch {
   /**
    * Iterates over the records, decompressed to at most `maxDecompressedBytes`.
    *
-   * Errors: `CorruptDataError` at the first damaged record, after yielding those before it.
+   * @throws CorruptDataError at the first damaged record, after yielding those before it.
    */
   *records(maxDecompressedBytes?: number): Generator<DecodedRecord, void, undefined> {
     const count = this.recordCount;
@@ -226,7 +226,11 @@ export class RecordBatch {
     }
   }
 
-  /** Returns a batch with the same records in the format v2: this one, unless it is a `LegacyBatch`. Errors: `CorruptDataError`. */
+  /**
+   * Returns a batch with the same records in the format v2: this one, unless it is a `LegacyBatch`.
+   *
+   * @throws CorruptDataError
+   */
   inCurrentFormat(_maxDecompressedBytes?: number): RecordBatch {
     return this;
   }

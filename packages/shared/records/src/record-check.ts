@@ -44,7 +44,11 @@ export function isTimestampInRange(timestamp: number, rules: RecordRules): boole
   return difference <= rules.timestampBeforeMaxMs && -difference <= rules.timestampAfterMaxMs;
 }
 
-/** Checks the records of one batch, which may be pushed in pieces of any size. Errors: the same as for `RecordOutlineDecoder`. */
+/**
+ * Checks the records of one batch, which may be pushed in pieces of any size.
+ *
+ * @throws the same errors as `RecordOutlineDecoder`.
+ */
 export class RecordCheck {
   readonly #rules: RecordRules;
   readonly #baseOffset: number;
@@ -114,7 +118,11 @@ export class RecordCheck {
   }
 }
 
-/** Checks records that are available as a whole. Errors: the same as for `RecordCheck`. */
+/**
+ * Checks records that are available as a whole.
+ *
+ * @throws the same errors as `RecordCheck`.
+ */
 export function checkRecords(batch: RecordBatch, bytes: Uint8Array, rules: RecordRules): RecordFindings {
   const check = new RecordCheck(batch, rules);
   check.push(bytes);

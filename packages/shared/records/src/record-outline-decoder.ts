@@ -55,7 +55,7 @@ export class RecordOutlineDecoder {
   #magnitude = 0;
   #weight = 0;
 
-  /** Errors: `CorruptDataError` for a negative number of records. */
+  /** @throws CorruptDataError for a negative number of records. */
   constructor(batch: RecordBatch, visit: (record: RecordOutline) => void) {
     this.#context = batch.recordContext();
     this.#count = batch.recordCount;
@@ -63,7 +63,11 @@ export class RecordOutlineDecoder {
     if (this.#count < 0) throw this.#corrupt(`invalid record count ${this.#count}`);
   }
 
-  /** Processes the next bytes. Errors: `CorruptDataError` if they are not valid records. */
+  /**
+   * Processes the next bytes.
+   *
+   * @throws CorruptDataError if they are not valid records.
+   */
   push(bytes: Uint8Array): void {
     const end = bytes.length;
     for (let at = 0; at < end; ) {
@@ -83,7 +87,11 @@ export class RecordOutlineDecoder {
     }
   }
 
-  /** Must be called after the last piece. Errors: `CorruptDataError` if records are missing. */
+  /**
+   * Must be called after the last piece.
+   *
+   * @throws CorruptDataError if records are missing.
+   */
   finish(): void {
     if (this.#record.index < this.#count || this.#toSkip > 0) throw this.#corrupt('premature end');
   }

@@ -40,7 +40,7 @@ export class RecordReader implements RecordPositions {
   readonly #logAppendTime: number | null;
   #left: number;
 
-  /** Errors: `CorruptDataError` if the records cannot be decompressed to at most `maxDecompressedBytes`. */
+  /** @throws CorruptDataError if the records cannot be decompressed to at most `maxDecompressedBytes`. */
   constructor(source: RecordBatch, maxDecompressedBytes?: number) {
     const batch = source.inCurrentFormat(maxDecompressedBytes);
     const { baseOffset, baseTimestamp, logAppendTime } = batch.recordContext();
@@ -64,7 +64,11 @@ export class RecordReader implements RecordPositions {
     return this.#left <= 0;
   }
 
-  /** Reads the next record; false after the last one. Errors: `CorruptDataError` if its fields do not fit its size. */
+  /**
+   * Reads the next record; false after the last one.
+   *
+   * @throws CorruptDataError if its fields do not fit its size.
+   */
   next(): boolean {
     if (this.#left <= 0) return false;
     this.#left--;
@@ -89,7 +93,11 @@ export class RecordReader implements RecordPositions {
   }
 }
 
-/** Decodes the headers that start at `position`, as found by a `RecordReader`. Errors: `CorruptDataError`. */
+/**
+ * Decodes the headers that start at `position`, as found by a `RecordReader`.
+ *
+ * @throws CorruptDataError
+ */
 export function readHeadersAt(bytes: Uint8Array, position: number): readonly RecordHeader[] {
   return readHeaders(new RecordCursor(bytes, position));
 }

@@ -172,7 +172,7 @@ function asBuffer(bytes: Uint8Array): Buffer {
 /**
  * Reads the record at the cursor and advances the cursor past it.
  *
- * Errors: `CorruptDataError` if the fields do not add up to the size of the record.
+ * @throws CorruptDataError if the fields do not add up to the size of the record.
  */
 export function readRecord(cursor: RecordCursor, context: RecordContext): DecodedRecord {
   const start = cursor.position;

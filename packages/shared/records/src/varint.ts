@@ -55,7 +55,7 @@ export function writeVarlong(bytes: Uint8Array, position: number, value: number)
 /**
  * Reads untrusted bytes, never beyond `end`.
  *
- * Errors: all methods throw `CorruptDataError` with the position of the damage.
+ * @throws all methods throw `CorruptDataError` with the position of the damage.
  */
 export class RecordCursor {
   readonly bytes: Uint8Array;

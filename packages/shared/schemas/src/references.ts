@@ -17,7 +17,9 @@ const MAX_NAME_LENGTH = 2000;
 
 /**
  * Yields each reference that the caller must load; the caller passes the loaded schema to `next`. Returns every referenced schema once, after the schemas that
- * it uses. Errors: SchemaError if there are more than 1000 references, or if a name in `references` is too long.
+ * it uses.
+ *
+ * @throws SchemaError if there are more than 1000 references, or if a name in `references` is too long.
  */
 export function* collectReferences(
   references: readonly SchemaReference[] = [],

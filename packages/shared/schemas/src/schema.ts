@@ -28,14 +28,22 @@ export interface ParsedSchema {
   canonicalText(): string;
   /** Returns a canonical text that also does not depend on the order of attributes and imports, or on whether names are relative. */
   normalizedText(): string;
-  /** Applies the checks for new schemas. Parsing skips them, so that old schemas stay readable. Errors: SchemaError. */
+  /**
+   * Applies the checks for new schemas. Parsing skips them, so that old schemas stay readable.
+   *
+   * @throws SchemaError
+   */
   validate(): void;
 }
 
 /** The longest allowed full name of a type. The full name of each member repeats the type's name, so without a limit, a small schema with a long name could take gigabytes. */
 const MAX_NAME_LENGTH = 500;
 
-/** Returns the name. Errors: SchemaError if it is too long. */
+/**
+ * Returns the name.
+ *
+ * @throws SchemaError if it is too long.
+ */
 export function boundedName(fullName: string): string {
   if (fullName.length <= MAX_NAME_LENGTH) return fullName;
   throw new SchemaError(`The name ${fullName.slice(0, 50)}… is longer than ${MAX_NAME_LENGTH} characters`);

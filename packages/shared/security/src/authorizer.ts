@@ -57,7 +57,11 @@ export interface Action {
 /** Whether an action is allowed. Only authorizers with `isRemote` return a promise, and it never rejects. */
 export type AccessDecision = boolean | Promise<boolean>;
 
-/** Decides whether actions are allowed. Its methods must not block. Errors: they throw ApiError if they cannot decide yet. */
+/**
+ * Decides whether actions are allowed. Its methods must not block.
+ *
+ * @throws ApiError if they cannot decide yet.
+ */
 export interface Authorizer {
   authorize(action: Action): AccessDecision;
   /** Whether the action is allowed on any resource of the type (KIP-679). */

@@ -1,6 +1,10 @@
 import { CorruptDataError } from '@skarab/base';
 
-/** Reads the big-endian fields of a file in order. Errors: `CorruptDataError` with `incompleteText` if the file ends too early. */
+/**
+ * Reads the big-endian fields of a file in order.
+ *
+ * @throws CorruptDataError with `incompleteText` if the file ends too early.
+ */
 export class ByteCursor {
   readonly #bytes: Buffer;
   readonly #incompleteText: string;

@@ -15,7 +15,7 @@ export function encodePrincipal({ type, name, isTokenAuthenticated }: Principal)
   return writer.toBytes();
 }
 
-/** Errors: `ProtocolError` or `ApiError` for malformed bytes. */
+/** @throws ProtocolError or `ApiError` for malformed bytes. */
 export function decodePrincipal(bytes: Uint8Array): Principal {
   const reader = new Reader(bytes);
   const { type, name, tokenAuthenticated } = decodeDefaultPrincipalData(reader, reader.int16());

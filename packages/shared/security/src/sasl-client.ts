@@ -12,7 +12,8 @@ export interface SaslClient {
 export interface SaslClientExchange {
   /**
    * Returns the next token for the server, or undefined if nothing is left to send. `challenge` is the server's last token; empty at first.
-   * Errors: `KafkaError` if there are no credentials, or if the server has not proved its identity.
+   *
+   * @throws KafkaError if there are no credentials, or if the server has not proved its identity.
    */
   respond(challenge: Uint8Array): Promise<Uint8Array | undefined>;
   /** Called if the server rejects a token or does not respond to it. */

@@ -25,8 +25,10 @@ export class FileSlice implements ByteSource {
 
   /**
    * Reads bytes from `offset` of the slice into `target`: all that fit, or less at the end of the slice.
-   * Errors: `StorageError`.
+   *
    * Code path: fetch, step 10 — reads the next piece; the file stays open until the slice is released.
+   *
+   * @throws StorageError
    */
   readInto(offset: number, target: Uint8Array, canBlock = false): number | Promise<number> {
     const left = this.byteLength - offset;

@@ -67,7 +67,9 @@ export interface Storage {
   readonly isOnDisk?: boolean;
   /**
    * Resolves once all changes made so far in the directory that contains `path` would survive a crash of the process. Returns undefined if they already would.
-   * Only a storage that applies changes later has this method. Errors: rejects with `StorageError`.
+   * Only a storage that applies changes later has this method.
+   *
+   * @throws StorageError
    */
   whenWritten?(path: string): Promise<void> | undefined;
   /** Returns the pending changes of the directory that contains `path`. Only a storage that applies changes later has this method. */

@@ -66,7 +66,7 @@ export async function pluginSystem(jvm: KafkaJvm, plugin: string, directory: str
   };
 }
 
-/** Errors: rejects after three minutes. */
+/** @throws Error after three minutes. */
 export async function waitFor(what: string, holds: () => Promise<boolean>, pollMs = 100): Promise<void> {
   for (const deadlineMs = Date.now() + TIMEOUT_MS; !(await holds()); await sleep(pollMs))
     assert.ok(Date.now() < deadlineMs, `timeout waiting for ${what}`);

@@ -69,7 +69,11 @@ class Audit {
     this.#runs = runs;
   }
 
-  /** Checks a batch that must start at `offset`; returns the offset after it. Errors: throws if a record is missing or wrong. */
+  /**
+   * Checks a batch that must start at `offset`; returns the offset after it.
+   *
+   * @throws Error if a record is missing or wrong.
+   */
   check(batch: RecordBatch, offset: number): number {
     if (!batch.isValidCrc()) throw this.#wrong(offset, 'wrong checksum');
     let next = offset;
@@ -81,7 +85,11 @@ class Audit {
     return next;
   }
 
-  /** Called after the last batch. Errors: throws if an acknowledged record is missing. */
+  /**
+   * Called after the last batch.
+   *
+   * @throws Error if an acknowledged record is missing.
+   */
   end(): void {
     const next = this.#next;
     if (next !== undefined) throw this.#wrong(next.offset, `acknowledged record ${next.number} is lost`);

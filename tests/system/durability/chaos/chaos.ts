@@ -41,7 +41,11 @@ export interface ChaosOptions {
   readonly firstFaults?: readonly FaultKind[];
   /** Further configurations of the topic. */
   readonly configs?: Readonly<Record<string, string>>;
-  /** Runs the last checks, and must call `audit`, which reads all records. Errors: rejects with a violation. */
+  /**
+   * Runs the last checks, and must call `audit`, which reads all records.
+   *
+   * @throws Error with a violation.
+   */
   readonly aroundAudit?: (cluster: ProcessCluster, audit: () => Promise<void>) => Promise<void>;
   readonly say: (line: string) => void;
 }
@@ -72,7 +76,7 @@ export const TOPIC = 'chaos';
 const RECOVERY_MS = 90_000;
 const CONFIGS = { 'min.insync.replicas': '2', 'segment.bytes': '1048576' };
 
-/** Errors: rejects if a node cannot be started. */
+/** @throws Error if a node cannot be started. */
 export async function runChaos(given: ChaosOptions): Promise<ChaosReport> {
   const { distribution, nodes, shape, properties = {} } = given;
   const options = { ...given, ...(shape && { hasThreads: shape.hasThreads, partitions: shape.partitions }) };

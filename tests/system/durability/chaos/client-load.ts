@@ -39,7 +39,11 @@ export class ClientLoad {
     return this.#hasEnded || [...this.accounts.values()].every(({ acknowledged }) => acknowledged > 0);
   }
 
-  /** Produces until the task is stopped. Errors: rejects with Violation if the cluster loses a record. */
+  /**
+   * Produces until the task is stopped.
+   *
+   * @throws Violation if the cluster loses a record.
+   */
   async write(task: Omit<WriterTask, 'partitions' | 'onAcknowledged' | 'onGivenUp'>): Promise<void> {
     try {
       await this.#client.write({

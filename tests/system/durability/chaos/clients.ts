@@ -29,7 +29,11 @@ const found: Readonly<Record<ClientName, (skip: Skip) => Promise<Client | undefi
   },
 };
 
-/** Returns the wanted clients that are available, and reports the others. Errors: rejects if CI=true and one is not available. */
+/**
+ * Returns the wanted clients that are available, and reports the others.
+ *
+ * @throws Error if CI=true and one is not available.
+ */
 export async function findClients(wanted: readonly ClientName[], say: (line: string) => void): Promise<Client[]> {
   const clients: Client[] = [];
   for (const name of wanted) {

@@ -75,7 +75,11 @@ export async function victimsOf(kind: FaultKind, { cluster, watch, random }: Fau
   return leaders.length === 0 ? [] : [cluster.node(leaders[random.int(leaders.length)]!.leaderId)];
 }
 
-/** Causes a fault, and resolves once the nodes are running again. Errors: rejects if a node does not start. */
+/**
+ * Causes a fault, and resolves once the nodes are running again.
+ *
+ * @throws Error if a node does not start.
+ */
 export async function inflict(kind: FaultKind, victims: readonly NodeProcess[], scene: FaultScene): Promise<void> {
   const { random, maxPauseMs } = scene;
   if (isWorldFault(kind)) return changeWorld(kind, victims[0]!, { ...scene, shape: scene.shape! });

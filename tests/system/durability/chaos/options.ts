@@ -42,7 +42,7 @@ lost, duplicated or reordered, or if replicas differ.
 Exit code: 1 if a record was lost or a client gave up, 2 for an error such as an invalid option.
 `;
 
-/** Errors: throws a one-sentence description of an invalid argument. */
+/** @throws Error with a one-sentence description of an invalid argument. */
 export function parseOptions(args: readonly string[], nowMs: number): ChaosArguments {
   const { values } = parseArgs({
     args: [...args],

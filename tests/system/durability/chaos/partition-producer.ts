@@ -53,7 +53,11 @@ export class PartitionProducer {
     this.#options = options;
   }
 
-  /** Produces until it is stopped, and then until everything is acknowledged. Errors: rejects with Violation if a record is lost or moved. */
+  /**
+   * Produces until it is stopped, and then until everything is acknowledged.
+   *
+   * @throws Violation if a record is lost or moved.
+   */
   async run(control: LoadControl): Promise<void> {
     const { watch, onError } = this.#options;
     while (!control.abandoned.aborted && !(control.stopped.aborted && this.#ledger.pending.length === 0)) {

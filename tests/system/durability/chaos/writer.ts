@@ -38,6 +38,10 @@ export interface WriterTask extends LoadControl {
 
 export interface Client {
   readonly name: string;
-  /** Writes until it is stopped and no record is pending. Errors: rejects with Violation if a record is lost or moved. */
+  /**
+   * Writes until it is stopped and no record is pending.
+   *
+   * @throws Violation if a record is lost or moved.
+   */
   write(task: WriterTask): Promise<void>;
 }

@@ -84,7 +84,7 @@ export class Application {
       await this.#with(port, (client) => workload.work(client, port)).catch((error) => onError(workload.name, error));
   }
 
-  /** Errors: rejects if an acknowledged change is lost. */
+  /** @throws Error if an acknowledged change is lost. */
   async check(port: number, hasFailed: boolean): Promise<void> {
     await this.#with(port, async (client) => {
       for (const workload of this.#workloads) {

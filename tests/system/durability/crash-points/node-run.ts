@@ -115,7 +115,11 @@ class NodeRun {
     await this.#node?.kill();
   }
 
-  /** Resolves to true if the node has started. Errors: rejects if it has not, without a fault. */
+  /**
+   * Resolves to true if the node has started.
+   *
+   * @throws Error if it has not, without a fault.
+   */
   async #start(distribution: Distribution, isNew: boolean): Promise<boolean> {
     const [dataDir] = this.#directories;
     const properties = {
@@ -156,7 +160,7 @@ class NodeRun {
     if (errors.length > 0) throw new Error(errors.join('; '));
   }
 
-  /** Errors: rejects if the node had exited before without a fault, or if it does not stop. */
+  /** @throws Error if the node had exited before without a fault, or if it does not stop. */
   async #stop(): Promise<void> {
     const node = this.#node!;
     this.#node = undefined;

@@ -36,7 +36,7 @@ Exit code: 1 if there are failures, which are printed with the command that repe
 invalid option.
 `;
 
-/** Errors: throws a one-sentence description of an invalid argument. */
+/** @throws Error with a one-sentence description of an invalid argument. */
 export function parseOptions(args: readonly string[], nowMs: number): CrashPointArguments {
   const { values } = parseArgs({
     args: [...args],

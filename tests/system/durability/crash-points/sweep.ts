@@ -39,7 +39,7 @@ export interface SweepReport {
   readonly failures: readonly Failure[];
 }
 
-/** Errors: rejects if a run without faults fails. */
+/** @throws Error if a run without faults fails. */
 export async function sweep(options: SweepOptions): Promise<SweepReport> {
   const { only, maxMs = Number.POSITIVE_INFINITY, parallel = availableParallelism(), say } = options;
   const endMs = performance.now() + maxMs;

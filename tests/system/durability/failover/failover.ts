@@ -35,7 +35,7 @@ const RECOVERY_MS = 90_000;
 /** Duration of the load before each fault. */
 const SETTLE_MS = 3000;
 
-/** Errors: rejects if the cluster does not recover in time or loses a record. */
+/** @throws Error if the cluster does not recover in time or loses a record. */
 export async function measureFailover({ distribution, properties, say }: FailoverOptions): Promise<FailoverTimes> {
   const nodes = NODES.map((id) => ({ id, roles: 'broker,controller' as const, distribution }));
   await using cluster = await ProcessCluster.start({ nodes, properties });

@@ -72,7 +72,12 @@ export function authorizedOperations(bits: number): AuthorizedOperation[] | unde
   return OPERATIONS.filter((_, operation) => ((bits >> operation) & 1) === 1) as AuthorizedOperation[];
 }
 
-/** Returns the ACLs that match the filter. Errors: `ApiError`, `TransportError`. */
+/**
+ * Returns the ACLs that match the filter.
+ *
+ * @throws ApiError
+ * @throws TransportError
+ */
 export async function describeAcls(access: AdminCluster, filter: AclFilter = {}): Promise<AclBinding[]> {
   const response = await access.call(describeAclsApi, newDescribeAclsRequest(filterFields(filter)));
   return response.resources.flatMap((resource) => resource.acls.map((acl) => aclOf({ ...resource, ...acl })));

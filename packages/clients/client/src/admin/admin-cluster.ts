@@ -67,7 +67,9 @@ export class AdminCluster {
 
   /**
    * Sends a request to any broker, which forwards changes to the controller, or to the controller itself.
-   * Errors: `TransportError`; `ApiError` if controllers don't serve this request.
+   *
+   * @throws TransportError
+   * @throws ApiError if controllers don't serve this request.
    */
   async send<Request extends object, Response extends object>(
     api: Api<Request, Response>,
@@ -96,7 +98,11 @@ export class AdminCluster {
     return response;
   }
 
-  /** Checks that the API can be used. Errors: `ApiError` if this client connects to controllers and they don't serve the API. */
+  /**
+   * Checks that the API can be used.
+   *
+   * @throws ApiError if this client connects to controllers and they don't serve the API.
+   */
   checkEndpoint({ listeners }: Pick<AnyApi, 'listeners'>): void {
     if (!this.usesControllers || listeners.includes('controller')) return;
     throw new ApiError(
@@ -105,7 +111,11 @@ export class AdminCluster {
     );
   }
 
-  /** Sends a request to one node, with retries. Errors: `TransportError`. */
+  /**
+   * Sends a request to one node, with retries.
+   *
+   * @throws TransportError
+   */
   sendTo<Request, Response>(nodeId: number, api: Api<Request, Response>, request: Request): Promise<Response> {
     return this.repeat(() => this.sendOnce(nodeId, api, request));
   }
@@ -115,12 +125,21 @@ export class AdminCluster {
     return this.cluster.send(nodeId, api, request, this.requestTimeoutMs);
   }
 
-  /** Returns the brokers of the cluster, or its controllers if this client uses them. Errors: `ApiError`, `TransportError`. */
+  /**
+   * Returns the brokers of the cluster, or its controllers if this client uses them.
+   *
+   * @throws ApiError
+   * @throws TransportError
+   */
   describeCluster(options?: DescribeClusterOptions): Promise<DescribeClusterResponse> {
     return this.repeat(() => this.#describeCluster(options));
   }
 
-  /** Calls `attempt` until it resolves. Errors: the first error that is not retriable, or the last error when the call times out. */
+  /**
+   * Calls `attempt` until it resolves.
+   *
+   * @throws the first error that is not retriable, or the last error when the call times out.
+   */
   repeat<T>(attempt: () => Promise<T>): Promise<T> {
     const { settings } = this.cluster;
     const { signal, onRetry } = this.#options;

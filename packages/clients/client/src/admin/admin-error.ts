@@ -25,7 +25,11 @@ export class AdminError extends ClientError {
   }
 }
 
-/** Returns the results in order. `what` begins each error message, such as `cannot delete topic`. Errors: `AdminError` if any item has failed. */
+/**
+ * Returns the results in order. `what` begins each error message, such as `cannot delete topic`.
+ *
+ * @throws AdminError if any item has failed.
+ */
 export function resultsOf<Result>(what: string, outcomes: Outcomes<Result>): Result[] {
   const failures = new Map<string, ClientError>();
   const results: Result[] = [];

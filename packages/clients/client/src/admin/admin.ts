@@ -514,7 +514,10 @@ export class Admin implements AsyncDisposable {
   }
 
   /**
-   * Returns the ID by which the brokers know the metrics of this client. It never changes. Errors: ClientError; StateError without `metricsPush`.
+   * Returns the ID by which the brokers know the metrics of this client. It never changes.
+   *
+   * @throws ClientError
+   * @throws StateError without `metricsPush`.
    */
   async clientInstanceId({ timeoutMs = this.#timeoutMs, signal }: CallLimits = {}): Promise<string> {
     this.#lifecycle.checkOpen();
@@ -547,7 +550,11 @@ export class Admin implements AsyncDisposable {
     return this.close();
   }
 
-  /** Runs a call that has an outcome for each item. Errors: also `AdminError` if some have failed. */
+  /**
+   * Runs a call that has an outcome for each item.
+   *
+   * @throws AdminError if some have failed.
+   */
   async #each<Name extends CallName, Asked extends OneOrMany<ItemOf<Name>>>(
     what: string,
     asked: Asked,
@@ -559,7 +566,12 @@ export class Admin implements AsyncDisposable {
     return resultFor(asked, resultsOf(what, outcomes));
   }
 
-  /** Runs one call within its time limit. Errors: `ClientError`; the reason of the signal if it aborts. */
+  /**
+   * Runs one call within its time limit.
+   *
+   * @throws ClientError
+   * @throws the signal's abort reason if it aborts.
+   */
   async #one<Name extends CallName>(
     what: string,
     limits: CallLimits,

@@ -12,7 +12,11 @@ export interface AdminOptions extends SettingOptions, ConnectionOptions {
   readonly bootstrapControllers?: string | readonly string[] | undefined;
 }
 
-/** Creates an admin client like `Kafka.admin`, but lets a bundler leave out the other clients. Errors: `ConfigError`. */
+/**
+ * Creates an admin client like `Kafka.admin`, but lets a bundler leave out the other clients.
+ *
+ * @throws ConfigError
+ */
 export function createAdmin(cluster: Cluster, { bootstrapControllers, ...options }: AdminOptions = {}): Admin {
   checkNames([...Object.keys({ ...connectionSettings, ...adminSettings })], options);
   const { defaultApiTimeoutMs: timeoutMs } = resolveSettings(adminSettings, cluster.withDefaults(options));

@@ -43,7 +43,13 @@ export interface NewDelegationToken {
   readonly maxLifetimeMs?: number | undefined;
 }
 
-/** Creates a delegation token. Errors: `ConfigError` for a malformed principal; `ApiError`, `TransportError`. */
+/**
+ * Creates a delegation token.
+ *
+ * @throws ConfigError for a malformed principal.
+ * @throws ApiError
+ * @throws TransportError
+ */
 export async function createDelegationToken(
   access: AdminCluster,
   { owner, renewers = [], maxLifetimeMs = -1 }: NewDelegationToken = {},
@@ -89,7 +95,11 @@ export async function describeDelegationTokens(
   return tokens.map(tokenOf);
 }
 
-/** Parses a principal such as `User:alice`. Errors: `ConfigError`. */
+/**
+ * Parses a principal such as `User:alice`.
+ *
+ * @throws ConfigError
+ */
 function principalOf(text: string): Principal {
   const principal = parsePrincipal(text);
   if (principal !== undefined) return principal;

@@ -90,7 +90,11 @@ export function listGroupOffsets(
   });
 }
 
-/** Commits offsets for a group that has no members. Returns the outcome of each partition. Errors: an error that concerns the whole group. */
+/**
+ * Commits offsets for a group that has no members. Returns the outcome of each partition.
+ *
+ * @throws an error that concerns the whole group.
+ */
 export async function alterGroupOffsets(
   access: AdminCluster,
   groupId: string,
@@ -119,7 +123,11 @@ export async function alterGroupOffsets(
   });
 }
 
-/** Deletes committed offsets. Returns the outcome of each partition. Errors: an error that concerns the whole group. */
+/**
+ * Deletes committed offsets. Returns the outcome of each partition.
+ *
+ * @throws an error that concerns the whole group.
+ */
 export async function deleteGroupOffsets(
   access: AdminCluster,
   groupId: string,

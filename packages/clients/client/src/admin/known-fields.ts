@@ -27,7 +27,7 @@ const FIELDS = {
   updateFeatures: { items: ['name', 'level', 'type'], options: TRIAL },
 } as const;
 
-/** Errors: `ConfigError` for an unknown field, with the most similar known one. */
+/** @throws ConfigError for an unknown field, with the most similar known one. */
 export function checkFields(call: keyof typeof FIELDS, options: object, items: object = []): void {
   const known: Fields = FIELDS[call];
   checkNames([...(known.options ?? []), 'timeoutMs', 'signal'], options);

@@ -67,7 +67,11 @@ export async function outcomesOf<Item, Result>(
   return new Map(entries.map(({ name, outcome }) => [name, outcome!]));
 }
 
-/** Removes duplicate items, which brokers reject. Errors: `ConfigError` if two items have the same name but different values. */
+/**
+ * Removes duplicate items, which brokers reject.
+ *
+ * @throws ConfigError if two items have the same name but different values.
+ */
 function distinct<Item, Result>(items: readonly Item[], nameOf: (item: Item) => string): Entry<Item, Result>[] {
   const found = new Map<string, Entry<Item, Result>>();
   for (const item of items) {
@@ -79,7 +83,11 @@ function distinct<Item, Result>(items: readonly Item[], nameOf: (item: Item) => 
   return [...found.values()];
 }
 
-/** Returns the error if it is a `KafkaError`. Errors: rethrows any other error. */
+/**
+ * Returns the error if it is a `KafkaError`.
+ *
+ * @throws any other error.
+ */
 export function toKafkaError(error: unknown): KafkaError {
   if (error instanceof KafkaError) return error;
   throw error;
@@ -89,7 +97,11 @@ function missing(name: string): TransportError {
   return new TransportError('BAD_RESPONSE', `the response did not contain a result for ${name}`);
 }
 
-/** Returns the results in order. Errors: the error of the first item that failed, unwrapped. */
+/**
+ * Returns the results in order.
+ *
+ * @throws the error of the first item that failed, unwrapped.
+ */
 export function allResults<Result>(outcomes: Outcomes<Result>): Result[] {
   return [...outcomes.values()].map((outcome) => {
     if (outcome instanceof KafkaError) throw outcome;
@@ -97,7 +109,11 @@ export function allResults<Result>(outcomes: Outcomes<Result>): Result[] {
   });
 }
 
-/** Returns the result of a request about one item. Errors: the item's error. */
+/**
+ * Returns the result of a request about one item.
+ *
+ * @throws the item's error.
+ */
 export function onlyResult<Result>(outcomes: Outcomes<Result>): Result {
   return allResults(outcomes)[0]!;
 }

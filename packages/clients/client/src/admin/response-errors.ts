@@ -14,7 +14,11 @@ export function errorIn({ errorCode, errorMessage }: PossibleFailure): ApiError 
     : new ApiError(errorCode, errorMessage ?? defaultErrorMessage(errorCode));
 }
 
-/** Throws unless the code is NONE. Errors: `ApiError` with the response's message, or else with Kafka's default message. */
+/**
+ * Throws unless the code is NONE.
+ *
+ * @throws ApiError with the response's message, or else with Kafka's default message.
+ */
 export function checkResponse(errorCode: ErrorCode, errorMessage: string | null = null): void {
   const error = errorIn({ errorCode, errorMessage });
   if (error !== undefined) throw error;

@@ -74,7 +74,11 @@ export async function requestFromCoordinators<Result>(
   });
 }
 
-/** Calls `send` for the coordinator of one group, and again if the coordinator has moved. Errors: the group's error. */
+/**
+ * Calls `send` for the coordinator of one group, and again if the coordinator has moved.
+ *
+ * @throws the group's error.
+ */
 export async function requestFromGroup<Result>(
   access: AdminCluster,
   groupId: string,
@@ -86,7 +90,11 @@ export async function requestFromGroup<Result>(
   return onlyResult(outcomes);
 }
 
-/** Sends a request to the coordinator of one group, and again if the coordinator has moved. Errors: the error in the response. */
+/**
+ * Sends a request to the coordinator of one group, and again if the coordinator has moved.
+ *
+ * @throws the error in the response.
+ */
 export function sendToGroup<Request, Response extends PossibleFailure>(
   access: AdminCluster,
   groupId: string,
@@ -116,7 +124,11 @@ export interface QuotaOptions {
   readonly retryOnQuotaViolation?: boolean | undefined;
 }
 
-/** Calls `send` with the items for the controller, and again with those that exceeded a quota. Errors: any error of `send` that is not a `KafkaError`. */
+/**
+ * Calls `send` with the items for the controller, and again with those that exceeded a quota.
+ *
+ * @throws any error of `send` that is not a `KafkaError`.
+ */
 export async function requestFromController<Item, Result>(
   access: AdminCluster,
   items: readonly Item[],

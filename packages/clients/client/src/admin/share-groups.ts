@@ -145,7 +145,11 @@ function shareOffset(
   };
 }
 
-/** Sets the start offsets of a group that has no members. Returns the outcome of each partition. Errors: an error that concerns the whole group. */
+/**
+ * Sets the start offsets of a group that has no members. Returns the outcome of each partition.
+ *
+ * @throws an error that concerns the whole group.
+ */
 export async function alterShareGroupOffsets(
   access: AdminCluster,
   groupId: string,
@@ -160,7 +164,11 @@ export async function alterShareGroupOffsets(
   return partitionOutcomes(results, () => true as const);
 }
 
-/** Deletes a group's offsets in the given topics. Returns the outcome of each topic. Errors: an error that concerns the whole group. */
+/**
+ * Deletes a group's offsets in the given topics. Returns the outcome of each topic.
+ *
+ * @throws an error that concerns the whole group.
+ */
 export async function deleteShareGroupOffsets(
   access: AdminCluster,
   groupId: string,

@@ -234,7 +234,11 @@ function producerOf(state: ProducerState): ActiveProducer {
   };
 }
 
-/** Writes the marker that aborts a transaction in one partition. Errors: `ApiError`. */
+/**
+ * Writes the marker that aborts a transaction in one partition.
+ *
+ * @throws ApiError
+ */
 export async function abortTransaction(access: AdminCluster, transaction: HangingTransaction): Promise<void> {
   const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = transaction;
   const marker = {

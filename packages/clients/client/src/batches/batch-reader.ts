@@ -24,7 +24,8 @@ export interface FetchedBatches extends TopicPartition {
    * The batches, as views of the response. Control batches and empty batches are left out. With read_committed, aborted batches are left out too.
    *
    * Iterate only once, because each step verifies a checksum.
-   * Errors: CorruptDataError.
+   *
+   * @throws CorruptDataError
    */
   readonly batches: Iterable<RecordBatch>;
 }
@@ -54,7 +55,11 @@ export class BatchReader implements AsyncDisposable {
   #changed = Promise.withResolvers<void>();
   #closing: Promise<void> | undefined;
 
-  /** Only the connection and fetch options apply. Errors: ConfigError. */
+  /**
+   * Only the connection and fetch options apply.
+   *
+   * @throws ConfigError
+   */
   constructor(cluster: Cluster, options: ConsumerOptions<never, never> = {}) {
     this.#given = cluster.withDefaults(options);
     this.#reader = new PartitionReader(cluster, options, {
@@ -85,12 +90,21 @@ export class BatchReader implements AsyncDisposable {
     sizes.fetchMaxBytes = fetchMaxBytes ?? Math.max(size, sizes.maxPartitionFetchBytes);
   }
 
-  /** Looks up one end of each partition, and returns the offsets in the same order. Errors: ClientError; the reason of the signal. */
+  /**
+   * Looks up one end of each partition, and returns the offsets in the same order.
+   *
+   * @throws ClientError
+   * @throws the signal's abort reason.
+   */
   offsetsAt(end: 'earliest' | 'latest', partitions: readonly TopicPartition[], limits?: CallLimits): Promise<number[]> {
     return this.#reader.offsetsAt(end, partitions, limits);
   }
 
-  /** Resolves with true when `take` has a result, and with false once the reader is closed. Errors: ClientError if a partition cannot be read. */
+  /**
+   * Resolves with true when `take` has a result, and with false once the reader is closed.
+   *
+   * @throws ClientError if a partition cannot be read.
+   */
   async ready(): Promise<boolean> {
     while (this.#closing === undefined) {
       if (this.#error !== undefined) throw this.#error;

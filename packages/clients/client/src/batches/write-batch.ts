@@ -27,8 +27,10 @@ export function isCopyable(batch: RecordBatch): boolean {
  * Writes one encoded batch, in order with the producer's other records and as part of its open transaction. The producer owns the bytes from now on, and
  * changes their header. A batch keeps its codec; only an uncompressed one gets the producer's. If the broker refuses its size, it is split.
  *
- * Returns false if the caller should await `producer.drained()`. Errors: ClientError INVALID_RECORD unless the batch `isCopyable`; those of `Producer.write`.
+ * Returns false if the caller should await `producer.drained()`.
  *
+ * @throws ClientError INVALID_RECORD unless the batch `isCopyable`.
+ * @throws the errors of `Producer.write`.
  * @example
  * for (const batch of fetched.batches) writeBatch(producer, { topic: 'copy', partition: 0, bytes: batch.view }, delivery);
  */

@@ -26,7 +26,12 @@ interface LimitedCall extends CallTime {
 /** How long a call may exceed its timeout, so that its requests can time out first and report a more specific error. */
 const GRACE_MS = 100;
 
-/** Waits for `work`, and keeps the process alive until then. Errors: `ClientError`; the reason of the signal. */
+/**
+ * Waits for `work`, and keeps the process alive until then.
+ *
+ * @throws ClientError
+ * @throws the signal's abort reason.
+ */
 export async function limited<Result>(call: LimitedCall, work: () => Promise<Result>): Promise<Result> {
   const { what, clock, signal } = call;
   signal?.throwIfAborted();

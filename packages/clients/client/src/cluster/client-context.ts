@@ -55,7 +55,12 @@ export interface ClientContext {
   readonly logger: Logger;
   readonly metrics: ClientMetrics;
   readonly tracing: Tracing | undefined;
-  /** Returns the ID that brokers gave this client. Errors: StateError without `metricsPush`; those of `MetricsReporter.instanceId`. */
+  /**
+   * Returns the ID that brokers gave this client.
+   *
+   * @throws StateError without `metricsPush`.
+   * @throws the errors of `MetricsReporter.instanceId`.
+   */
   clientInstanceId(limits: CallTime): Promise<Uuid>;
   /** Closes the connections, after a final metrics push if the brokers have subscribed to metrics. Never rejects. */
   close(): Promise<void>;
@@ -116,7 +121,7 @@ export function openContext(
 
 const MAX_PORT = 65_535;
 
-/** Errors: `ConfigError` unless all servers have the form HOST:PORT. */
+/** @throws ConfigError unless all servers have the form HOST:PORT. */
 export function parseBootstrapServers(
   servers: string | readonly string[] | undefined,
   name = 'bootstrapServers',

@@ -24,12 +24,20 @@ export class ClientLifecycle {
     return this.#state === 'closed';
   }
 
-  /** Guards calls that begin new work. Errors: StateError once `close` has been called. */
+  /**
+   * Guards calls that begin new work.
+   *
+   * @throws StateError once `close` has been called.
+   */
   checkOpen(): void {
     if (this.#state !== 'open') throw this.#error();
   }
 
-  /** Guards calls that finish work, which are still allowed while the client is closing. Errors: StateError once the client is closed. */
+  /**
+   * Guards calls that finish work, which are still allowed while the client is closing.
+   *
+   * @throws StateError once the client is closed.
+   */
   checkNotClosed(): void {
     if (this.#state === 'closed') throw this.#error();
   }

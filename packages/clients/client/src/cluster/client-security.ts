@@ -141,7 +141,7 @@ function given(properties: Readonly<Record<string, string | undefined>>): Map<st
   return new Map(Object.entries(properties).filter((entry): entry is [string, string] => entry[1] !== undefined));
 }
 
-/** Errors: `ConfigError` for an unknown mechanism, or a keytab without keys. */
+/** @throws ConfigError for an unknown mechanism, or a keytab without keys. */
 export function createSaslClient(sasl: SaslOptions): SaslClient {
   if ('begin' in sasl) return sasl;
   if (sasl.mechanism === 'OAUTHBEARER') {

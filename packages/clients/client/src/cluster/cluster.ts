@@ -51,7 +51,11 @@ export class Cluster {
   /** The defaults of all clients that this object creates. */
   #options: Readonly<Record<string, unknown>>;
 
-  /** Does not connect yet. Errors: `ConfigError` for unknown options, malformed addresses and invalid security settings. */
+  /**
+   * Does not connect yet.
+   *
+   * @throws ConfigError for unknown options, malformed addresses and invalid security settings.
+   */
   constructor(options: KafkaOptions) {
     checkNames([...Object.keys(connectionSettings), ...OWN_OPTIONS], { ...options });
     const {
@@ -81,7 +85,9 @@ export class Cluster {
   /**
    * Creates an instance from the properties of Java clients, given as an object or as the text of a file such as `client.properties`. Settings of producers and
    * consumers
-   * become the defaults of these clients. Errors: `ConfigError`.
+   * become the defaults of these clients.
+   *
+   * @throws ConfigError
    */
   static fromProperties<Self extends Cluster>(
     this: new (
@@ -109,7 +115,11 @@ export class Cluster {
     return TABLES.flatMap((table) => Object.entries(table)).find(([name]) => name === option)?.[1].kafkaName;
   }
 
-  /** Returns a copy with the same address and credentials, whose clients use these properties as additional defaults. Errors: `ConfigError`. @internal */
+  /**
+   * Returns a copy with the same address and credentials, whose clients use these properties as additional defaults.
+   *
+   * @throws ConfigError. @internal.
+   */
   withSettings(properties: Readonly<Record<string, string>>): this {
     const { security, options } = translateProperties({ ...properties, 'bootstrap.servers': '' }, TABLES);
     const [name] = security.keys();
@@ -121,7 +131,11 @@ export class Cluster {
     return cluster;
   }
 
-  /** Returns a copy with the same options, whose clients authenticate with other credentials. Errors: `ConfigError`. */
+  /**
+   * Returns a copy with the same options, whose clients authenticate with other credentials.
+   *
+   * @throws ConfigError
+   */
   withSasl(sasl: SaslOptions): this {
     const Self = this.constructor as new (options: KafkaOptions) => this;
     const cluster = new Self({ bootstrapServers: [], ...this.#environment });
@@ -132,7 +146,9 @@ export class Cluster {
 
   /**
    * Like `fromProperties`, but keeps this object's logger, tracing, clock and randomness. If the bootstrap servers are the same, the clients of both objects
-   * share the list of brokers that they have seen. Errors: `ConfigError`.
+   * share the list of brokers that they have seen.
+   *
+   * @throws ConfigError
    */
   withProperties(properties: JavaProperties): this {
     const Self = this.constructor as new (options: KafkaOptions) => this;

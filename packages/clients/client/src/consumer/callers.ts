@@ -43,7 +43,8 @@ export function callersOf(callee: AnyFunction): string[] {
  * Returns the function that has called `callee`, in the format of `callersOf`. If the caller is a generator, the result also has the functions that read from the generator.
  *
  * The reader must not be a stream or `Array.fromAsync`, not even through generators. This is checked only if `streamAdvice` is set.
- * Errors: StateError with the message `streamAdvice`, if the check fails.
+ *
+ * @throws StateError with the message `streamAdvice`, if the check fails.
  */
 export function readerOf(callee: AnyFunction, streamAdvice?: string): string[] {
   // Capture only a short trace if possible: the kafkajs adapter begins a loop for each batch, and long traces would slow it down.

@@ -32,7 +32,11 @@ export class Commits {
     return this.#settings.autoCommit && this.#deps.offsets !== undefined;
   }
 
-  /** The group's committed offsets. Errors: StateError if the consumer has no `groupId`. */
+  /**
+   * The group's committed offsets.
+   *
+   * @throws StateError if the consumer has no `groupId`.
+   */
   get groupOffsets(): GroupOffsets {
     if (this.#deps.offsets === undefined) throw new StateError('committed offsets require a groupId');
     return this.#deps.offsets;
@@ -69,9 +73,11 @@ export class Commits {
   }
 
   /**
-   * Commits the finished records of these partitions, unless they have been committed. Errors: ClientError.
+   * Commits the finished records of these partitions, unless they have been committed.
    *
    * Code path: client-consume, step 8 — collects the offsets of done records: periodically, before a revocation, on close, or for `commit`.
+   *
+   * @throws ClientError
    */
   async commitDone(partitions: Iterable<AssignedPartition>, limits: CallTime, isAutomatic = false): Promise<void> {
     const commits: OffsetToCommit[] = [];
@@ -81,7 +87,11 @@ export class Commits {
     await this.commit(commits, limits, isAutomatic);
   }
 
-  /** Commits the offsets. `reader` is given if the offsets come from a record or a batch. It identifies the period of partition ownership in which the record or batch was read. Errors: ClientError. */
+  /**
+   * Commits the offsets. `reader` is given if the offsets come from a record or a batch. It identifies the period of partition ownership in which the record or batch was read.
+   *
+   * @throws ClientError
+   */
   async commit(
     offsets: readonly OffsetToCommit[],
     limits: CallTime,

@@ -34,7 +34,7 @@ export class ConsumeLoop {
     this.#step = step;
   }
 
-  /** Errors: ClientError if no coordinator or leader has ever responded and the contact timeout has passed. The timeout then restarts for the next loop. */
+  /** @throws ClientError if no coordinator or leader has ever responded and the contact timeout has passed. The timeout then restarts for the next loop. */
   checkContact(): void {
     const nowMs = this.#context.clock.monotonicMs();
     this.#startedMs ??= nowMs;

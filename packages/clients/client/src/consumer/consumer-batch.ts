@@ -29,8 +29,9 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
 
   /**
    * Marks the records up to and including this offset as done, before the whole batch is done. They can then be committed. If the loop ends with `break` or an
-   * error, only the remaining records are returned again. Errors: StateError if the loop has already left the batch and given these records back.
-   * ConfigError unless `offset` is an integer.
+   * error, only the remaining records are returned again.
+   *
+   * @throws StateError if the loop has already left the batch and given these records back. ConfigError unless `offset` is an integer.
    */
   markDone(offset: number): void {
     checkInteger('offset', offset);
@@ -114,7 +115,11 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
     this.#hasEnded = true;
   }
 
-  /** The group membership under which the batch was read, for a transaction that commits `next`. Errors: StateError without a `groupId`. */
+  /**
+   * The group membership under which the batch was read, for a transaction that commits `next`.
+   *
+   * @throws StateError without a `groupId`.
+   */
   get group(): GroupMetadata {
     if (this.#group === undefined) throw new StateError('the consumer has no groupId');
     return this.#group;

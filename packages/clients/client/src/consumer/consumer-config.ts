@@ -80,7 +80,11 @@ export interface ConsumerConfig {
 
 const asItIs: Deserializer<Uint8Array> = { deserialize: (bytes) => bytes };
 
-/** Validates the options and derives the settings of the consumer's components. `options` may include connection settings. Errors: `ConfigError`. */
+/**
+ * Validates the options and derives the settings of the consumer's components. `options` may include connection settings.
+ *
+ * @throws ConfigError
+ */
 export function consumerConfig(
   options: Readonly<Record<string, unknown>>,
   connection: ConnectionSettings,
@@ -114,7 +118,7 @@ function firstProtocolOf(
   return options['partitionAssignmentStrategy'] === undefined ? 'consumer' : 'classic';
 }
 
-/** Errors: `ConfigError`. */
+/** @throws ConfigError */
 export function topicsOf(topics: string | Topics): Topics {
   // With the flag g or y, a regular expression continues where its last match has ended, so it would miss topics.
   if (topics instanceof RegExp && (topics.global || topics.sticky))
@@ -122,14 +126,22 @@ export function topicsOf(topics: string | Topics): Topics {
   return topics instanceof RegExp || typeof topics === 'function' ? topics : topicNames(topics);
 }
 
-/** Returns a list that the caller cannot change any more. Errors: `ConfigError`. */
+/**
+ * Returns a list that the caller cannot change any more.
+ *
+ * @throws ConfigError
+ */
 export function topicNames(topics: string | readonly string[]): string[] {
   const names = [topics].flat();
   for (const name of names) checkTopic(name);
   return names;
 }
 
-/** Rejects an invalid topic name. In plain JavaScript it may be undefined, for example from an environment variable that is not set. Errors: `ConfigError`. */
+/**
+ * Rejects an invalid topic name. In plain JavaScript it may be undefined, for example from an environment variable that is not set.
+ *
+ * @throws ConfigError
+ */
 export function checkTopic(name: string): void {
   if (typeof name !== 'string') throw new ConfigError('topic', String(name), 'must be a string');
 }

@@ -63,7 +63,8 @@ export class Consumer<Key = Buffer, Value = Buffer>
 
   /**
    * Iterates over the records, one at a time. `break` and errors leave the current record undone: it is returned again by the next loop.
-   * Errors: StateError if a Node.js stream calls this while commits are automatic, because streams read ahead.
+   *
+   * @throws StateError if a Node.js stream calls this while commits are automatic, because streams read ahead.
    */
   [Symbol.asyncIterator](): AsyncIterableIterator<ConsumerRecord<Key, Value>> {
     const callers = readerOf(Consumer.prototype[Symbol.asyncIterator], this.#supply.streamAdvice);
@@ -78,7 +79,8 @@ export class Consumer<Key = Buffer, Value = Buffer>
   /**
    * Calls `handler` for each record, several at a time, and keeps the order within each partition or key. Resolves when `signal` aborts or the consumer is
    * closed.
-   * Errors: the first error that `handler` throws, once the other calls in progress have ended. The next loop gets the unfinished records again.
+   *
+   * @throws the first error that `handler` throws, once the other calls in progress have ended. The next loop gets the unfinished records again.
    */
   async forEach(handler: (record: ConsumerRecord<Key, Value>) => unknown, options: HandlerOptions = {}): Promise<void> {
     checkHandler(handler);
@@ -96,7 +98,11 @@ export class Consumer<Key = Buffer, Value = Buffer>
     await pool.run(this.#config.settings.maxPollRecords);
   }
 
-  /** Replaces the subscription with these topics or this pattern. Errors: StateError without a `groupId`, or while partitions of `assign` are being read. */
+  /**
+   * Replaces the subscription with these topics or this pattern.
+   *
+   * @throws StateError without a `groupId`, or while partitions of `assign` are being read.
+   */
   subscribe(topics: string | Topics): void {
     this.#supply.subscribe(topicsOf(topics));
   }
@@ -120,8 +126,8 @@ export class Consumer<Key = Buffer, Value = Buffer>
 
   /**
    * Moves the position in the given partitions, or in all. After the call, no record from the old position is returned.
-   * Errors: ClientError if the offset is not found in time, although the consumer keeps looking for it. StateError if the consumer does not have the
-   * partitions, as with a group member before its first loop.
+   *
+   * @throws ClientError if the offset is not found in time, although the consumer keeps looking for it. StateError if the consumer does not have the partitions, as with a group member before its first loop.
    */
   async seek(place: SeekTarget, partitions?: readonly TopicPartition[], limits?: CallLimits): Promise<void> {
     if (typeof place === 'number') checkInteger('offset', place);
@@ -162,7 +168,11 @@ export class Consumer<Key = Buffer, Value = Buffer>
     });
   }
 
-  /** Looks up offsets without moving the position. You can ask for the offsets at a time, or for the start or the end of the log. By default, it looks in all assigned partitions. Errors: ClientError. */
+  /**
+   * Looks up offsets without moving the position. You can ask for the offsets at a time, or for the start or the end of the log. By default, it looks in all assigned partitions.
+   *
+   * @throws ClientError
+   */
   async offsetsAt(
     place: Exclude<SeekTarget, number>,
     partitions?: readonly TopicPartition[],
@@ -173,7 +183,11 @@ export class Consumer<Key = Buffer, Value = Buffer>
     return offsetsOf(chosen, await this.#supply.lookup.find(chosen, timestampOf(place), limits));
   }
 
-  /** Returns the committed offsets of the group, without partitions that have none. Errors: ClientError. */
+  /**
+   * Returns the committed offsets of the group, without partitions that have none.
+   *
+   * @throws ClientError
+   */
   async committed(partitions?: readonly TopicPartition[], limits?: CallLimits): Promise<OffsetToCommit[]> {
     this.#supply.lifecycle.checkNotClosed();
     const chosen = partitions ?? this.assignment;
@@ -188,7 +202,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
    * - A record or a batch: everything up to and including it.
    * - A list of offsets: each is the offset of the next record to read.
    *
-   * Errors: ClientError.
+   * @throws ClientError
    */
   async commit(
     what?: ConsumerRecord<Key, Value> | ConsumerBatch<Key, Value> | readonly OffsetToCommit[],
@@ -228,7 +242,10 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Returns the ID by which the brokers know the metrics of this client. It never changes. Errors: ClientError; StateError without `metricsPush`.
+   * Returns the ID by which the brokers know the metrics of this client. It never changes.
+   *
+   * @throws ClientError
+   * @throws StateError without `metricsPush`.
    */
   clientInstanceId(limits?: CallLimits): Promise<string> {
     return this.#context.clientInstanceId(this.#timeOf(limits));
@@ -278,7 +295,11 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 }
 
-/** Validates offsets early, because one invalid offset would fail all commits that share its request. Errors: ConfigError. */
+/**
+ * Validates offsets early, because one invalid offset would fail all commits that share its request.
+ *
+ * @throws ConfigError
+ */
 function checkOffsets(offsets: readonly OffsetToCommit[]): void {
   if (!Array.isArray(offsets))
     throw new ConfigError('offsets', null, '', 'commit() takes a record, a batch, or an array of offsets');

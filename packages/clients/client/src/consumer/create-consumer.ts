@@ -6,7 +6,11 @@ import { checkNames } from '../settings/option-names.ts';
 import { Consumer } from './consumer.ts';
 import { CONSUMER_OPTIONS, type ConsumerOptions, consumerConfig } from './consumer-config.ts';
 
-/** Creates a consumer like `Kafka.consumer`, but lets a bundler leave out the other clients. Errors: `ConfigError`. */
+/**
+ * Creates a consumer like `Kafka.consumer`, but lets a bundler leave out the other clients.
+ *
+ * @throws ConfigError
+ */
 export function createConsumer<Key = Buffer, Value = Buffer>(
   cluster: Cluster,
   options: ConsumerOptions<Key, Value> = {},

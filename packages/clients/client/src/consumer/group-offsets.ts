@@ -87,8 +87,9 @@ export class GroupOffsets {
 
   /**
    * Commits the offsets. An automatic commit does not retry partitions that the broker does not know: they were deleted, and a rebalance may be waiting.
-   * Errors: ClientError; the reason of the signal. PARTITION_LOST if other members now own some of the partitions. After TIMEOUT, the offsets may still be
-   * committed, but never after later commits.
+   *
+   * @throws ClientError
+   * @throws the signal's abort reason. PARTITION_LOST if other members now own some of the partitions. After TIMEOUT, the offsets may still be committed, but never after later commits.
    */
   async commit(offsets: readonly OwnedOffset[], limits: CallTime, isAutomatic = false): Promise<void> {
     if (offsets.length === 0) return;
@@ -104,7 +105,12 @@ export class GroupOffsets {
     });
   }
 
-  /** Returns the committed offsets, keyed by `nameOf`. Partitions without an offset are left out. Errors: ClientError; the reason of the signal. */
+  /**
+   * Returns the committed offsets, keyed by `nameOf`. Partitions without an offset are left out.
+   *
+   * @throws ClientError
+   * @throws the signal's abort reason.
+   */
   fetch(partitions: readonly TopicPartition[], limits: CallTime): Promise<Map<string, CommittedPosition>> {
     const { cluster, clock } = this.#context;
     const attempts = new Attempts(cluster.settings.retry, cluster.settings);

@@ -26,7 +26,11 @@ export interface HandlerOptions {
 
 export type AnyHandler = (record: ConsumerRecord<unknown, unknown>) => unknown;
 
-/** Validates the handler early. Otherwise, the mistake would only show when the first record arrives. Errors: ConfigError. */
+/**
+ * Validates the handler early. Otherwise, the mistake would only show when the first record arrives.
+ *
+ * @throws ConfigError
+ */
 export function checkHandler(handler: unknown): void {
   if (typeof handler !== 'function')
     throw new ConfigError('handler', null, '', 'forEach() takes a function, and then its options');

@@ -22,7 +22,7 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
     this.#streamAdvice = streamAdvice;
   }
 
-  /** Errors: StateError if the iterator has ended, and for code that reads ahead. */
+  /** @throws StateError if the iterator has ended, and for code that reads ahead. */
   [Symbol.asyncIterator](): this {
     if (this.#state === 'ended') throw new StateError('this iterator has ended: get a new one for each loop');
     // Record the callers again, because the loop may run in a different function than the one that created the iterator.
@@ -31,9 +31,10 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
   }
 
   /**
-   * Errors: ClientError; StateError while the last call has not settled, and if the consumer was closed before the first call.
-   *
    * Code path: client-consume, step 7 — hands the record to the application's loop, and marks it as done when the loop asks for the next one.
+   *
+   * @throws ClientError
+   * @throws StateError while the last call has not settled, and if the consumer was closed before the first call.
    */
   next(): Promise<IteratorResult<Item, undefined>> {
     if (this.#state === 'holding') {
@@ -62,7 +63,11 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
     this.#end();
   }
 
-  /** Called before the first `take`. Errors: StateError if the consumer may not be read. */
+  /**
+   * Called before the first `take`.
+   *
+   * @throws StateError if the consumer may not be read.
+   */
   protected abstract begin(): void;
 
   /** Marks the current item as done. Returns the next item if it can be handed out at once. */

@@ -35,7 +35,9 @@ export class OffsetLookup {
    * Returns the offset of the first record at or after `timestamp` in each partition, keyed by `nameOf`. A partition without such a record gets its end offset. The timestamp -1 means the end, and -2 means the start.
    *
    * `onFound` is called as soon as a partition's offset is known, because other partitions may lack a leader for a long time.
-   * Errors: ClientError, after `timeoutMs` if it is retriable; the reason of the signal.
+   *
+   * @throws ClientError, after `timeoutMs` if it is retriable.
+   * @throws the signal's abort reason.
    */
   async find<Partition extends TopicPartition>(
     partitions: readonly Partition[],
@@ -60,7 +62,11 @@ export class OffsetLookup {
     });
   }
 
-  /** Makes one attempt for all partitions. Errors: the error of a partition, thrown only after the other partitions have been looked up. */
+  /**
+   * Makes one attempt for all partitions.
+   *
+   * @throws the error of a partition, thrown only after the other partitions have been looked up.
+   */
   async #ask<Partition extends TopicPartition>(
     partitions: readonly Partition[],
     timestamp: number,
@@ -83,7 +89,11 @@ export class OffsetLookup {
     for (const result of [...targets, ...results]) if (result.status === 'rejected') throw result.reason;
   }
 
-  /** Looks up the partitions of one leader. Errors: the same as for `#ask`. */
+  /**
+   * Looks up the partitions of one leader.
+   *
+   * @throws the same errors as `#ask`.
+   */
   async #askBroker<Partition extends TopicPartition>(
     nodeId: number,
     targets: readonly Target<Partition>[],

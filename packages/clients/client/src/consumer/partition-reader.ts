@@ -30,7 +30,11 @@ export class PartitionReader {
   readonly #keepAlive: KeepAlive;
   #closing: Promise<void> | undefined;
 
-  /** Only the connection and fetch options apply. Errors: ConfigError. */
+  /**
+   * Only the connection and fetch options apply.
+   *
+   * @throws ConfigError
+   */
   constructor(cluster: Cluster, options: ConsumerOptions<never, never>, events: ReaderEvents) {
     const context = cluster.open(options, false, 'consumer');
     const { settings, fetcher } = consumerConfig(cluster.withDefaults(options), context.settings);
@@ -62,7 +66,12 @@ export class PartitionReader {
     this.#loop.schedule();
   }
 
-  /** Looks up one end of each partition, and returns the offsets in the same order. Errors: ClientError; the reason of the signal. */
+  /**
+   * Looks up one end of each partition, and returns the offsets in the same order.
+   *
+   * @throws ClientError
+   * @throws the signal's abort reason.
+   */
   async offsetsAt(
     end: 'earliest' | 'latest',
     partitions: readonly TopicPartition[],

@@ -115,12 +115,20 @@ export class RecordSupply {
     return 'use forEach(), or a loop that awaits each write to the stream';
   }
 
-  /** Call this when a loop begins. Errors: StateError once `close` has been called. After the consumer's signal has aborted, it does not throw, and loops simply end without records. */
+  /**
+   * Call this when a loop begins.
+   *
+   * @throws StateError once `close` has been called. After the consumer's signal has aborted, it does not throw, and loops simply end without records.
+   */
   checkReadable(): void {
     if (this.#config.signal?.aborted !== true) this.lifecycle.checkOpen();
   }
 
-  /** Replaces the subscription. Errors: StateError without a `groupId`, and while the consumer has partitions from `assign`. */
+  /**
+   * Replaces the subscription.
+   *
+   * @throws StateError without a `groupId`, and while the consumer has partitions from `assign`.
+   */
   subscribe(topics: Topics): void {
     const { subscription } = this;
     this.lifecycle.checkOpen();
@@ -132,7 +140,11 @@ export class RecordSupply {
     this.#start();
   }
 
-  /** Reads exactly these partitions, without the group's assignment. Errors: StateError if the consumer has topics. */
+  /**
+   * Reads exactly these partitions, without the group's assignment.
+   *
+   * @throws StateError if the consumer has topics.
+   */
   assign(partitions: readonly TopicPartition[]): AssignedPartition[] {
     this.lifecycle.checkOpen();
     if (this.subscription.isMember || this.subscription.hasTopics)
@@ -149,9 +161,11 @@ export class RecordSupply {
   }
 
   /**
-   * Resolves with the next records; undefined once the consumer stops or the worker is over. Errors: ClientError.
+   * Resolves with the next records; undefined once the consumer stops or the worker is over.
    *
    * Code path: client-consume, step 5 — waits for a partition with records, and lets the deserializers load their schemas.
+   *
+   * @throws ClientError
    */
   async take(max: number, worker: Worker): Promise<Delivery | undefined> {
     const isOver = (): boolean => this.#isStopped || worker.isOver;

@@ -16,7 +16,12 @@ export class AbortableSends {
     this.#onAborted = onAborted;
   }
 
-  /** Returns the outcome of the delivery. Errors: the delivery's error; the reason of the signal if it aborts first. */
+  /**
+   * Returns the outcome of the delivery.
+   *
+   * @throws the delivery's error.
+   * @throws the signal's abort reason if it aborts first.
+   */
   async wait(delivery: SendDelivery, signal: AbortSignal): Promise<RecordMetadata> {
     const sends = this.#sends.get(signal) ?? this.#listen(signal);
     sends.deliveries.add(delivery);

@@ -100,7 +100,12 @@ export class CoordinatorRequests {
     return identityOf(response);
   }
 
-  /** Sends a request with retries. `errorsOf` extracts the error codes of a response. Errors: ApiError, TransportError. */
+  /**
+   * Sends a request with retries. `errorsOf` extracts the error codes of a response.
+   *
+   * @throws ApiError
+   * @throws TransportError
+   */
   #repeat<Request, Response>(
     coordinator: CoordinatorChannel,
     api: Api<Request, Response>,

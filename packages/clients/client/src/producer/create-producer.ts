@@ -5,7 +5,11 @@ import { producerSettings } from '../settings/producer-settings.ts';
 import { Producer } from './producer.ts';
 import { type ProducerOptions, producerConfig } from './producer-config.ts';
 
-/** Creates a producer like `Kafka.producer`, but lets a bundler leave out the other clients. Errors: `ConfigError`. */
+/**
+ * Creates a producer like `Kafka.producer`, but lets a bundler leave out the other clients.
+ *
+ * @throws ConfigError
+ */
 export function createProducer<Key = string | Uint8Array, Value = string | Uint8Array>(
   cluster: Cluster,
   options: ProducerOptions<Key, Value> = {},

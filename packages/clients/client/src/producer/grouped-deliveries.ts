@@ -7,7 +7,11 @@ import type { PendingRecord } from './record-entry.ts';
 export interface GroupedDeliveries {
   /** The records, grouped by partition. */
   readonly parts: readonly PendingRecord[];
-  /** Waits until all partitions have their outcome. Errors: the first failure among them. */
+  /**
+   * Waits until all partitions have their outcome.
+   *
+   * @throws the first failure among them.
+   */
   readonly written: () => Promise<WrittenRecords[]>;
 }
 

@@ -45,7 +45,11 @@ const MAX_IN_FLIGHT_IF_IDEMPOTENT = 5;
 const MAX_BATCH_BYTES = 256 * 1024;
 const asItIs: Serializer<unknown> = { serialize: (value) => value as string | Uint8Array };
 
-/** Validates the options and derives the settings of the producer's components. `options` may include connection settings. Errors: `ConfigError`. */
+/**
+ * Validates the options and derives the settings of the producer's components. `options` may include connection settings.
+ *
+ * @throws ConfigError
+ */
 export function producerConfig(
   options: Readonly<Record<string, unknown>>,
   connection: ConnectionSettings,

@@ -7,7 +7,11 @@ import type { ProducerIdentity } from '../core/producer/producer-identity.ts';
 
 const MAX_INT = 0x7fffffff;
 
-/** Requests a producer ID, with retries. Errors: the first ApiError or TransportError that is not retriable, or the last error after `requestTimeoutMs`. */
+/**
+ * Requests a producer ID, with retries.
+ *
+ * @throws the first ApiError or TransportError that is not retriable, or the last error after `requestTimeoutMs`.
+ */
 export function requestProducerId(cluster: ClusterClient): Promise<ProducerIdentity> {
   const request = newInitProducerIdRequest({ transactionalId: null, transactionTimeoutMs: MAX_INT });
   const { retry, requestTimeoutMs } = cluster.settings;

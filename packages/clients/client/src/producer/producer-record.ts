@@ -96,7 +96,11 @@ export function headersOf(headers: RecordHeaders | undefined): HeaderList {
 
 const FIELDS = ['topic', 'key', 'value', 'headers', 'partition', 'timestamp'];
 
-/** Checks the fields of a record, because callers in plain JavaScript have no type checks. Without this check, a record without a value would become a tombstone and delete its key. Errors: ClientError INVALID_RECORD. */
+/**
+ * Checks the fields of a record, because callers in plain JavaScript have no type checks. Without this check, a record without a value would become a tombstone and delete its key.
+ *
+ * @throws ClientError INVALID_RECORD.
+ */
 export function checkRecord(record: AnyRecord): void {
   if (typeof record !== 'object' || record === null || Array.isArray(record))
     throw invalid('pass one object with a topic and a value');

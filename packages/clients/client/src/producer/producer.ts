@@ -102,11 +102,24 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     if (config.signal?.aborted === true) this.#onAbort();
   }
 
-  /** Writes one record. Errors: ClientError if it was not written, or if that is unknown (TIMEOUT); the reason of the signal. */
+  /**
+   * Writes one record.
+   *
+   * @throws ClientError if it was not written, or if that is unknown (TIMEOUT).
+   * @throws the signal's abort reason.
+   */
   send(record: ProducerRecord<Key, Value>, options?: SendOptions): Promise<RecordMetadata>;
-  /** Writes one record with the serializers of a topic from `Kafka.topic`. Errors: the same as with a topic name. */
+  /**
+   * Writes one record with the serializers of a topic from `Kafka.topic`.
+   *
+   * @throws the same errors as with a topic name.
+   */
   send<K, V>(record: TopicRecord<K, V>, options?: SendOptions): Promise<RecordMetadata>;
-  /** Writes one record with the serializers of a topic from `Kafka.topic`. Errors: the same as with a topic name. */
+  /**
+   * Writes one record with the serializers of a topic from `Kafka.topic`.
+   *
+   * @throws the same errors as with a topic name.
+   */
   send(
     record: ProducerRecord<Key, Value> | TopicRecord<unknown, unknown>,
     options?: SendOptions,
@@ -124,8 +137,10 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
 
   /**
    * Writes records whose partitions are set, and whose serializers are synchronous. Each partition stores all of its records or none. `timeoutMs` is how
-   * long brokers may wait for replicas. Errors: the first ClientError, once all records have their outcome.
+   * long brokers may wait for replicas.
+   *
    * @internal
+   * @throws the first ClientError, once all records have their outcome.
    */
   async sendTogether(records: readonly ProducerRecord<Key, Value>[], timeoutMs?: number): Promise<WrittenRecords[]> {
     const { parts, written } = tiedDeliveries(records, timeoutMs);
@@ -139,7 +154,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
 
   /**
    * Writes one record without a promise. Returns false if the caller should await `drained()` before it writes more.
-   * Errors: ClientError if the record is invalid, or if `bufferMemory` is full because the caller kept writing after `write` returned false.
+   *
+   * @throws ClientError if the record is invalid, or if `bufferMemory` is full because the caller kept writing after `write` returned false.
    */
   write(record: ProducerRecord<Key, Value>): boolean;
   /** Writes one record with the serializers of a topic from `Kafka.topic`, without a promise. Result and errors are the same as with a topic name. */
@@ -180,7 +196,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
 
   /**
    * Sends all incomplete batches, and resolves when all records so far have been written or have failed. In a transaction, the commit reports failures.
-   * Errors: WriteError if records of `write` have failed since the last call, unless there is an `onError`; StateError if the producer closes first.
+   *
+   * @throws WriteError if records of `write` have failed since the last call, unless there is an `onError`.
+   * @throws StateError if the producer closes first.
    */
   async flush(): Promise<void> {
     if (this.#lifecycle.isClosed) this.#failures.report();
@@ -192,7 +210,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
    * Runs `work` in a transaction and commits it, or aborts it if `work` throws.
    *
    * If the coordinator is unavailable, the call waits for the outcome without a time limit, so that the caller never repeats work that was committed. Only closing the producer ends this wait.
-   * Errors: those of `work`; ClientError if the transaction was aborted (`abortable`) or the producer has become unusable (`fatal`).
+   *
+   * @throws the errors of `work`.
+   * @throws ClientError if the transaction was aborted (`abortable`) or the producer has become unusable (`fatal`).
    */
   async transaction<Result>(work: (transaction: Transaction<Key, Value>) => Promise<Result>): Promise<Result> {
     const { transaction, check } = await this.#begin();
@@ -208,14 +228,19 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     }
   }
 
-  /** Begins a transaction that the caller must end. The producer's own `send` and `write` join it too. Errors: StateError if the last one is still open. */
+  /**
+   * Begins a transaction that the caller must end. The producer's own `send` and `write` join it too.
+   *
+   * @throws StateError if the last one is still open.
+   */
   async beginTransaction(): Promise<OpenTransaction<Key, Value>> {
     return (await this.#begin()).transaction;
   }
 
   /**
    * Writes all records, aborts an open transaction, and closes the connections. After `timeoutMs`, the remaining records fail. Further calls wait for the first call.
-   * Errors: WriteError if records of `write` have failed and no call has reported them, unless there is an `onError`.
+   *
+   * @throws WriteError if records of `write` have failed and no call has reported them, unless there is an `onError`.
    */
   close({ timeoutMs = this.#config.sender.deliveryTimeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
     const closed = this.#close(timeoutMs);
@@ -232,7 +257,10 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /**
-   * Returns the ID by which the brokers know the metrics of this client. It never changes. Errors: ClientError; StateError without `metricsPush`.
+   * Returns the ID by which the brokers know the metrics of this client. It never changes.
+   *
+   * @throws ClientError
+   * @throws StateError without `metricsPush`.
    */
   clientInstanceId({ timeoutMs = this.#config.intake.maxBlockMs, signal }: CallLimits = {}): Promise<string> {
     return this.#context.clientInstanceId({ timeoutMs, signal });
@@ -299,7 +327,12 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     else this.#intake.add({ ...record, topic: topic.name }, topic as Serializers, delivery, turn);
   }
 
-  /** Returns the time for new records. Errors: StateError if the producer accepts no records now; the error that has failed the transaction. */
+  /**
+   * Returns the time for new records.
+   *
+   * @throws StateError if the producer accepts no records now.
+   * @throws the error that has failed the transaction.
+   */
   #beginRecord(): Turn {
     this.#lifecycle.checkOpen();
     this.#transactions?.checkOpen();
@@ -321,7 +354,11 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     this.#loop.schedule();
   }
 
-  /** Resolves when all records so far have their outcome. Errors: StateError if the producer is closed before. */
+  /**
+   * Resolves when all records so far have their outcome.
+   *
+   * @throws StateError if the producer is closed before.
+   */
   #settled(): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#lifecycle.checkNotClosed();

@@ -40,7 +40,11 @@ export interface Entry {
   readonly toBatch?: (options: BatchOptions, nowMs: number, order: number) => ProducerBatch;
 }
 
-/** Checks that the partition and the timestamp are non-negative integers. Errors: ClientError INVALID_RECORD. */
+/**
+ * Checks that the partition and the timestamp are non-negative integers.
+ *
+ * @throws ClientError INVALID_RECORD.
+ */
 export function checkNumbers(topic: string, partition: number, timestamp: number): void {
   if (Number.isInteger(partition) && partition >= 0 && Number.isSafeInteger(timestamp) && timestamp >= 0) return;
   throw new ClientError(

@@ -138,7 +138,12 @@ export class RecordIntake {
     return false;
   }
 
-  /** Appends a record to a batch, or queues it if it must wait. Errors: ClientError if the record is invalid or too large; those of the serializers. */
+  /**
+   * Appends a record to a batch, or queues it if it must wait.
+   *
+   * @throws ClientError if the record is invalid or too large.
+   * @throws the errors of the serializers.
+   */
   add(
     record: ProducerRecord<unknown, unknown>,
     serializers: Serializers,
@@ -329,7 +334,11 @@ export class RecordIntake {
     return batch;
   }
 
-  /** Returns `size`. Errors: ClientError if it is NaN because a field has the wrong type, or if the record is too large. */
+  /**
+   * Returns `size`.
+   *
+   * @throws ClientError if it is NaN because a field has the wrong type, or if the record is too large.
+   */
   #checkedSize(topic: string, size: number): number {
     const { maxRequestSize } = this.#settings;
     if (size <= maxRequestSize) return size;

@@ -8,7 +8,7 @@ export type RecordCalls<Key, Value> = Pick<Transaction<Key, Value>, 'send' | 'wr
 
 export interface TransactionHandle<Key, Value> {
   readonly transaction: OpenTransaction<Key, Value>;
-  /** Errors: StateError once the transaction has ended. */
+  /** @throws StateError once the transaction has ended. */
   readonly check: () => void;
 }
 

@@ -39,10 +39,15 @@ export interface ConsumedBatch {
 export interface OpenTransaction<Key, Value> extends Transaction<Key, Value> {
   /**
    * Waits for the transaction's records and commits it.
-   * Errors: ClientError, which is `abortable` or `fatal`. After TIMEOUT the outcome is unknown, and the call may be repeated.
+   *
+   * @throws ClientError, which is `abortable` or `fatal`. After TIMEOUT the outcome is unknown, and the call may be repeated.
    */
   commit(): Promise<void>;
-  /** Aborts the transaction, and fails its records that were not sent yet. Errors: the same as for `commit`. */
+  /**
+   * Aborts the transaction, and fails its records that were not sent yet.
+   *
+   * @throws the same errors as `commit`.
+   */
   abort(): Promise<void>;
 }
 

@@ -20,12 +20,16 @@ export interface TransactionSettings {
 }
 
 export interface RecordFlow {
-  /** Resolves when all records so far have their outcome. Errors: StateError if the producer is closed before. */
+  /**
+   * Resolves when all records so far have their outcome.
+   *
+   * @throws StateError if the producer is closed before.
+   */
   settled(): Promise<void>;
   /** Fails the records that were never sent. */
   dropUnsent(error: KafkaError): void;
   schedule(): void;
-  /** Errors: StateError once the producer is closing. */
+  /** @throws StateError once the producer is closing. */
   checkOpen(): void;
 }
 
@@ -56,7 +60,10 @@ export class Transactions {
     this.#initialize().catch(() => {});
   }
 
-  /** Errors: StateError unless a transaction is open; the error that has failed it. */
+  /**
+   * @throws StateError unless a transaction is open.
+   * @throws the error that has failed it.
+   */
   checkOpen(): void {
     this.#state.check('open');
   }
@@ -71,12 +78,17 @@ export class Transactions {
     this.#state.begin();
   }
 
-  /** Errors: ClientError, which is `abortable` or `fatal`; with TIMEOUT, the outcome is unknown, and the call may be repeated. */
+  /** @throws ClientError, which is `abortable` or `fatal`; with TIMEOUT, the outcome is unknown, and the call may be repeated. */
   commit(): Promise<void> {
     return this.#finish(true);
   }
 
-  /** Like `commit`, but retries while the outcome is unknown. Errors: ClientError, which is `abortable` or `fatal`; StateError once the producer is closed. */
+  /**
+   * Like `commit`, but retries while the outcome is unknown.
+   *
+   * @throws ClientError, which is `abortable` or `fatal`.
+   * @throws StateError once the producer is closed.
+   */
   async commitForCertain(): Promise<void> {
     for (;;) {
       try {
@@ -90,7 +102,11 @@ export class Transactions {
     }
   }
 
-  /** Aborts the transaction. Errors: the same as for `commit`. */
+  /**
+   * Aborts the transaction.
+   *
+   * @throws the same errors as `commit`.
+   */
   abort(): Promise<void> {
     return this.#finish(false);
   }
@@ -130,7 +146,11 @@ export class Transactions {
     this.#flow.dropUnsent(this.#state.fail(error, false));
   }
 
-  /** Returns the result of `call`. Errors: those of `call`, which fail the transaction too. */
+  /**
+   * Returns the result of `call`.
+   *
+   * @throws the errors of `call`, which fail the transaction too.
+   */
   failingOnError<Result>(call: () => Result): Result {
     try {
       return call();
@@ -187,7 +207,11 @@ export class Transactions {
     this.#flow.schedule();
   }
 
-  /** Ends the transaction once its records have their outcome. Errors: StateError while another call is ending it. */
+  /**
+   * Ends the transaction once its records have their outcome.
+   *
+   * @throws StateError while another call is ending it.
+   */
   #finish(isCommit: boolean): Promise<void> {
     if (this.#ending !== undefined) return Promise.reject(new StateError('the transaction is ending already'));
     this.#ending = this.#settleAndEnd(isCommit).finally(() => {

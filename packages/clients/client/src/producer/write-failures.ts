@@ -26,7 +26,7 @@ export class WriteFailures {
     else this.#unlisted += count;
   }
 
-  /** Errors: WriteError with the failures since the last call. */
+  /** @throws WriteError with the failures since the last call. */
   report(): void {
     const failures = this.#failures;
     const unlisted = this.#unlisted;

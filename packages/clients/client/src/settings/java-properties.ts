@@ -50,7 +50,11 @@ export interface TranslatedProperties {
   readonly options: Readonly<Record<string, unknown>>;
 }
 
-/** Translates and validates the properties. Errors: `ConfigError` for invalid values, and for names that neither Java's clients nor `tables` know. */
+/**
+ * Translates and validates the properties.
+ *
+ * @throws ConfigError for invalid values, and for names that neither Java's clients nor `tables` know.
+ */
 export function translateProperties(properties: JavaProperties, tables: readonly SettingTable[]): TranslatedProperties {
   const given = resolveConfigVariables(mapOf(properties), kafkaProviders(process.env));
   const known = new Map(

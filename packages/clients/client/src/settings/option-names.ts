@@ -12,7 +12,11 @@ const NAMES_OF_KAFKAJS: Readonly<Record<string, string>> = {
   configEntries: 'configs',
 };
 
-/** Checks that every option is one of `names`. Errors: `ConfigError`, which suggests the most similar valid name. */
+/**
+ * Checks that every option is one of `names`.
+ *
+ * @throws ConfigError, which suggests the most similar valid name.
+ */
 export function checkNames(names: readonly string[], options: object): void {
   for (const [name, value] of Object.entries(options))
     if (value !== undefined && !names.includes(name)) throw unknownName(name, names);

@@ -10,7 +10,11 @@ import { ShareConsumer, type ShareConsumerOptions } from './share-consumer.ts';
 
 const OWN_OPTIONS = ['topics', 'key', 'value', 'signal', 'onAcknowledged', 'onStalled'];
 
-/** Creates a share consumer like `Kafka.shareConsumer`, but lets a bundler leave out the other clients. Errors: `ConfigError`. */
+/**
+ * Creates a share consumer like `Kafka.shareConsumer`, but lets a bundler leave out the other clients.
+ *
+ * @throws ConfigError
+ */
 export function createShareConsumer<Key = Buffer, Value = Buffer>(
   cluster: Cluster,
   options: ShareConsumerOptions<Key, Value>,

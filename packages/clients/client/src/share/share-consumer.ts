@@ -85,14 +85,19 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
     signal?.addEventListener('abort', this.#onAbort, { once: true });
   }
 
-  /** Iterates over the records one at a time. Errors: StateError if a Node.js stream calls this, because streams read ahead. */
+  /**
+   * Iterates over the records one at a time.
+   *
+   * @throws StateError if a Node.js stream calls this, because streams read ahead.
+   */
   [Symbol.asyncIterator](): AsyncGenerator<ShareRecord<Key, Value>, void, undefined> {
     return new ShareIterator(this.#supply, readerOf(ShareConsumer.prototype[Symbol.asyncIterator], STREAM_ADVICE));
   }
 
   /**
    * Calls `handler` for each record, several at a time and in any order. Resolves when `signal` aborts or the consumer is closed.
-   * Errors: the first error that `handler` throws, once the other calls in progress have ended.
+   *
+   * @throws the first error that `handler` throws, once the other calls in progress have ended.
    */
   async forEach(
     handler: (record: ShareRecord<Key, Value>) => unknown,
@@ -115,7 +120,10 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
 
   /**
    * Resolves with up to `max` records, or with none if nothing arrives within `timeoutMs`. Call `settle` for each record. Unlike a loop, this call fetches
-   * nothing ahead. Errors: ClientError; StateError once `close` has been called.
+   * nothing ahead.
+   *
+   * @throws ClientError
+   * @throws StateError once `close` has been called.
    */
   async acquire(options: AcquireOptions = {}): Promise<ShareRecord<Key, Value>[]> {
     checkNames(['max', 'timeoutMs', 'signal'], options);
@@ -145,7 +153,10 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Returns the ID by which the brokers know the metrics of this client. It never changes. Errors: ClientError; StateError without `metricsPush`.
+   * Returns the ID by which the brokers know the metrics of this client. It never changes.
+   *
+   * @throws ClientError
+   * @throws StateError without `metricsPush`.
    */
   clientInstanceId({ timeoutMs = DEFAULT_API_TIMEOUT_MS, signal }: CallLimits = {}): Promise<string> {
     return this.#context.clientInstanceId({ timeoutMs, signal });

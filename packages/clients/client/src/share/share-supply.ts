@@ -100,7 +100,11 @@ export class ShareSupply {
     this.#readers--;
   }
 
-  /** Resolves with the next record; undefined once the consumer stops, or the worker is over. Errors: ClientError. */
+  /**
+   * Resolves with the next record; undefined once the consumer stops, or the worker is over.
+   *
+   * @throws ClientError
+   */
   async take(worker: Worker): Promise<AnyShareRecord | undefined> {
     this.#start();
     for (;;) {
@@ -119,7 +123,8 @@ export class ShareSupply {
 
   /**
    * Resolves with up to `max` records, or with none after `timeoutMs`. Fetches nothing ahead, so that the remaining records go to other members.
-   * Errors: ClientError.
+   *
+   * @throws ClientError
    */
   async acquire(max: number, timeoutMs: number, signal: AbortSignal | undefined): Promise<AnyShareRecord[]> {
     this.#checkReadable();
@@ -219,7 +224,7 @@ export class ShareSupply {
     return this.#context.close();
   }
 
-  /** Errors: StateError once `close` has been called, unless the signal has aborted: reads then just return no records. */
+  /** @throws StateError once `close` has been called, unless the signal has aborted: reads then just return no records. */
   #checkReadable(): void {
     if (this.#signal?.aborted !== true) this.lifecycle.checkOpen();
   }

@@ -45,8 +45,11 @@ export class MetricsReporter {
   }
 
   /**
-   * Resolves with the ID that the brokers give this client, after connecting if necessary. Errors: ClientError; the reason of the signal.
+   * Resolves with the ID that the brokers give this client, after connecting if necessary.
    * Source: org.apache.kafka.common.telemetry.internals.ClientTelemetryUtils.fetchClientInstanceId.
+   *
+   * @throws ClientError
+   * @throws the signal's abort reason.
    */
   instanceId(limits: CallTime): Promise<Uuid> {
     const { cluster, clock } = this.#options;

@@ -72,7 +72,7 @@ const TYPE_FIELDS = [
 const isText = (value: unknown, isOptional: boolean): boolean =>
   typeof value === 'string' || (isOptional && value === undefined);
 
-/** Errors: KafkaJSNonRetriableError. */
+/** @throws KafkaJSNonRetriableError */
 function checkList(list: readonly AclFilter[], name: 'ACL' | 'ACL Filter'): void {
   ensure(Array.isArray(list), `Invalid ${name} array ${list}`);
   ensure(list.length > 0, `Empty ${name} array`);
@@ -89,7 +89,7 @@ function checkList(list: readonly AclFilter[], name: 'ACL' | 'ACL Filter'): void
       );
 }
 
-/** Errors: KafkaJSNonRetriableError. */
+/** @throws KafkaJSNonRetriableError */
 function checkFilter(filter: AclFilter): void {
   for (const field of TEXT_FIELDS)
     ensure(isText(filter[field], true), `Invalid ${field}, the ${field} have to be a valid string`);

@@ -31,7 +31,12 @@ export class AdminAccess {
     return retrying(this.#retry, this.cluster.clock, () => this.cluster.metadata(names));
   }
 
-  /** Retries `attempt` after protocol errors of this type. Errors: any other error, unwrapped; the error of `Retries.next` when the retries run out. */
+  /**
+   * Retries `attempt` after protocol errors of this type.
+   *
+   * @throws any other error, unwrapped.
+   * @throws the error of `Retries.next` when the retries run out.
+   */
   async repeat<Result>(type: string, attempt: () => Promise<Result>): Promise<Result> {
     const retries = new Retries(this.#retry, this.cluster.clock);
     for (;;) {
@@ -45,7 +50,11 @@ export class AdminAccess {
   }
 }
 
-/** Returns the items that a broker has rejected, with their names. Errors: any failure that is not a broker's response, such as a lost connection. */
+/**
+ * Returns the items that a broker has rejected, with their names.
+ *
+ * @throws any failure that is not a broker's response, such as a lost connection.
+ */
 export function failuresIn(outcomes: Outcomes<unknown>): [string, ProtocolFailure][] {
   return [...outcomes].flatMap(([name, outcome]) => {
     if (!(outcome instanceof KafkaError)) return [];
@@ -54,7 +63,7 @@ export function failuresIn(outcomes: Outcomes<unknown>): [string, ProtocolFailur
   });
 }
 
-/** Errors: KafkaJSProtocolError for the first failure. */
+/** @throws KafkaJSProtocolError for the first failure. */
 export function resultsOf<Result>(outcomes: Outcomes<Result>): Result[] {
   const [first] = failuresIn(outcomes);
   if (first !== undefined) throw new KafkaJSProtocolError(first[1]);

@@ -47,11 +47,19 @@ const CALLS = {
   fetchTopicOffsetsByTimestamp,
   /** Returns the offsets that a group has committed, or '-1' where it has none. Without `topics`, it lists all topics with offsets. */
   fetchOffsets,
-  /** Commits offsets for a group. Errors: KafkaJSNonRetriableError while the group has members. */
+  /**
+   * Commits offsets for a group.
+   *
+   * @throws KafkaJSNonRetriableError while the group has members.
+   */
   setOffsets,
   /** Makes the group start at the end of a topic, or at its beginning with `earliest`. */
   resetOffsets,
-  /** Deletes the records before the given offsets; -1 stands for the end. Errors: KafkaJSDeleteTopicRecordsError. */
+  /**
+   * Deletes the records before the given offsets; -1 stands for the end.
+   *
+   * @throws KafkaJSDeleteTopicRecordsError
+   */
   deleteTopicRecords,
   /** Returns the configurations of topics or brokers, with the source of each value. */
   describeConfigs,
@@ -63,11 +71,19 @@ const CALLS = {
   describeAcls,
   /** Deletes the ACLs that match one of the filters, and returns them. */
   deleteAcls,
-  /** Starts to move partitions to other brokers. Errors: KafkaJSAggregateError, with one error for each partition that has failed. */
+  /**
+   * Starts to move partitions to other brokers.
+   *
+   * @throws KafkaJSAggregateError, with one error for each partition that has failed.
+   */
   alterPartitionReassignments,
   /** Returns the reassignments in progress. `topics` limits the result to these partitions. */
   listPartitionReassignments,
-  /** Deletes groups. Errors: KafkaJSDeleteGroupsError, which lists the groups that could not be deleted. */
+  /**
+   * Deletes groups.
+   *
+   * @throws KafkaJSDeleteGroupsError, which lists the groups that could not be deleted.
+   */
   deleteGroups,
 };
 

@@ -109,7 +109,11 @@ export interface DeleteGroupsResult {
   error?: KafkaJSProtocolError;
 }
 
-/** Deletes groups. Errors: KafkaJSDeleteGroupsError, which lists the groups that could not be deleted. */
+/**
+ * Deletes groups.
+ *
+ * @throws KafkaJSDeleteGroupsError, which lists the groups that could not be deleted.
+ */
 export async function deleteGroups(access: AdminAccess, groupIds: string[]): Promise<DeleteGroupsResult[]> {
   ensure(Array.isArray(groupIds), `Invalid groupIds array ${groupIds}`);
   // For compatibility, this message copies a quirk of kafkajs: it prints whether there is an invalid name, instead of the name.

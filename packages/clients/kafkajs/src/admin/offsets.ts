@@ -137,7 +137,11 @@ export interface SetOffsetsOptions {
   partitions: PartitionOffset[];
 }
 
-/** Commits offsets for a group. Errors: KafkaJSNonRetriableError while the group has members. */
+/**
+ * Commits offsets for a group.
+ *
+ * @throws KafkaJSNonRetriableError while the group has members.
+ */
 export async function setOffsets(
   access: AdminAccess,
   { groupId, topic, partitions }: SetOffsetsOptions,
@@ -174,7 +178,11 @@ export async function resetOffsets(
   await setOffsets(access, { groupId, topic, partitions });
 }
 
-/** Deletes the records before the given offsets; -1 stands for the end. Errors: KafkaJSDeleteTopicRecordsError. */
+/**
+ * Deletes the records before the given offsets; -1 stands for the end.
+ *
+ * @throws KafkaJSDeleteTopicRecordsError
+ */
 export async function deleteTopicRecords(
   access: AdminAccess,
   { topic, partitions }: { readonly topic: string; readonly partitions: PartitionOffset[] },

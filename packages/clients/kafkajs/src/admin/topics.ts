@@ -171,13 +171,13 @@ export interface PossibleFailure {
   readonly errorMessage?: string | null;
 }
 
-/** Errors: KafkaJSProtocolError for the first failure. */
+/** @throws KafkaJSProtocolError for the first failure. */
 export function throwFirst(results: readonly PossibleFailure[]): void {
   const failed = results.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
   if (failed !== undefined) throw new KafkaJSProtocolError(protocolFailure(failed.errorCode, failed.errorMessage));
 }
 
-/** Errors: KafkaJSNonRetriableError. */
+/** @throws KafkaJSNonRetriableError */
 export function checkTopics(topics: readonly { readonly topic: string }[], what: string): void {
   if (!Array.isArray(topics)) throw new KafkaJSNonRetriableError(`Invalid ${what} ${topics}`);
   if (topics.some((one) => typeof one?.topic !== 'string'))

@@ -30,7 +30,11 @@ export interface Consumer {
   connect(): Promise<void>;
   /** Stops the consumer, and closes its connections. */
   disconnect(): Promise<void>;
-  /** Adds topics or patterns to the subscription. Errors: KafkaJSNonRetriableError while the consumer is running. */
+  /**
+   * Adds topics or patterns to the subscription.
+   *
+   * @throws KafkaJSNonRetriableError while the consumer is running.
+   */
   subscribe(subscription: ConsumerSubscribeTopics | ConsumerSubscribeTopic): Promise<void>;
   /** Starts passing messages to the handler. Resolves when the consumer has joined its group. */
   run(config?: ConsumerRunConfig): Promise<void>;
@@ -81,7 +85,7 @@ export function createConsumer(deps: ConsumerDependencies): Consumer {
   /** The last call of `disconnect`. */
   let disconnecting: Promise<void> | undefined;
 
-  /** Errors: KafkaJSNonRetriableError unless the consumer runs. */
+  /** @throws KafkaJSNonRetriableError unless the consumer runs. */
   const current = (): GroupRun => {
     const run = runs.current;
     ensure(run, 'Consumer group was not initialized, consumer#run must be called first');

@@ -20,7 +20,11 @@ export class FirstOffsets {
     this.#subscriptions = subscriptions;
   }
 
-  /** Moves new partitions to their first offsets. Returns the positions of those that start at the end, for committing. Errors: ClientError. */
+  /**
+   * Moves new partitions to their first offsets. Returns the positions of those that start at the end, for committing.
+   *
+   * @throws ClientError
+   */
   async apply(client: Consumer, partitions: readonly TopicPartition[]): Promise<OffsetToCommit[]> {
     const subscriptions = this.#subscriptions;
     // If all topics start at the beginning, the underlying client finds the positions itself.

@@ -19,7 +19,7 @@ export class Subscriptions {
   readonly #names = new Map<string, boolean>();
   readonly #patterns: { readonly pattern: RegExp; readonly fromBeginning: boolean }[] = [];
 
-  /** Errors: KafkaJSNonRetriableError. */
+  /** @throws KafkaJSNonRetriableError */
   add(subscription: ConsumerSubscribeTopics | ConsumerSubscribeTopic): void {
     const { topic, topics, fromBeginning = false } = subscription as ConsumerSubscribeTopics & ConsumerSubscribeTopic;
     if (!topic && !topics) throw new KafkaJSNonRetriableError('Missing required argument "topics"');

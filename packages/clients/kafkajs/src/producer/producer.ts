@@ -68,7 +68,11 @@ export interface Producer extends Sender {
   readonly events: ProducerEvents;
   /** Adds a listener for one of the `events`, and returns a function that removes it. */
   on: On<ProducerEvents>;
-  /** Begins a transaction. Errors: KafkaJSNonRetriableError without a `transactionalId`, or while another transaction is open. */
+  /**
+   * Begins a transaction.
+   *
+   * @throws KafkaJSNonRetriableError without a `transactionalId`, or while another transaction is open.
+   */
   transaction(): Promise<Transaction>;
   /** Returns the logger of this producer. */
   logger(): Logger;
@@ -106,7 +110,7 @@ export function createProducer(deps: ProducerDependencies): Producer {
   let connection: Connection | undefined;
   let disconnecting: Promise<void> | undefined;
 
-  /** Errors: KafkaJSError unless the producer is connected. */
+  /** @throws KafkaJSError unless the producer is connected. */
   const connected = (): Connection => {
     ensure(!disconnecting, `The producer is disconnecting; therefore, it can't safely accept messages anymore`);
     if (connection === undefined) throw new KafkaJSError('The producer is disconnected');

@@ -119,7 +119,11 @@ export function createTransaction({
   };
 }
 
-/** Converts offsets to numbers. kafkajs may have strings for both partitions and offsets. Errors: KafkaJSNonRetriableError. */
+/**
+ * Converts offsets to numbers. kafkajs may have strings for both partitions and offsets.
+ *
+ * @throws KafkaJSNonRetriableError
+ */
 export function offsetsOf({ topics }: Offsets): OffsetToCommit[] {
   ensure(Array.isArray(topics), 'Missing offset topics');
   return topics.flatMap(({ topic, partitions }) => {

@@ -71,7 +71,11 @@ export class MessageWriter {
     this.#partitioner = partitioner;
   }
 
-  /** Writes the messages, and returns one result per partition. Errors: the first failure, once all messages have their outcome. */
+  /**
+   * Writes the messages, and returns one result per partition.
+   *
+   * @throws the first failure, once all messages have their outcome.
+   */
   async write(target: Target, { topicMessages: given = [], acks, timeout }: ProducerBatch): Promise<RecordMetadata[]> {
     // Copy the messages, because the application may reuse its arrays and messages as soon as `send` has returned.
     const topicMessages = given.map(({ topic, messages }) => ({ topic, messages: messages.map(copyOf) }));
@@ -121,7 +125,7 @@ export function senderOf(sendBatch: Sender['sendBatch']): Sender {
   return { send, sendBatch };
 }
 
-/** Errors: KafkaJSNonRetriableError. */
+/** @throws KafkaJSNonRetriableError */
 export function checkBatch({ topicMessages = [], acks = -1 }: ProducerBatch, isIdempotent: boolean): void {
   ensure(Array.isArray(topicMessages), () => `Invalid topicMessages array ${topicMessages}`);
   ensure(

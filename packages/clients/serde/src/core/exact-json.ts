@@ -12,17 +12,29 @@ import {
   toBigintOrDouble,
 } from '@skarab/base/json';
 
-/** Like `JSON.parse`, but a number that a double would round becomes a `JSON.rawJSON` object, which keeps all its digits. Errors: SyntaxError. */
+/**
+ * Like `JSON.parse`, but a number that a double would round becomes a `JSON.rawJSON` object, which keeps all its digits.
+ *
+ * @throws SyntaxError
+ */
 export function parseExactJson(text: string): unknown {
   return parseWith(text, rawJSON);
 }
 
-/** Numbers that do not fit into a double become strings, as Protobuf expects them. Errors: SyntaxError. */
+/**
+ * Numbers that do not fit into a double become strings, as Protobuf expects them.
+ *
+ * @throws SyntaxError
+ */
 export function parseJsonForProtobuf(text: string): unknown {
   return parseWith(text, String);
 }
 
-/** Integers that would lose digits as a number become bigints. Errors: SyntaxError. */
+/**
+ * Integers that would lose digits as a number become bigints.
+ *
+ * @throws SyntaxError
+ */
 export function parseJsonWithBigints(text: string): unknown {
   return parseWith(text, (source) =>
     isIntegerLiteral(source) && String(Number(source)) !== source ? BigInt(source) : Number(source),
@@ -43,7 +55,11 @@ export function digitsOf(value: unknown): unknown {
   return isRawJSON(value) ? value.rawJSON : value;
 }
 
-/** Like `JSON.stringify`, but writes bigints. Errors: TypeError for what JSON would write as null or as an empty object. */
+/**
+ * Like `JSON.stringify`, but writes bigints.
+ *
+ * @throws TypeError for what JSON would write as null or as an empty object.
+ */
 export function stringifyExactly(value: unknown): string {
   const text = JSON.stringify(value, (name, part: unknown) => {
     if (typeof part === 'bigint') return exactInteger(part);

@@ -42,7 +42,11 @@ export function guidHeader(guid: string, indexes?: readonly number[]): Buffer {
   return Buffer.concat([Buffer.of(GUID), Buffer.from(guid.replaceAll('-', ''), 'hex'), indexBytes(indexes)]);
 }
 
-/** Reads the tag from the header, or from the start of the value if there is no header. Errors: CorruptDataError if the bytes name no schema. */
+/**
+ * Reads the tag from the header, or from the start of the value if there is no header.
+ *
+ * @throws CorruptDataError if the bytes name no schema.
+ */
 export function readSchemaTag(
   value: Uint8Array,
   header: Uint8Array | null | undefined,

@@ -63,7 +63,7 @@ export class RegistryHttp {
   /** The index of the URL to try first. It moves on when a node fails. */
   #current = 0;
 
-  /** Errors: TypeError if a URL is invalid. */
+  /** @throws TypeError if a URL is invalid. */
   constructor(options: RegistryHttpOptions) {
     const urls = [options.url]
       .flat()
@@ -79,7 +79,11 @@ export class RegistryHttp {
     this.#fetch = options.fetch ?? client?.request ?? fetch;
   }
 
-  /** Returns the parsed response. Errors: RegistryError. */
+  /**
+   * Returns the parsed response.
+   *
+   * @throws RegistryError
+   */
   async call(
     method: string,
     path: string,
@@ -146,7 +150,11 @@ export function retryDelayMs(attempt: number): number {
   return backoffMs(BACKOFF, attempt);
 }
 
-/** Parses a registry URL. Errors: TypeError, whose message omits the URL because it may contain a password. */
+/**
+ * Parses a registry URL.
+ *
+ * @throws TypeError, whose message omits the URL because it may contain a password.
+ */
 function parseUrl(text: string, index: number): URL {
   const url = URL.canParse(text.trim()) ? new URL(text.trim()) : undefined;
   if (url?.protocol === 'http:' || url?.protocol === 'https:') return url;

@@ -89,7 +89,11 @@ export class SchemaRegistry {
     this.#registered = new LoadingCache(cacheSize);
   }
 
-  /** Registers a schema under a subject, unless it is there already. Errors: RegistryError INCOMPATIBLE_SCHEMA, INVALID_SCHEMA. */
+  /**
+   * Registers a schema under a subject, unless it is there already.
+   *
+   * @throws RegistryError INCOMPATIBLE_SCHEMA, INVALID_SCHEMA.
+   */
   async register(subject: string, schema: SchemaDefinition, { normalize = false } = {}): Promise<RegisteredSchema> {
     const registered = await this.#identify(subject, '/versions', schema, normalize);
     // The registration may have created a new latest version.
@@ -97,7 +101,11 @@ export class SchemaRegistry {
     return registered;
   }
 
-  /** Finds a schema under a subject. Errors: RegistryError SUBJECT_NOT_FOUND, SCHEMA_NOT_FOUND. */
+  /**
+   * Finds a schema under a subject.
+   *
+   * @throws RegistryError SUBJECT_NOT_FOUND, SCHEMA_NOT_FOUND.
+   */
   lookUp(subject: string, schema: SchemaDefinition, { normalize = false } = {}): Promise<RegisteredSchema> {
     return this.#identify(subject, '', schema, normalize);
   }
@@ -105,7 +113,9 @@ export class SchemaRegistry {
   /**
    * Returns the schema with this ID. Pass the record's subject, because each context of a registry has its own IDs.
    *
-   * If the subject names a context, the ID is looked up there. Otherwise, the registry prefers a context that has a subject of this name with this ID. Errors: RegistryError SCHEMA_NOT_FOUND.
+   * If the subject names a context, the ID is looked up there. Otherwise, the registry prefers a context that has a subject of this name with this ID.
+   *
+   * @throws RegistryError SCHEMA_NOT_FOUND.
    */
   schema(id: number, subject?: string): Promise<RegisteredSchema> {
     const scope = contextPrefixOf(subject) || subject;
@@ -120,7 +130,9 @@ export class SchemaRegistry {
    * Returns the schema with this GUID. The result may lack the numeric ID, because IDs depend on the registry context.
    *
    * Pass the record's subject, which determines the context. A GUID covers only the names of a schema's references, and the same name may mean a different schema in each context.
-   * Errors: RegistryError SCHEMA_NOT_FOUND; SchemaError if it is unclear which context is meant.
+   *
+   * @throws RegistryError SCHEMA_NOT_FOUND.
+   * @throws SchemaError if it is unclear which context is meant.
    */
   async schemaByGuid(guid: string, subject = ''): Promise<RegisteredSchema> {
     const found = await this.#byGuid.load(guid, () => this.#get<RegisteredSchema>(`/schemas/guids/${guid}`));
@@ -146,14 +158,22 @@ export class SchemaRegistry {
     throw new SchemaError(`several contexts have the schema ${guid}; name the context in the option subject`);
   }
 
-  /** Returns one version of a subject, even if it is soft-deleted. Errors: RegistryError SUBJECT_NOT_FOUND, VERSION_NOT_FOUND. */
+  /**
+   * Returns one version of a subject, even if it is soft-deleted.
+   *
+   * @throws RegistryError SUBJECT_NOT_FOUND, VERSION_NOT_FOUND.
+   */
   version(subject: string, version: number): Promise<RegisteredSchema> {
     // A schema may refer to versions that have since been soft-deleted.
     const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
     return this.#versions.load(path, () => this.#get(path, { deleted: true }));
   }
 
-  /** Returns the latest version of a subject. The result is cached for `latestTtlMs`. Errors: RegistryError SUBJECT_NOT_FOUND. */
+  /**
+   * Returns the latest version of a subject. The result is cached for `latestTtlMs`.
+   *
+   * @throws RegistryError SUBJECT_NOT_FOUND.
+   */
   async latest(subject: string): Promise<RegisteredSchema> {
     const kept = this.#latest.get(subject);
     if (kept !== undefined && performance.now() - kept.atMs > this.latestTtlMs) this.#latest.delete(subject);
@@ -167,7 +187,11 @@ export class SchemaRegistry {
     return this.#get('/subjects');
   }
 
-  /** Returns the version numbers of a subject. Errors: RegistryError SUBJECT_NOT_FOUND. */
+  /**
+   * Returns the version numbers of a subject.
+   *
+   * @throws RegistryError SUBJECT_NOT_FOUND.
+   */
   versions(subject: string): Promise<number[]> {
     return this.#get(`/subjects/${encodeURIComponent(subject)}/versions`);
   }
@@ -222,12 +246,21 @@ export class SchemaRegistry {
     return step.value;
   }
 
-  /** Loads the schema's references and parses it. Errors: RegistryError; SchemaError if the schema is invalid. */
+  /**
+   * Loads the schema's references and parses it.
+   *
+   * @throws RegistryError
+   * @throws SchemaError if the schema is invalid.
+   */
   async parse(schema: SchemaDefinition): Promise<ReturnType<typeof parseSchema>> {
     return parseSchema(schema.schemaType ?? 'AVRO', schema.schema, await this.references(schema));
   }
 
-  /** Sends any other call of the REST API, and returns the parsed response. Errors: RegistryError. */
+  /**
+   * Sends any other call of the REST API, and returns the parsed response.
+   *
+   * @throws RegistryError
+   */
   call(...parameters: Parameters<RegistryHttp['call']>): Promise<unknown> {
     return this.#http.call(...parameters);
   }

@@ -431,8 +431,9 @@ export class Table<K, V> {
   }
 
   /**
-   * The table's state store, for interactive queries and for reading in `process`. Access it before the application starts, because that may materialize the table. Errors: `StreamsError` for a derived table that was given no `name`.
+   * The table's state store, for interactive queries and for reading in `process`. Access it before the application starts, because that may materialize the table.
    *
+   * @throws StreamsError for a derived table that was given no `name`.
    * @example
    * const store = customers.store;
    * const streams = await startStreams(kafka, app, { applicationId: 'shop' });

@@ -38,8 +38,7 @@ type Some<T> = NonNullable<T>;
 /**
  * The processing graph of an application, from its input topics to its outputs. It combines Java's `StreamsBuilder` and `Topology`. It is only a description: run it with `startStreams` or a `TestDriver`.
  *
- * Errors: a method throws a `StreamsError` with the code TOPOLOGY if an operation lacks a name or a serde, or has an invalid option.
- *
+ * @throws a method throws a `StreamsError` with the code TOPOLOGY if an operation lacks a name or a serde, or has an invalid option.
  * @example
  * const app = new Topology();
  * app
@@ -230,7 +229,10 @@ export class Topology {
     return (format === 'mermaid' ? describeAsMermaid : describeAsText)(this.#graph.nodes);
   }
 
-  /** @internal Builds the execution plan for an application ID. Errors: `StreamsError` if the topology is empty, or if names collide. */
+  /**
+   * @internal Builds the execution plan for an application ID.
+   * @throws StreamsError if the topology is empty, or if names collide.
+   */
   plan(applicationId: string): Plan {
     return makePlan(this.#graph, applicationId);
   }

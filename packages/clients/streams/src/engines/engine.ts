@@ -15,7 +15,11 @@ export interface TableWrite {
   readonly checkpoint: string;
 }
 
-/** The local database of one task, with a table for each store. Errors: `CorruptedStateError` if the database should be deleted and restored; any other error is fatal. */
+/**
+ * The local database of one task, with a table for each store.
+ *
+ * @throws CorruptedStateError if the database should be deleted and restored; any other error is fatal.
+ */
 export interface Database {
   /** The checkpoints by table, as they were when the database was opened. */
   readonly checkpoints: ReadonlyMap<string, string>;

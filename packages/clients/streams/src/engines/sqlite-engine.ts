@@ -25,7 +25,7 @@ export class SqliteEngine implements Engine {
   /** Runs one write at a time. Otherwise, tasks that are revoked together would all encode their changes in one turn of the event loop. */
   readonly #writes = new ConcurrencyLimit(1);
 
-  /** Errors: `StorageError` if it cannot lock a directory in `parent`. */
+  /** @throws StorageError if it cannot lock a directory in `parent`. */
   constructor(parent: string, { clock, random }: { readonly clock: Clock; readonly random: Random }) {
     this.#directory = lockDirectory(parent, random);
     this.identity = this.#directory.identity;

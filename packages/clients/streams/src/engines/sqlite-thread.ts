@@ -107,7 +107,11 @@ export class SqliteThread {
   #lastJob: Promise<Outcome> | undefined;
   #isClosed = false;
 
-  /** Runs a job after all earlier ones. The job's chunks are transferred to the thread. Errors: those of SQLite, with their `errcode`. */
+  /**
+   * Runs a job after all earlier ones. The job's chunks are transferred to the thread.
+   *
+   * @throws the errors of SQLite, with their `errcode`.
+   */
   async run(job: Job): Promise<Outcome> {
     if (this.#isClosed) throw new Error('the state has been closed');
     const buffers = job.kind === 'write' ? job.writes.flatMap(({ chunks }) => chunks.map(({ buffer }) => buffer)) : [];

@@ -23,7 +23,11 @@ const MAX_DIRECTORIES = 256;
 const SQLITE_BUSY = 5;
 const CORRUPTION_CODES = [11, 26];
 
-/** Returns the directory to use when `stateDirectory` is not set. Errors: `StorageError`. */
+/**
+ * Returns the directory to use when `stateDirectory` is not set.
+ *
+ * @throws StorageError
+ */
 export function defaultStateDirectory(): string {
   try {
     return privateDirectory('skarab-streams');
@@ -33,7 +37,11 @@ export function defaultStateDirectory(): string {
   }
 }
 
-/** Locks the first free numbered subdirectory of `parent`. Errors: `StorageError`. */
+/**
+ * Locks the first free numbered subdirectory of `parent`.
+ *
+ * @throws StorageError
+ */
 export function lockDirectory(parent: string, random: Random): StateDirectory {
   try {
     checkOwnership(parent, { claim: true });

@@ -95,14 +95,24 @@ export class ChangelogReader {
     return [...this.#restores].map(([assigned, restore]) => progressOf(assigned, restore));
   }
 
-  /** Returns how many partitions a topic has. Errors: `KafkaError`, which is retriable if the topic is unknown. */
+  /**
+   * Returns how many partitions a topic has.
+   *
+   * @throws KafkaError, which is retriable if the topic is unknown.
+   */
   async partitionCountOf(topic: string, timeoutMs: number): Promise<number> {
     const { cluster } = this.#reader.context;
     await cluster.leaderOf(topic, 0, timeoutMs);
     return cluster.metadata.partitionCountOf(topic);
   }
 
-  /** Restores a store from its checkpoint up to `end`. Errors: `CorruptedStateError`; `ClientError`; the reason of the signal. */
+  /**
+   * Restores a store from its checkpoint up to `end`.
+   *
+   * @throws CorruptedStateError
+   * @throws ClientError
+   * @throws the signal's abort reason.
+   */
   async restore(changelog: Changelog, end: RestoreEnd, signal: AbortSignal): Promise<void> {
     const reader = this.#reader;
     const place = { topic: changelog.store.plan.changelog!, partition: changelog.partition };

@@ -42,7 +42,11 @@ export class GlobalTables {
     return this.#loaded.get(name)?.stores.get(name);
   }
 
-  /** Checks that the topics of the global tables exist. Other errors are ignored here, because loading the tables handles them. Errors: `KafkaError` if a topic is missing. */
+  /**
+   * Checks that the topics of the global tables exist. Other errors are ignored here, because loading the tables handles them.
+   *
+   * @throws KafkaError if a topic is missing.
+   */
   async checkTopics(): Promise<void> {
     const check = (plan: StorePlan) =>
       this.#partitionCountOf(plan).catch((error: KafkaError) => {

@@ -63,12 +63,22 @@ export class GroupSession {
     this.#loop.schedule();
   }
 
-  /** Fetches the committed offsets, keyed by `nameOf(partition)`. It waits until no open transaction has pending offsets for these partitions. Errors: `ClientError`; the reason of the signal. */
+  /**
+   * Fetches the committed offsets, keyed by `nameOf(partition)`. It waits until no open transaction has pending offsets for these partitions.
+   *
+   * @throws ClientError
+   * @throws the signal's abort reason.
+   */
   committed(partitions: readonly TopicPartition[], signal: AbortSignal): Promise<Map<string, CommittedPosition>> {
     return this.#offsets.fetch(partitions, { timeoutMs: this.#dependencies.timeoutMs, signal });
   }
 
-  /** Commits without a transaction. Errors: `ClientError`; the reason of the signal. */
+  /**
+   * Commits without a transaction.
+   *
+   * @throws ClientError
+   * @throws the signal's abort reason.
+   */
   commit(offsets: readonly OffsetToCommit[], signal: AbortSignal): Promise<void> {
     const owned = offsets.map((offset) => ({ ...offset, lifetime: undefined, topicId: ZERO_UUID }));
     return this.#offsets.commit(owned, { timeoutMs: this.#dependencies.timeoutMs, signal });

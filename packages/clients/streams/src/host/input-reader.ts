@@ -49,7 +49,12 @@ export class InputReader {
     });
   }
 
-  /** Finds the start offset of each input. This is the committed offset if that is valid. Otherwise, the reset policy selects the offset. Errors: `ClientError`, with the code NO_OFFSET if a reset is needed and the policy is `none`; the reason of the signal. */
+  /**
+   * Finds the start offset of each input. This is the committed offset if that is valid. Otherwise, the reset policy selects the offset.
+   *
+   * @throws ClientError, with the code NO_OFFSET if a reset is needed and the policy is `none`.
+   * @throws the signal's abort reason.
+   */
   async find(inputs: readonly WantedInput[], signal: AbortSignal): Promise<InputStart[]> {
     const [firsts, stables, ends] = await Promise.all([
       this.reader.offsetsAt('earliest', inputs, { signal }),

@@ -31,7 +31,7 @@ export class MemberQuery {
   readonly #subtopology: Subtopology | undefined;
   readonly #options: QueryOptions;
 
-  /** Errors: `StateError` if the application has no such store. */
+  /** @throws StateError if the application has no such store. */
   constructor(member: Member, name: string, options: QueryOptions) {
     const { subtopologies, globalStores } = member.dependencies.plan;
     const all = [...subtopologies.flatMap(({ stores }) => stores), ...globalStores];

@@ -38,7 +38,11 @@ export class Member {
   readonly querySerdes: QuerySerdes;
   /** Resolves once the member has joined the group and its producer is ready. */
   readonly joined: Promise<void>;
-  /** Resolves when the member has shut down. Errors: rejects with the fatal error, if there was one. */
+  /**
+   * Resolves when the member has shut down.
+   *
+   * @throws Error with the fatal error, if there was one.
+   */
   readonly ended: Promise<void>;
   isClosing = false;
   readonly #cluster: Cluster;
@@ -48,7 +52,10 @@ export class Member {
   /** The first error that occurred during shutdown, after the task loop had stopped. */
   #lateFailure: { readonly error: unknown } | undefined;
 
-  /** Errors: `ConfigError`; `StorageError` if the state directory cannot be used. */
+  /**
+   * @throws ConfigError
+   * @throws StorageError if the state directory cannot be used.
+   */
   constructor(cluster: Cluster, plan: Plan, config: StreamsConfig, givenEngine?: Engine) {
     const { applicationId: groupId } = config;
     const clientId = cluster.withDefaults({})['clientId'] ?? groupId;

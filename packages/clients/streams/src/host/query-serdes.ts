@@ -13,7 +13,11 @@ export class QuerySerdes {
     this.#clock = clock;
   }
 
-  /** Resolves when the store's serdes are ready. Errors: those of the serdes, until the first load has succeeded. */
+  /**
+   * Resolves when the store's serdes are ready.
+   *
+   * @throws the errors of the serdes, until the first load has succeeded.
+   */
   prepare(plan: StorePlan): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
     let known = this.#known.get(plan);

@@ -78,7 +78,11 @@ export class RecordCollector {
     return this.#producer.metrics();
   }
 
-  /** Begins a transaction. With at-least-once, it does nothing. Errors: `ClientError`. */
+  /**
+   * Begins a transaction. With at-least-once, it does nothing.
+   *
+   * @throws ClientError
+   */
   async begin(): Promise<void> {
     if (this.#dependencies.options.transactionalId !== undefined)
       this.#transaction = await this.#producer.beginTransaction();
@@ -117,7 +121,11 @@ export class RecordCollector {
     this.isFull = false;
   }
 
-  /** Commits all records so far with these offsets. After an error, the outcome may be unknown. Errors: `KafkaError`. */
+  /**
+   * Commits all records so far with these offsets. After an error, the outcome may be unknown.
+   *
+   * @throws KafkaError
+   */
   async commit(offsets: readonly OffsetToCommit[]): Promise<void> {
     const { group } = this.#dependencies;
     if (this.failure !== undefined) throw this.failure;

@@ -38,7 +38,11 @@ export class StateManager {
     void this.#cleanUp();
   }
 
-  /** Opens a task's state, or returns the one that is already open. A corrupted database is replaced by an empty one. Errors: those of the engine. */
+  /**
+   * Opens a task's state, or returns the one that is already open. A corrupted database is replaced by an empty one.
+   *
+   * @throws the errors of the engine.
+   */
   open(name: string, plans: readonly StorePlan[]): Promise<TaskState> {
     const opened = this.#opened.get(name) ?? this.#open(name, plans, this.#closing.get(name));
     this.#opened.set(name, opened);

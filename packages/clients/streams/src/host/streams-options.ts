@@ -47,7 +47,11 @@ export interface StreamsOptions extends StreamsSettingOptions {
 
 export type StreamsConfig = StreamsSettings & Omit<StreamsOptions, keyof StreamsSettings>;
 
-/** Validates the options and fills in the defaults. Errors: `ConfigError`. */
+/**
+ * Validates the options and fills in the defaults.
+ *
+ * @throws ConfigError
+ */
 export function streamsConfig(options: StreamsOptions): StreamsConfig {
   const own = ['applicationId', 'onError', 'onEvent', 'signal', 'producer', 'consumer'];
   checkNames([...Object.keys(streamsSettings), ...own], { ...options });

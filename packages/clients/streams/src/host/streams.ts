@@ -38,19 +38,35 @@ export class Streams implements AsyncDisposable {
     this.closed = member.ended.then(() => {});
   }
 
-  /** Queries a store that keeps the history of each key. Errors: `StateError` if the application has no such store. */
+  /**
+   * Queries a store that keeps the history of each key.
+   *
+   * @throws StateError if the application has no such store.
+   */
   query<Key, Value>(
     store: Store<VersionedReader<Key, Value>, unknown>,
     options?: QueryOptions,
   ): VersionedQuery<Key, Value>;
-  /** Queries a key-value store or a table. Errors: `StateError` if the application has no such store. */
+  /**
+   * Queries a key-value store or a table.
+   *
+   * @throws StateError if the application has no such store.
+   */
   query<Key, Value>(
     store: Store<KeyValueReader<Key, Value>, unknown>,
     options?: QueryOptions,
   ): KeyValueQuery<Key, Value>;
-  /** Queries windows or sessions. Errors: `StateError` if the application has no such store. */
+  /**
+   * Queries windows or sessions.
+   *
+   * @throws StateError if the application has no such store.
+   */
   query<Key, Value>(store: Store<WindowReader<Key, Value>, unknown>, options?: QueryOptions): WindowQuery<Key, Value>;
-  /** Queries a store. Errors: `StateError` if the application has no such store. */
+  /**
+   * Queries a store.
+   *
+   * @throws StateError if the application has no such store.
+   */
   query({ name }: Store<unknown, unknown>, options: QueryOptions = {}): unknown {
     return new MemberQuery(this.#member, name, options);
   }
@@ -76,8 +92,10 @@ export class Streams implements AsyncDisposable {
   }
 
   /**
-   * Commits, leaves the group, and writes the state to the disk. Errors: the one that has ended the application; `KafkaError` with the code TIMEOUT if the
-   * commit takes longer than `timeoutMs`, by default 30 seconds. The next owners of the tasks then do that work again.
+   * Commits, leaves the group, and writes the state to the disk.
+   *
+   * @throws the error that has ended the application.
+   * @throws KafkaError with the code TIMEOUT if the commit takes longer than `timeoutMs`, by default 30 seconds. The next owners of the tasks then do that work again.
    */
   close({ timeoutMs = CLOSE_TIMEOUT_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#member.close(timeoutMs);
@@ -93,9 +111,11 @@ export class Streams implements AsyncDisposable {
 /**
  * Runs a topology as one member of an application. Start more processes with the same `applicationId` to share the work.
  *
- * Resolves once the group has accepted the member and has all its topics; the tasks may still be restoring. Errors: `ConfigError`; `KafkaError` if a topic is
- * missing, joined inputs have unequal partition counts, or the brokers cannot be reached or have no streams groups; the reason of the signal.
+ * Resolves once the group has accepted the member and has all its topics; the tasks may still be restoring.
  *
+ * @throws ConfigError
+ * @throws KafkaError if a topic is missing, joined inputs have unequal partition counts, or the brokers cannot be reached or have no streams groups.
+ * @throws the signal's abort reason.
  * @example
  * const streams = await startStreams(kafka, app, { applicationId: 'word-count' });
  * process.once('SIGTERM', () => streams.close());

@@ -78,7 +78,11 @@ export class TaskLoop {
     return this.#opening.promise;
   }
 
-  /** Runs until `stop` is called, then commits and closes all tasks. Errors: the fatal error, if there is one. */
+  /**
+   * Runs until `stop` is called, then commits and closes all tasks.
+   *
+   * @throws the fatal error, if there is one.
+   */
   async run(): Promise<void> {
     try {
       while (!this.#isStopping) await this.#round().catch((error: unknown) => this.#recover(error));
@@ -284,7 +288,11 @@ export class TaskLoop {
     }
   }
 
-  /** Aborts the work since the last commit, so that the tasks restore and repeat it. Errors: rethrows `error` if a retry cannot help. */
+  /**
+   * Aborts the work since the last commit, so that the tasks restore and repeat it.
+   *
+   * @throws `error` if a retry cannot help.
+   */
   async #recover(error: unknown): Promise<void> {
     const { group, context, telemetry, rejected, changelogReader } = this.#dependencies;
     if (this.#fatal !== undefined) throw this.#fatal.error;

@@ -87,7 +87,11 @@ export class TaskRun {
     return this.#inputs.reduce((sum, { endOffset, position }) => sum + Math.max(0, endOffset - position!.offset), 0);
   }
 
-  /** Passes fetched records to the task and processes some of them. Returns the amount of work done. Errors: those of the task. */
+  /**
+   * Passes fetched records to the task and processes some of them. Returns the amount of work done.
+   *
+   * @throws the errors of the task.
+   */
   step(): number {
     const { clock } = this.#dependencies.context;
     const startMs = clock.monotonicMs();
@@ -100,7 +104,11 @@ export class TaskRun {
     return count;
   }
 
-  /** Flushes the task and returns the offsets to commit. Returns undefined if it must be called again, for example while asynchronous calls are pending. Errors: those of the task. */
+  /**
+   * Flushes the task and returns the offsets to commit. Returns undefined if it must be called again, for example while asynchronous calls are pending.
+   *
+   * @throws the errors of the task.
+   */
   prepareCommit(): OffsetToCommit[] | undefined {
     const { partition } = this.#start.id;
     const offsets = this.#guarded(() => this.#task.prepareCommit(this.#dependencies.context.clock.nowMs()));

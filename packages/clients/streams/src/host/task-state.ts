@@ -51,7 +51,11 @@ export class TaskState {
   readonly #database: Database;
   #written: Promise<void> = Promise.resolve();
 
-  /** Opens the stores. Errors: those of the database, which is then closed. */
+  /**
+   * Opens the stores.
+   *
+   * @throws the errors of the database, which is then closed.
+   */
   constructor(name: string, database: Database, tables: ReadonlyMap<string, StorePlan>, cache: StateCache) {
     this.name = name;
     this.#database = database;

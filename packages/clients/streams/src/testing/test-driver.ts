@@ -71,7 +71,11 @@ export class TestDriver {
   #wakeUp = Promise.withResolvers<void>();
   #isClosed = false;
 
-  /** Starts the tasks. Errors: `StreamsError` if the topology is empty, or if its names collide. */
+  /**
+   * Starts the tasks.
+   *
+   * @throws StreamsError if the topology is empty, or if its names collide.
+   */
   constructor(topology: Topology, options: TestDriverOptions = {}) {
     const { applicationId = 'test', partitions = 1, now = 0, cacheBytes = 0, onError, deadLetters } = options;
     const settings = {
@@ -100,7 +104,11 @@ export class TestDriver {
     return this.#tasks.events;
   }
 
-  /** Writes records to an input topic, and resolves when they are fully processed. Errors: rejects with the `StreamsError` of a record that fails. */
+  /**
+   * Writes records to an input topic, and resolves when they are fully processed.
+   *
+   * @throws StreamsError of a record that fails.
+   */
   async send<Key, Value>(
     topic: Topic<Key, Value>,
     ...records: readonly NoInfer<TestInput<Key, Value>>[]
@@ -130,7 +138,11 @@ export class TestDriver {
     }
   }
 
-  /** Returns the records of a topic that no earlier call has returned, in the order in which they were written. Internal topics can be read, too. Errors: `StateError` for a topic that the topology does not have. */
+  /**
+   * Returns the records of a topic that no earlier call has returned, in the order in which they were written. Internal topics can be read, too.
+   *
+   * @throws StateError for a topic that the topology does not have.
+   */
   read<Key, Value>(topic: Topic<Key, Value>): TestOutput<Key, Value>[] {
     if (!this.#tasks.knows(topic.name)) throw new StateError(`the topology does not write the topic ${topic.name}`);
     const log = this.#tasks.logs.get(topic.name) ?? [];

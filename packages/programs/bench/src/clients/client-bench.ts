@@ -97,7 +97,11 @@ export class ClientBench {
     return name;
   }
 
-  /** Checks that the topic has exactly the records that were sent. Errors: Error if the count differs. */
+  /**
+   * Checks that the topic has exactly the records that were sent.
+   *
+   * @throws Error if the count differs.
+   */
   async #checkCount(topic: string, sent: number | undefined): Promise<void> {
     if (sent === undefined) return;
     await using consumer = this.#kafka.consumer();

@@ -94,7 +94,11 @@ type Read = (driver: ClientDriver, onValue: OnValue) => Promise<unknown>;
 const byRecord: Read = (driver, onValue) => driver.readRecords(onValue);
 const byBatch: Read = (driver, onValue) => driver.readBatches(onValue);
 
-/** Resolves when `count` records have been read. Errors: those of the driver. */
+/**
+ * Resolves when `count` records have been read.
+ *
+ * @throws the errors of the driver.
+ */
 function readAll(driver: ClientDriver, read: Read, count: number): Promise<void> {
   return new Promise((resolve, reject) => {
     let left = count;

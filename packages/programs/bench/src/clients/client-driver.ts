@@ -19,7 +19,11 @@ export interface ClientDriver {
   sendAll(values: readonly string[]): Promise<unknown>;
   /** Joins a new group and passes on each record of the topic, from its beginning, until `close`. */
   readRecords(onValue: OnValue): Promise<unknown>;
-  /** Like `readRecords`, but uses the library's batch API. Errors: rejects if the library has none. */
+  /**
+   * Like `readRecords`, but uses the library's batch API.
+   *
+   * @throws Error if the library has none.
+   */
   readBatches(onValue: OnValue): Promise<unknown>;
   close(): Promise<unknown>;
 }

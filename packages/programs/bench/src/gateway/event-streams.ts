@@ -20,7 +20,11 @@ export class EventStreams {
     this.#request = `GET /v1/topics/${topic}/records HTTP/1.1\r\nhost: ${url.host}\r\n\r\n`;
   }
 
-  /** Resolves when all streams wait for records. Errors: Error if one of them does not open. */
+  /**
+   * Resolves when all streams wait for records.
+   *
+   * @throws Error if one of them does not open.
+   */
   static async open(url: URL, topic: string, count: number): Promise<EventStreams> {
     const streams = new EventStreams(url, topic);
     try {
@@ -35,7 +39,11 @@ export class EventStreams {
     }
   }
 
-  /** Resolves when the streams have received this number of events in total. Errors: Error after a timeout, and if a stream has ended. */
+  /**
+   * Resolves when the streams have received this number of events in total.
+   *
+   * @throws Error after a timeout, and if a stream has ended.
+   */
   async received(events: number): Promise<void> {
     await this.#until('events', () => this.#events >= events);
   }

@@ -29,7 +29,11 @@ export class HttpConnection {
     return new HttpConnection(socket);
   }
 
-  /** Resolves when the whole response has arrived. Errors: Error unless the status is 200. */
+  /**
+   * Resolves when the whole response has arrived.
+   *
+   * @throws Error unless the status is 200.
+   */
   async exchange(request: Buffer): Promise<void> {
     this.#socket.write(request);
     for (;;) {
@@ -45,7 +49,11 @@ export class HttpConnection {
     }
   }
 
-  /** Sends a part of a streamed request, and resolves when the response has a line for it. Errors: Error unless the line reports a success. */
+  /**
+   * Sends a part of a streamed request, and resolves when the response has a line for it.
+   *
+   * @throws Error unless the line reports a success.
+   */
   async exchangePart(part: Buffer): Promise<void> {
     this.#socket.write(part);
     do await this.#more();

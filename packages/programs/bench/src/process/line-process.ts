@@ -61,7 +61,11 @@ export class LineProcess {
     return started;
   }
 
-  /** Runs a load and resolves with its result. Errors: rejects with the process's error text, or if it exits. It is killed after `timeoutMs`. */
+  /**
+   * Runs a load and resolves with its result.
+   *
+   * @throws Error with the process's error text, or if it exits. It is killed after `timeoutMs`.
+   */
   run(load: string, options: Options, timeoutMs: number, marks?: Marks): Promise<Record<string, number>> {
     if (this.#ended !== undefined) return Promise.reject(this.#ended);
     if (this.#pending !== undefined) return Promise.reject(new Error(`${this.#name} is busy`));

@@ -33,8 +33,9 @@ export const scenarios: readonly Scenario[] = [
 ];
 
 /**
- * Returns the scenarios whose names match a pattern; without patterns, those of the quick or the full run. Errors: Error if a pattern matches
- * none.
+ * Returns the scenarios whose names match a pattern; without patterns, those of the quick or the full run.
+ *
+ * @throws Error if a pattern matches none.
  */
 export function selectScenarios(
   all: readonly Scenario[],
@@ -45,7 +46,11 @@ export function selectScenarios(
   return all.filter(({ set }) => set === 'quick' || (set === 'full' && !isQuick));
 }
 
-/** Returns the scenarios or cases whose names match a pattern, where `*` matches any characters. Errors: Error if a pattern matches none. */
+/**
+ * Returns the scenarios or cases whose names match a pattern, where `*` matches any characters.
+ *
+ * @throws Error if a pattern matches none.
+ */
 export function selectByName<T extends { readonly name: string }>(all: readonly T[], patterns: readonly string[]): T[] {
   const expressions = patterns.map(
     (pattern) => new RegExp(`^${pattern.replaceAll(/[.+?^${}()|[\]\\]/g, '\\$&').replaceAll('*', '.*')}$`),

@@ -8,7 +8,11 @@ import type { Command } from '../process/server-process.ts';
 const run = promisify(execFile);
 const TIMEOUT_MS = 600_000;
 
-/** Runs a program and resolves with its standard output. Errors: rejects with the program's output if it fails. */
+/**
+ * Runs a program and resolves with its standard output.
+ *
+ * @throws Error with the program's output if it fails.
+ */
 export async function runCommand({ program, args }: Command): Promise<string> {
   try {
     const { stdout } = await run(program, args, { timeout: TIMEOUT_MS, maxBuffer: 1 << 24 });

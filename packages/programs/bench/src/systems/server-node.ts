@@ -60,7 +60,11 @@ export class ServerNode {
     if (command !== undefined) await runCommand(command);
   }
 
-  /** Starts the node and resolves when it serves requests and its metadata has all `brokers`. Errors: rejects with the end of the node's log. */
+  /**
+   * Starts the node and resolves when it serves requests and its metadata has all `brokers`.
+   *
+   * @throws Error with the end of the node's log.
+   */
   async start(brokers: number): Promise<void> {
     const server = new ServerProcess(this.system.startCommand(this.#files), this.#files.logFile);
     this.#process = server;

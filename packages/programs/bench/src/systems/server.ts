@@ -59,7 +59,11 @@ export class Server {
     return this.nodes[0]!.client;
   }
 
-  /** Creates a topic unless it exists, and waits until it serves requests. Scenarios that measure this use `wire/topics.ts`. Errors: ClientError. */
+  /**
+   * Creates a topic unless it exists, and waits until it serves requests. Scenarios that measure this use `wire/topics.ts`.
+   *
+   * @throws ClientError
+   */
   async createTopic(name: string, partitions: number, replicationFactor = 1): Promise<void> {
     await using admin = this.#admin();
     await admin.createTopics({ name, partitions, replicationFactor }).catch((error: ClientError) => {
@@ -68,13 +72,17 @@ export class Server {
     await awaitLeaders(this.client, name, partitions);
   }
 
-  /** Errors: ClientError. */
+  /** @throws ClientError */
   async deleteTopic(name: string): Promise<void> {
     await using admin = this.#admin();
     await admin.deleteTopics(name);
   }
 
-  /** Starts all nodes and resolves when they serve requests. Errors: rejects with the end of a node's log. */
+  /**
+   * Starts all nodes and resolves when they serve requests.
+   *
+   * @throws Error with the end of a node's log.
+   */
   async start(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.start(this.nodes.length * (node.system.brokers ?? 1))));
   }

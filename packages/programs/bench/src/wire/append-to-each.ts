@@ -12,7 +12,11 @@ const MAX_PARTITIONS_PER_REQUEST = 250;
 /** Connections to the running nodes, by node ID. */
 export type Clients = ReadonlyMap<number, ClientConnection>;
 
-/** Resolves when each partition has acknowledged a record. Errors: Error with the number of missing partitions on timeout. */
+/**
+ * Resolves when each partition has acknowledged a record.
+ *
+ * @throws Error with the number of missing partitions on timeout.
+ */
 export async function appendToEach(clients: Clients, name: string, partitions: number, pollMs: number): Promise<void> {
   const deadline = now() + TIMEOUT_MS;
   const missing = new Set(Array.from({ length: partitions }, (_, index) => index));

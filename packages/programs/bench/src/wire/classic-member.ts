@@ -33,7 +33,11 @@ export class ClassicMember {
     this.#groupId = groupId;
   }
 
-  /** Joins the group and receives an assignment. Repeats that if another rebalance starts. Errors: rejects with the error code's name. */
+  /**
+   * Joins the group and receives an assignment. Repeats that if another rebalance starts.
+   *
+   * @throws Error with the error code's name.
+   */
   async joinAndSync(): Promise<void> {
     for (;;) {
       const members = await this.#join();
@@ -54,7 +58,11 @@ export class ClassicMember {
     }
   }
 
-  /** Sends a heartbeat. Resolves with false if a rebalance is in progress. Errors: rejects with the error code's name. */
+  /**
+   * Sends a heartbeat. Resolves with false if a rebalance is in progress.
+   *
+   * @throws Error with the error code's name.
+   */
   async isStable(): Promise<boolean> {
     const { errorCode } = await this.#client.send(
       heartbeatApi,

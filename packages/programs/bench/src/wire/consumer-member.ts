@@ -27,7 +27,11 @@ export class ConsumerMember {
     return this.#owned.reduce((sum, { partitions }) => sum + partitions.length, 0);
   }
 
-  /** Sends a heartbeat. The first one joins the group and needs the subscribed topic. Errors: rejects with the error code's name. */
+  /**
+   * Sends a heartbeat. The first one joins the group and needs the subscribed topic.
+   *
+   * @throws Error with the error code's name.
+   */
   async heartbeat(topic?: string): Promise<void> {
     const response = await this.#client.send(
       consumerGroupHeartbeatApi,

@@ -16,7 +16,11 @@ export interface Readiness {
   readonly checkAlive?: () => void;
 }
 
-/** Connects as soon as the server is ready. Errors: rejects if `checkAlive` throws a FatalError, and after `timeoutMs`. */
+/**
+ * Connects as soon as the server is ready.
+ *
+ * @throws Error if `checkAlive` throws a FatalError, and after `timeoutMs`.
+ */
 export async function connectWhenReady(
   address: Address,
   { brokers: expected = 1, timeoutMs, checkAlive = () => {} }: Readiness,

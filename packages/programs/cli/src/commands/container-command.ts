@@ -91,7 +91,11 @@ export function containerCommand(
   };
 }
 
-/** Merges the properties of the file, the environment and `--set`, with later ones winning. The defaults apply only if neither file nor environment set anything. Errors: StateError. */
+/**
+ * Merges the properties of the file, the environment and `--set`, with later ones winning. The defaults apply only if neither file nor environment set anything.
+ *
+ * @throws StateError
+ */
 function containerProperties(values: OptionValues<typeof options>, env: Environment): Map<string, string> {
   // Only the default configuration file may be missing. A file that the user has named must exist. Without it, this node would start with the defaults and form a cluster of its own. It would then serve clients that are meant for another cluster.
   const isOptional = values.config === options.config.default || values.prepare !== undefined;
@@ -113,7 +117,11 @@ function missingRoles(names: readonly string[]): string {
   return `Missing required configuration "process.roles": ${advice}`;
 }
 
-/** Returns the arguments for formatting the log directories, or undefined if there is nothing to format. Errors: StateError. */
+/**
+ * Returns the arguments for formatting the log directories, or undefined if there is nothing to format.
+ *
+ * @throws StateError
+ */
 function formatArguments(
   values: OptionValues<typeof options>,
   config: BrokerConfig,
@@ -130,7 +138,11 @@ function formatArguments(
   return { ...release, standalone: false, noInitialControllers: joins, ...(!joins && { initialControllers }) };
 }
 
-/** Rejects several controllers without a list of voters, because each would bootstrap a quorum of its own. Errors: StateError. */
+/**
+ * Rejects several controllers without a list of voters, because each would bootstrap a quorum of its own.
+ *
+ * @throws StateError
+ */
 function checkQuorum(config: BrokerConfig): void {
   const bootstrapsQuorum = config.processRoles.has('controller') && config.quorumVoters.size === 0;
   if (bootstrapsQuorum && (config.get('controller.quorum.bootstrap.servers') ?? []).length > 1)

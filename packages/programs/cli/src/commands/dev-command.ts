@@ -132,7 +132,11 @@ export function devCommand(
   };
 }
 
-/** Separates the options from the command after `--`. Errors: UsageError if no command follows `--`. */
+/**
+ * Separates the options from the command after `--`.
+ *
+ * @throws UsageError if no command follows `--`.
+ */
 function splitCommand(args: readonly string[]): { own: readonly string[]; command: readonly string[] | undefined } {
   const end = args.indexOf('--');
   if (end < 0) return { own: args, command: undefined };

@@ -50,7 +50,11 @@ export interface ObservabilityValues {
   readonly 'client-metrics-url'?: string | undefined;
 }
 
-/** Returns the addresses that are set. Errors: UsageError. */
+/**
+ * Returns the addresses that are set.
+ *
+ * @throws UsageError
+ */
 export function observabilityAddresses(values: ObservabilityValues): {
   observability?: Address & { readonly allowedHosts?: readonly string[] };
   clientMetricsUrl?: URL;
@@ -84,7 +88,7 @@ export interface HostShape {
   readonly portStep: number;
 }
 
-/** Errors: UsageError. */
+/** @throws UsageError */
 export function hostShape(values: HostValues): HostShape {
   const count = (option: keyof HostValues, fallback: number, max: number): number => {
     const text = values[option] || String(fallback);
@@ -112,7 +116,11 @@ export interface Address {
 
 const DEFAULT_LOG_DIR = './data';
 
-/** Applies options to the properties of a file. If the file has no `process.roles`, the node is both broker and controller. Errors: UsageError. */
+/**
+ * Applies options to the properties of a file. If the file has no `process.roles`, the node is both broker and controller.
+ *
+ * @throws UsageError
+ */
 export function nodeProperties(
   values: NodeOptionValues,
   file: ReadonlyMap<string, string> = new Map(),
@@ -137,7 +145,11 @@ export function nodeProperties(
   return withSettings(properties, values.set);
 }
 
-/** Applies the values of `--set`. Errors: UsageError. */
+/**
+ * Applies the values of `--set`.
+ *
+ * @throws UsageError
+ */
 export function withSettings(properties: ReadonlyMap<string, string>, set: readonly string[]): Map<string, string> {
   const result = new Map(properties);
   for (const pair of set) {
@@ -188,7 +200,11 @@ const isWildcard = (host: string): boolean => host === '' || host === '0.0.0.0' 
 
 const show = ({ host, port }: Address): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
-/** Parses the HTTP URL of an option. Errors: UsageError, whose message omits the URL because it may contain a password. */
+/**
+ * Parses the HTTP URL of an option.
+ *
+ * @throws UsageError, whose message omits the URL because it may contain a password.
+ */
 function parseHttpUrl(option: string, text: string): URL {
   const url = URL.parse(text);
   if (url === null || !/^https?:$/.test(url.protocol))

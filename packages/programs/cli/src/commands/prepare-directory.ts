@@ -36,7 +36,7 @@ export function formattedClusterId(config: BrokerConfig): string | undefined {
   return parseProperties(readFileSync(join(config.metadataLogDir, 'meta.properties'), 'utf8')).get('cluster.id');
 }
 
-/** Errors: StateError if the directory is formatted for a cluster other than `wanted`. */
+/** @throws StateError if the directory is formatted for a cluster other than `wanted`. */
 export function checkCluster(config: BrokerConfig, wanted: string | undefined): void {
   const found = formattedClusterId(config);
   if (wanted === undefined || found === undefined || found === wanted) return;

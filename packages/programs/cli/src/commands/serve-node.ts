@@ -9,7 +9,11 @@ import { ServiceManager } from '../systemd/service-manager.ts';
 import { hostShape, observabilityAddresses } from './node-options.ts';
 import type { ServedNode } from './served-node.ts';
 
-/** Resolves with the exit code. Errors: `UsageError` for an invalid option, `StateError` if the nodes of the host cannot run. */
+/**
+ * Resolves with the exit code.
+ *
+ * @throws UsageError for an invalid option, `StateError` if the nodes of the host cannot run.
+ */
 export async function serveNode(context: ProgramContext, served: ServedNode): Promise<number> {
   const { env, endRequested, onHangup } = context;
   const { config, logger, loadStartNode, values } = served;

@@ -40,11 +40,15 @@ const SECRET_CONTENTS = {
 
 export interface Secrets {
   readonly directory: string;
-  /** Errors: Node's error if the file cannot be read. */
+  /** @throws Node's error if the file cannot be read. */
   readonly read: (path: string) => string;
 }
 
-/** Returns the properties that the environment sets. Errors: ConfigError for a malformed escape, and those of `secrets.read`. */
+/**
+ * Returns the properties that the environment sets.
+ *
+ * @throws ConfigError for a malformed escape, and those of `secrets.read`.
+ */
 export function imageProperties(env: Environment, secrets: Secrets): Map<string, string> {
   return propertiesOf(withListeners(withSecrets(withoutServiceLinks(env), secrets)));
 }

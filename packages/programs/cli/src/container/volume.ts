@@ -23,7 +23,11 @@ export function writeProblem(directory: string): string | undefined {
   }
 }
 
-/** Checks the container's volume. Only the metadata log directory is checked, because a node keeps running if one of its other log directories fails. Errors: StateError. */
+/**
+ * Checks the container's volume. Only the metadata log directory is checked, because a node keeps running if one of its other log directories fails.
+ *
+ * @throws StateError
+ */
 export function checkVolume(config: BrokerConfig, clusterId: string | undefined): void {
   const directory = config.metadataLogDir;
   const problem = writeProblem(directory);

@@ -16,7 +16,11 @@ export interface ChildCommandOptions {
   readonly endRequested: Promise<string>;
 }
 
-/** Resolves with the exit code of the command; 128 + N if signal N ended it. Errors: StateError if it cannot be started. */
+/**
+ * Resolves with the exit code of the command; 128 + N if signal N ended it.
+ *
+ * @throws StateError if it cannot be started.
+ */
 export function runCommand({ command, env, endRequested, ...addresses }: ChildCommandOptions): Promise<number> {
   const { bootstrapServers, services } = addresses;
   const [program = '', ...args] = command;

@@ -113,7 +113,11 @@ async function sendEmails(kafka: Kafka, signal: AbortSignal): Promise<void> {
   await consumer.forEach(() => {});
 }
 
-/** Resolves with the function that stops the shop, once its topics have records. Errors: ClientError. */
+/**
+ * Resolves with the function that stops the shop, once its topics have records.
+ *
+ * @throws ClientError
+ */
 export async function startShop(
   bootstrapServers: string,
   registryUrl: string | undefined,

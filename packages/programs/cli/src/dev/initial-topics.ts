@@ -13,7 +13,11 @@ const DEFAULT_PARTITIONS = -1;
 /** Limits the messages in flight. */
 const MESSAGES_AT_ONCE = 1000;
 
-/** Parses topics, each `NAME` or `NAME:PARTITIONS`. Errors: UsageError. */
+/**
+ * Parses topics, each `NAME` or `NAME:PARTITIONS`.
+ *
+ * @throws UsageError
+ */
 export function parseTopics(texts: readonly string[]): InitialTopic[] {
   const topics = texts.map(parseTopic);
   const names = topics.map(({ name }) => name);
@@ -28,7 +32,10 @@ function parseTopic(text: string): InitialTopic {
   return { name, partitions: partitions === undefined ? DEFAULT_PARTITIONS : Number(partitions) };
 }
 
-/** Errors: `ApiError` for a topic; KafkaError SEED names the line of a message that cannot be produced. */
+/**
+ * @throws ApiError for a topic.
+ * @throws KafkaError SEED names the line of a message that cannot be produced.
+ */
 export async function createInitialTopics(
   node: RunningNode,
   topics: readonly InitialTopic[],

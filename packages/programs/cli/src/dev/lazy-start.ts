@@ -7,7 +7,11 @@ import type { Service } from '@skarab/service';
 const HOST = '127.0.0.1';
 const MAX_CONNECTIONS = 256;
 
-/** `start` must run the service on another port of the same host. Errors: TransportError LISTEN. */
+/**
+ * `start` must run the service on another port of the same host.
+ *
+ * @throws TransportError LISTEN.
+ */
 export async function startOnFirstConnection(
   port: number,
   start: () => Promise<Service>,

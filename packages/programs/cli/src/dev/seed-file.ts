@@ -9,7 +9,11 @@ export interface SeedMessage {
   readonly place: string;
 }
 
-/** Returns the messages in the order of their lines; empty lines are skipped. Errors: KafkaError SEED names the first invalid line. */
+/**
+ * Returns the messages in the order of their lines; empty lines are skipped.
+ *
+ * @throws KafkaError SEED names the first invalid line.
+ */
 export function parseSeedFile(path: string, text: string): SeedMessage[] {
   const lines = text.split('\n').map((line, i) => ({ line: line.trim(), place: `${path}:${i + 1}` }));
   return lines.filter(({ line }) => line !== '').map(({ line, place }) => parseLine(line, place));

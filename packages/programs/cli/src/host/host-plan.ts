@@ -43,7 +43,11 @@ const STORE_BUDGETS = [
 ];
 const MAX_PORT = 65_535;
 
-/** Returns the nodes, beginning with the first. Errors: StateError. */
+/**
+ * Returns the nodes, beginning with the first.
+ *
+ * @throws StateError
+ */
 export function planHost(host: Host): PlannedNode[] {
   checkFirst(host);
   const nodes = Array.from({ length: host.nodes }, (_, index) => planNode(host, index));

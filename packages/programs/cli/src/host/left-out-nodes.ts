@@ -16,7 +16,11 @@ function namesIn(directory: string): string[] {
   }
 }
 
-/** Checks the nodes that have run on this host before but are not started now. It warns about such a node if it has no partitions. Errors: StateError if it has partitions, which the cluster would silently lack. */
+/**
+ * Checks the nodes that have run on this host before but are not started now. It warns about such a node if it has no partitions.
+ *
+ * @throws StateError if it has partitions, which the cluster would silently lack.
+ */
 export function checkLeftOutNodes(first: BrokerConfig, nodes: number, logger: Logger): void {
   const found = [...new Set([first.metadataLogDir, ...first.logDirs])].flatMap((directory) => {
     const parent = join(directory, FURTHER_NODES_DIRECTORY);

@@ -13,7 +13,11 @@ import type { NodeSetup } from './messages.ts';
 import { type Member, NodeGroup } from './node-group.ts';
 import { spawnNode } from './node-process.ts';
 
-/** Resolves with the exit code. Errors: StateError if the nodes cannot be derived, or one with partitions is left out. */
+/**
+ * Resolves with the exit code.
+ *
+ * @throws StateError if the nodes cannot be derived, or one with partitions is left out.
+ */
 export function runHost(
   { env, endRequested, onHangup }: ProgramContext,
   { config: first, logger, output, values }: ServedNode,
@@ -55,7 +59,11 @@ export function runHost(
   return group.run();
 }
 
-/** Rejects a node that is formatted for another cluster, because it would wait for its controller forever. Errors: StateError. */
+/**
+ * Rejects a node that is formatted for another cluster, because it would wait for its controller forever.
+ *
+ * @throws StateError
+ */
 function checkOneCluster(first: BrokerConfig, nodes: readonly PlannedNode[]): void {
   const wanted = formattedClusterId(first);
   for (const { config } of nodes) {

@@ -60,8 +60,9 @@ export function kafkaServerStart(loadStartNode: () => Promise<StartNode>): Progr
 }
 
 /**
- * Parses `--override key=value` and `--override=key=value`. Errors: Error that names any other argument, after the file has been read as in
- * Kafka.
+ * Parses `--override key=value` and `--override=key=value`.
+ *
+ * @throws Error that names any other argument, after the file has been read as in Kafka.
  */
 function* parseOverrides(args: readonly string[]): Generator<[string, string]> {
   for (let at = 0; at < args.length; at++) {

@@ -19,7 +19,11 @@ export class LogFile implements Output {
   #descriptor: number;
   #size: number;
 
-  /** Appends to the file and creates its directory if necessary. Errors: Node's error if the file cannot be opened. */
+  /**
+   * Appends to the file and creates its directory if necessary.
+   *
+   * @throws Node's error if the file cannot be opened.
+   */
   constructor(path: string, maxBytes = MAX_BYTES) {
     this.#path = path;
     this.#maxBytes = maxBytes;

@@ -21,7 +21,11 @@ export const logFileOption = {
   },
 } as const;
 
-/** Returns the output for log lines. Errors: Node's error if the file cannot be opened. */
+/**
+ * Returns the output for log lines.
+ *
+ * @throws Node's error if the file cannot be opened.
+ */
 export function logOutput(
   { 'log-file': path }: { readonly 'log-file'?: string | undefined },
   { stdout, onHangup }: Pick<ProgramContext, 'stdout' | 'onHangup'>,
@@ -32,7 +36,11 @@ export function logOutput(
   return file;
 }
 
-/** Opens a logger that writes to `output` and whose levels can be changed later. Errors: UsageError. */
+/**
+ * Opens a logger that writes to `output` and whose levels can be changed later.
+ *
+ * @throws UsageError
+ */
 export async function openLogger(
   values: { readonly 'log-level': string; readonly 'log-format'?: string | undefined },
   output: Output,

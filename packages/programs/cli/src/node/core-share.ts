@@ -4,7 +4,8 @@ import type { Environment } from '@skarab/command-line';
 
 /**
  * Returns how many cores this node may keep busy, which is at least one. The variable SKARAB_CORES overrides the number of cores of the machine or container.
- * Errors: ConfigError if SKARAB_CORES is not a positive integer.
+ *
+ * @throws ConfigError if SKARAB_CORES is not a positive integer.
  */
 export function coreShare(env: Environment): number {
   const text = env['SKARAB_CORES'] || String(os.availableParallelism());

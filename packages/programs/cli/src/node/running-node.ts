@@ -8,9 +8,17 @@ export interface RunningNode {
   /** `HOST:PORT` for clients, with the port that was bound if the configuration has port 0. */
   readonly bootstrapServers: string;
   readonly clusterId: string;
-  /** Creates a topic unless it exists; -1 partitions stands for the default of the broker. Errors: `ApiError`. */
+  /**
+   * Creates a topic unless it exists; -1 partitions stands for the default of the broker.
+   *
+   * @throws ApiError
+   */
   createTopic(name: string, partitions: number, configs: Readonly<Record<string, string>>): Promise<void>;
-  /** Appends a message to a topic. Errors: `ApiError`, RangeError for an unknown partition. */
+  /**
+   * Appends a message to a topic.
+   *
+   * @throws ApiError, RangeError for an unknown partition.
+   */
   produce(topic: string, message: NewMessage): Promise<void>;
   /** Performs a controlled shutdown. */
   stop(): Promise<void>;
@@ -32,5 +40,9 @@ export interface StartNodeOptions {
   readonly clientMetricsUrl?: URL;
 }
 
-/** Starts a node. Errors: rejects if the start fails; nothing is left running. */
+/**
+ * Starts a node.
+ *
+ * @throws Error if the start fails; nothing is left running.
+ */
 export type StartNode = (config: BrokerConfig, logger: Logger, options?: StartNodeOptions) => Promise<RunningNode>;

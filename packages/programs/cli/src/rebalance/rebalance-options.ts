@@ -60,7 +60,11 @@ const OPERATIONS: Readonly<Record<string, readonly [string[], (...operands: stri
   ],
 };
 
-/** `args` are needed to distinguish options on the command line from those that environment variables set. Errors: UsageError. */
+/**
+ * `args` are needed to distinguish options on the command line from those that environment variables set.
+ *
+ * @throws UsageError
+ */
 export function buildRequest(
   [word, ...operands]: readonly string[],
   values: Values,
@@ -104,7 +108,11 @@ function diskName(text: string): { brokerId: number; path: string } {
   return { brokerId: Number(id), path };
 }
 
-/** Returns the properties that options set. Errors: UsageError. */
+/**
+ * Returns the properties that options set.
+ *
+ * @throws UsageError
+ */
 export function parseOverrides({ set, throttle }: Values): [string, string][] {
   const overrides = set.map((text): [string, string] => {
     const [, name, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];

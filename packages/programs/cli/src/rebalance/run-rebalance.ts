@@ -71,7 +71,11 @@ function openRebalancer(values: Values, { stderr }: ProgramContext): Rebalancer 
   return new Rebalancer({ kafka: Kafka.fromProperties(client), settings });
 }
 
-/** Fails if another execution is unfinished, so that the user is not asked to confirm a proposal that cannot run. Errors: RebalanceError BUSY. */
+/**
+ * Fails if another execution is unfinished, so that the user is not asked to confirm a proposal that cannot run.
+ *
+ * @throws RebalanceError BUSY.
+ */
 async function refuseIfOpen({ executions }: Rebalancer): Promise<void> {
   // Ignore errors in reading the state topic here. Starting the execution reports them.
   const status = (await executions.latest().catch(() => undefined))?.status;

@@ -8,7 +8,11 @@ import { ServiceManager } from '../systemd/service-manager.ts';
 /** A service without an HTTP server has no URL and no certificates. */
 type Running = Pick<Service, 'failed' | 'close'> & Partial<Pick<Service, 'url' | 'reloadCertificates'>>;
 
-/** Resolves with the exit code. Errors: those of the service's start and of its failure. */
+/**
+ * Resolves with the exit code.
+ *
+ * @throws the errors of the service's start and of its failure.
+ */
 export async function serve(
   title: string,
   start: () => Promise<Running>,

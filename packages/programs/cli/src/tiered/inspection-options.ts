@@ -22,7 +22,7 @@ export function withConfigOption(args: readonly string[]): readonly string[] {
   return args[0]?.startsWith('-') === false ? ['--config', ...args] : args;
 }
 
-/** Errors: `UsageError`. */
+/** @throws UsageError */
 export function parseInspectionRequest(
   values: Record<keyof typeof inspectionOptions, string | undefined>,
 ): InspectionRequest {

@@ -20,7 +20,10 @@ export class MetadataReader {
     this.#progress = progress;
   }
 
-  /** Errors: `ClientError`; `StateError` if no record arrives for a minute. */
+  /**
+   * @throws ClientError
+   * @throws StateError if no record arrives for a minute.
+   */
   async readToEnd(apply: (value: Uint8Array) => void): Promise<void> {
     const admin = this.#kafka.admin();
     const { partitions } = await admin

@@ -74,7 +74,11 @@ export function rebuild(request: RebuildRequest, context: ProgramContext): Promi
   });
 }
 
-/** Applies `--partitions`. Errors: `StateError` if that would leave out segments. */
+/**
+ * Applies `--partitions`.
+ *
+ * @throws StateError if that would leave out segments.
+ */
 function sized(plan: TopicPlan, { partitionCount }: RebuildRequest): TopicPlan {
   if (plan.action !== 'create' || partitionCount === undefined) return plan;
   if (partitionCount >= plan.partitionCount) return { ...plan, partitionCount };

@@ -8,7 +8,11 @@ import { allowedProviders, parseProperties, resolveConfigVariables } from '@skar
 import { systemProperties } from '@skarab/security';
 import { configProviders } from '../config/config-providers.ts';
 
-/** Returns the properties of a file with their placeholders. Errors: `StateError` if it cannot be read. */
+/**
+ * Returns the properties of a file with their placeholders.
+ *
+ * @throws StateError if it cannot be read.
+ */
 export function readUnresolvedProperties(file: string): ReadonlyMap<string, string> {
   let text: string;
   try {
@@ -19,7 +23,11 @@ export function readUnresolvedProperties(file: string): ReadonlyMap<string, stri
   return parseProperties(text);
 }
 
-/** Returns no properties without a file. Errors: `StateError` if it cannot be read, `ConfigError` of its configuration providers. */
+/**
+ * Returns no properties without a file.
+ *
+ * @throws StateError if it cannot be read, `ConfigError` of its configuration providers.
+ */
 export function readClientProperties(file: string | undefined, keepsProviders = false): Map<string, string> {
   if (file === undefined) return new Map();
   const providers = allowedProviders(configProviders(process.env), systemProperties(process.env));

@@ -18,7 +18,11 @@ const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 /** Kubernetes limits secrets and config maps to 1 MiB. Base64 and annotations add to that. */
 const LIMITS = { timeoutMs: 10_000, maxResponseBytes: 8 << 20 };
 
-/** Returns a provider for secrets or config maps. If a key pattern matches several values, they are joined with `separator`. Each resource is read once. Errors: `get` throws ConfigError. */
+/**
+ * Returns a provider for secrets or config maps. If a key pattern matches several values, they are joined with `separator`. Each resource is read once.
+ *
+ * @throws `get` throws ConfigError.
+ */
 export function kubernetesProvider(kind: Kind, env: Environment, separator = '\n'): ConfigProvider {
   const resources = new Map<string, ReadonlyMap<string, string>>();
   return {

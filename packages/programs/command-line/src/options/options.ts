@@ -41,7 +41,11 @@ export function envName(option: string): string {
   return `SKARAB_${option.toUpperCase().replaceAll('-', '_')}`;
 }
 
-/** Parses a command's arguments. Errors: `UsageError` for an unknown option, a missing or unexpected value, or any other argument. */
+/**
+ * Parses a command's arguments.
+ *
+ * @throws UsageError for an unknown option, a missing or unexpected value, or any other argument.
+ */
 export function parseOptions<const T extends Options>(
   options: T,
   args: readonly string[],

@@ -53,7 +53,7 @@ export const resourceText = ({ resourceType, name, patternType }: AclResource): 
 export const entryText = ({ principal, host, operation, permissionType }: AclEntry): string =>
   `(principal=${principal}, host=${host}, operation=${operation}, permissionType=${permissionType})`;
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 export function selectedPatternType(args: Arguments): string {
   const text = args.value('resource-pattern-type') ?? 'literal';
   const type = text.toUpperCase();
@@ -70,7 +70,12 @@ export function selectedResources(args: Arguments): AclResource[] {
   return patternType === 'LITERAL' && hasCluster ? [...resources, CLUSTER] : resources;
 }
 
-/** Returns the rules that --add and --remove are about. Without principals, they have no entries. Errors: `UsageError`, `StateError`. */
+/**
+ * Returns the rules that --add and --remove are about. Without principals, they have no entries.
+ *
+ * @throws UsageError
+ * @throws StateError
+ */
 export function selectedRules(args: Arguments): AclRule[] {
   const resources = selectedResources(args);
   if (resources.length === 0)
@@ -120,7 +125,7 @@ function entriesFor(args: Arguments, operations: readonly string[]): AclEntry[] 
   });
 }
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 export function principalsIn(texts: readonly string[]): string[] {
   return texts.map((text) => {
     const principal = parsePrincipal(text.trim());

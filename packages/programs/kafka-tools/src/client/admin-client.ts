@@ -18,7 +18,7 @@ export interface AdminConnection {
   readonly timeoutMs?: number | undefined;
 }
 
-/** Errors: `ConfigError` for invalid addresses and properties, `StateError` if the file cannot be read. */
+/** @throws ConfigError for invalid addresses and properties, `StateError` if the file cannot be read. */
 export function connectAdminClient(connection: AdminConnection): AdminClient {
   const { brokers, controllers, configFile, stderr, timeoutMs } = connection;
   const properties = readClientProperties(configFile);
@@ -31,7 +31,7 @@ export function connectAdminClient(connection: AdminConnection): AdminClient {
   );
 }
 
-/** Errors: `ConfigError` unless all addresses have the form HOST:PORT. */
+/** @throws ConfigError unless all addresses have the form HOST:PORT. */
 export function parseBootstrapServers(text: string): Address[] {
   return text.split(',').map((address) => {
     const [, host, port] = /^(?:\w+:\/\/)?\[?([^\]]+?)\]?:(\d+)$/.exec(address.trim()) ?? [];

@@ -8,7 +8,11 @@ import { partitionName } from './leader-requests.ts';
 /** Types of groups whose members are consumers. */
 export const CONSUMER_GROUP_TYPES = ['Classic', 'Consumer'] as const;
 
-/** Returns the groups of consumers, sorted by ID. Empty filters select all states and types. Errors: `ApiError`. */
+/**
+ * Returns the groups of consumers, sorted by ID. Empty filters select all states and types.
+ *
+ * @throws ApiError
+ */
 export function listConsumerGroups(
   client: AdminClient,
   states: readonly string[] = [],
@@ -17,7 +21,11 @@ export function listConsumerGroups(
   return listGroups(client, { states, types, protocolTypes: ['', 'consumer'] });
 }
 
-/** Returns the committed offsets of a group by `partitionName`. Errors: `ApiError`. */
+/**
+ * Returns the committed offsets of a group by `partitionName`.
+ *
+ * @throws ApiError
+ */
 export async function committedOffsets(client: AdminClient, groupId: string): Promise<Map<string, CommittedOffset>> {
   const { offsets } = onlyResult(await listGroupOffsets(client, [{ groupId }]));
   return new Map(offsets.map((offset) => [partitionName(offset), offset]));

@@ -10,7 +10,11 @@ export interface PartitionWithLeader extends TopicPartition {
 
 export const partitionName = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
-/** Returns the partitions of some topics by `partitionName`. Errors: `ApiError` for a topic. */
+/**
+ * Returns the partitions of some topics by `partitionName`.
+ *
+ * @throws ApiError for a topic.
+ */
 export async function leadersOf(
   client: AdminClient,
   topics: Iterable<string>,

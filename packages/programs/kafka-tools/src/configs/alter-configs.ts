@@ -53,7 +53,7 @@ export async function alterEntityConfigs({ args, stdout, connect }: ConfigsConte
   );
 }
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 function addedConfigs(args: ConfigsArguments): Map<string, string> {
   const file = args.value('add-config-file');
   const configs = file === undefined ? new Map<string, string>() : parseProperties(readTextFile(file));

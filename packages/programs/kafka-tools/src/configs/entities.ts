@@ -40,7 +40,7 @@ const DEFAULTS_OPTIONS = {
   'ip-defaults': 'ips',
 } as const;
 
-/** Errors: `UsageError` unless the options select one entity, or a user and a client. */
+/** @throws UsageError unless the options select one entity, or a user and a client. */
 export function selectedEntities(args: ConfigsArguments): SelectedEntities {
   const keysOf = <T extends object>(record: T): (keyof T)[] => Object.keys(record) as (keyof T)[];
   const named = keysOf(NAME_OPTIONS).filter((option) => args.has(option));

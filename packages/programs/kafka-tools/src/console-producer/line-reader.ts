@@ -21,7 +21,7 @@ export class LineReader {
   readonly #nullMarker: string | undefined;
   #lineNumber = 0;
 
-  /** Errors: `StateError` if two separators are equal. */
+  /** @throws StateError if two separators are equal. */
   constructor(properties: ReadonlyMap<string, string>) {
     const separators = {
       'key.separator': properties.get('key.separator') ?? '\t',
@@ -47,7 +47,7 @@ export class LineReader {
     this.#nullMarker = values['null.marker'];
   }
 
-  /** Errors: `StateError` if a separator is missing, unless `ignore.error` is set. */
+  /** @throws StateError if a separator is missing, unless `ignore.error` is set. */
   read(line: string): LineRecord {
     this.#lineNumber++;
     const headers = this.#parsesHeaders ? this.#upTo(line, 0, this.#headersDelimiter, 'headers delimiter') : undefined;

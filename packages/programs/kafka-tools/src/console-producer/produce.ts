@@ -46,7 +46,7 @@ export async function produce(context: ConsoleProducerContext): Promise<number> 
   throw new KafkaError(RECORDS_LOST, `${lost} ${lost === 1 ? 'record was' : 'records were'} not written`);
 }
 
-/** Errors: `StateError` for an unknown class or invalid properties. */
+/** @throws StateError for an unknown class or invalid properties. */
 function lineParser(args: ConsoleProducerContext['args']): LineParser {
   if (args.has('json')) return jsonParser();
   const name = args.value('line-reader') ?? READER_CLASS;

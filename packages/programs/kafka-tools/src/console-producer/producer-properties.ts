@@ -17,7 +17,7 @@ const SETTINGS = [
   ['max-block-ms', 'max.block.ms', undefined],
 ] as const;
 
-/** Errors: `UsageError` for an invalid number, `StateError` if a file cannot be read. */
+/** @throws UsageError for an invalid number, `StateError` if a file cannot be read. */
 export function producerProperties(args: ConsoleProducerContext['args']): Map<string, string> {
   const properties = mergedProperties(renamedValues(args, PRODUCER_CONFIG)[0], renamedValues(args, PRODUCER_PROPERTY));
   properties.set('bootstrap.servers', args.value('bootstrap-server')!);

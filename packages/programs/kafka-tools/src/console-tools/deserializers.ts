@@ -19,7 +19,7 @@ const DESERIALIZERS: Readonly<Record<string, ToText>> = {
   DoubleDeserializer: fixed('DoubleDeserializer', 8, (bytes) => doubleToText(bytes.readDoubleBE())),
 };
 
-/** Errors: `UsageError` for an unknown class. */
+/** @throws UsageError for an unknown class. */
 export function deserializer(className: string | undefined): ToText {
   if (className === undefined) return asItIs;
   const found = DESERIALIZERS[className.replace(/^org\.apache\.kafka\.common\.serialization\./, '')];

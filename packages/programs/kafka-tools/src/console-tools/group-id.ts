@@ -11,7 +11,11 @@ export interface GroupSources {
   readonly fileOption: string;
 }
 
-/** Returns the group that the options select, or undefined if no option sets a group. Errors: `UsageError` if options contradict each other, `StateError` if the file cannot be read. */
+/**
+ * Returns the group that the options select, or undefined if no option sets a group.
+ *
+ * @throws UsageError if options contradict each other, `StateError` if the file cannot be read.
+ */
 export function selectedGroup({ group, file, pairs, fileOption }: GroupSources): string | undefined {
   const given = [group, mergedProperties(file, []).get('group.id'), mergedProperties(undefined, pairs).get('group.id')];
   const groups = new Set(given.filter((id) => id !== undefined));

@@ -10,5 +10,5 @@ export type PrintedRecord = ConsumerRecord & {
   readonly deliveryCount?: number;
 };
 
-/** Errors: `StateError` if the record cannot be decoded. */
+/** @throws StateError if the record cannot be decoded. */
 export type MessageFormatter<Printed = PrintedRecord> = (record: Printed, output: RecordSink) => void;

@@ -39,7 +39,7 @@ async function remoteLogMetadataFormatter(): Promise<MessageFormatter> {
     );
 }
 
-/** Errors: `UsageError` for an unknown class, `StateError` if a file cannot be read. */
+/** @throws UsageError for an unknown class, `StateError` if a file cannot be read. */
 export async function messageFormatter(args: ToolArguments<PrintOption>): Promise<MessageFormatter> {
   if (args.has('json')) return (record, output) => output.write(`${recordJson(record)}\n`);
   const name = args.value('formatter') ?? `${PACKAGE}DefaultMessageFormatter`;

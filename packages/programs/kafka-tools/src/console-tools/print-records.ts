@@ -13,7 +13,11 @@ export interface PrintedConsumer<Received> extends AsyncIterable<Received> {
   close(): Promise<void>;
 }
 
-/** `open` returns a consumer whose loops end when the signal aborts. Resolves with the exit code. Errors: those of the consumer and of `format`. */
+/**
+ * `open` returns a consumer whose loops end when the signal aborts. Resolves with the exit code.
+ *
+ * @throws the errors of the consumer and of `format`.
+ */
 export async function printRecords<Received extends PrintedRecord>(
   { args, stdout, stderr, endRequested }: ToolContext<PrintOption>,
   open: (signal: AbortSignal) => PrintedConsumer<Received>,

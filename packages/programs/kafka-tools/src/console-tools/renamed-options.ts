@@ -12,7 +12,11 @@ export function renamedValues<Name extends string>(
   return args.values(args.has(old) ? old : current);
 }
 
-/** Prints a warning for each older name. Errors: `UsageError` if an option is present under both names. */
+/**
+ * Prints a warning for each older name.
+ *
+ * @throws UsageError if an option is present under both names.
+ */
 export function checkRenamed<Name extends string>(
   args: ToolArguments<Name>,
   renamed: readonly RenamedOption<Name>[],

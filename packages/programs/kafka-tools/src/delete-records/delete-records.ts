@@ -29,7 +29,7 @@ export async function deleteRecords({ args, stdout, connect }: DeleteRecordsCont
   }
 }
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 function parseOffsets(text: string): DeletionPoint[] {
   const { version = 1, partitions } = parseObject(text, 'The input string is not a valid JSON');
   if (version !== 1) throw new StateError(`Not supported version field value ${String(version)}`);

@@ -140,7 +140,7 @@ function* withoutPadding<Entry extends { readonly offset: number }>(
   }
 }
 
-/** Errors: `CorruptDataError`. */
+/** @throws CorruptDataError */
 function checkLastOffset(file: string, last: number, kind: 'offset' | 'time'): void {
   const base = baseOffsetOf(file);
   if (last >= base) return;

@@ -30,7 +30,11 @@ const COORDINATOR_DECODERS = [
   ['share-group-state-decoder', shareRecordCodecs],
 ] as const;
 
-/** Returns the function that formats the keys and values of records, or undefined if they are not printed. Errors: `StateError` for an unknown class. */
+/**
+ * Returns the function that formats the keys and values of records, or undefined if they are not printed.
+ *
+ * @throws StateError for an unknown class.
+ */
 export function recordTexts(args: DumpLogContext['args']): RecordText | undefined {
   const coordinator = COORDINATOR_DECODERS.find(([option]) => args.has(option));
   if (coordinator !== undefined) return (record) => coordinatorText(record, coordinator[1]);

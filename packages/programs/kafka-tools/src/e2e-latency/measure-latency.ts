@@ -71,7 +71,11 @@ export async function measureLatency(context: E2eLatencyContext): Promise<number
   return 0;
 }
 
-/** Returns the partitions of a topic, which is created if it does not exist. Errors: `ApiError`. */
+/**
+ * Returns the partitions of a topic, which is created if it does not exist.
+ *
+ * @throws ApiError
+ */
 async function partitionsOf(client: AdminClient, topic: string, text: Output): Promise<TopicPartition[]> {
   try {
     return [...(await leadersOf(client, [topic])).values()].map(({ partition }) => ({ topic, partition }));
@@ -99,7 +103,7 @@ function randomRecord(args: E2eLatencyContext['args']): SentRecord {
 /** Returns `size` copies of one random letter. */
 const randomText = (size: number): Buffer => Buffer.alloc(size, FIRST_LETTER + Math.floor(Math.random() * LETTERS));
 
-/** Errors: `StateError` if another record was received. */
+/** @throws StateError if another record was received. */
 function checkReceived({ keyBytes, valueBytes, headers }: ConsumerRecord, sent: SentRecord): void {
   const check = (part: string, read: Buffer | null, expected: Buffer | null): void => {
     if (read === null ? expected !== null : expected === null || !read.equals(expected))

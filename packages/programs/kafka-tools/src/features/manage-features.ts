@@ -58,7 +58,7 @@ function levelText(feature: string, level: number): string {
   }
 }
 
-/** Errors: `StateError` for a feature that is given twice. */
+/** @throws StateError for a feature that is given twice. */
 function collect(levels: readonly (readonly [string, number])[]): Map<string, number> {
   const collected = new Map<string, number>();
   for (const [feature, level] of levels) {

@@ -50,7 +50,7 @@ export async function getOffsets({ args, stdout, stderr, connect }: GetOffsetsCo
   }
 }
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 function parseTime(text: string): OffsetSpec {
   const time = /^[+-]?\d+$/.test(text) ? Number(text) : undefined;
   const named = time === undefined ? NAMED_TIMES.find((name) => name === text) : NAMED_TIMES[-time - 1];
@@ -61,7 +61,7 @@ function parseTime(text: string): OffsetSpec {
   );
 }
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 function partitionFilter(topic: string, ids: string | undefined): (partition: TopicPartition) => boolean {
   const matches = topicPattern(topic);
   const wanted = new Set(ids ? ids.split(',') : []);
@@ -70,7 +70,11 @@ function partitionFilter(topic: string, ids: string | undefined): (partition: To
   return ({ topic, partition }) => matches(topic) && (wanted.size === 0 || wanted.has(String(partition)));
 }
 
-/** Parses `orders:0,logs:2-5,.*:-3`. Errors: `StateError`. */
+/**
+ * Parses `orders:0,logs:2-5,.*:-3`.
+ *
+ * @throws StateError
+ */
 function parseTopicPartitions(list: string): (partition: TopicPartition) => boolean {
   const rules = list.split(',').map((rule) => {
     const match = /^([^:,]*)(?::(?:(\d*)|(\d*)-(\d*)))?$/.exec(rule);

@@ -26,7 +26,12 @@ const PARTITION_ERRORS: readonly ErrorCode[] = [
 /** The results by `partitionName`, or by topic name for a topic that does not exist. */
 type Results = Map<string, { readonly partition: TopicPartition; readonly error: ApiError | undefined }>;
 
-/** Deletes the offsets of topics such as `orders` and `orders:0,1`, and prints the outcome. Errors: `UsageError`, `TransportError`. */
+/**
+ * Deletes the offsets of topics such as `orders` and `orders:0,1`, and prints the outcome.
+ *
+ * @throws UsageError
+ * @throws TransportError
+ */
 export async function deleteGroupOffsets(
   client: AdminClient,
   groupId: string,

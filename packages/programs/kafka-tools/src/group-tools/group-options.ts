@@ -33,13 +33,17 @@ export const OFFSET_OPTIONS = {
 
 type Names = ToolArguments<keyof typeof GROUP_OPTIONS | 'group' | 'all-groups'>;
 
-/** `choices` are the two options in the order of Kafka's message. Errors: `UsageError` unless groups are selected. */
+/**
+ * `choices` are the two options in the order of Kafka's message.
+ *
+ * @throws UsageError unless groups are selected.
+ */
 export function requireGroups(args: Names, action: string, choices = '[all-groups], [group]'): void {
   if (!args.has('group') && !args.has('all-groups'))
     throw new UsageError(`Option [${action}] takes one of these options: ${choices}`);
 }
 
-/** Errors: `UsageError`. */
+/** @throws UsageError */
 export function checkDescribe(args: Names, choices?: string): void {
   requireGroups(args, 'describe', choices);
   if ((['members', 'offsets', 'state'] as const).filter((option) => args.has(option)).length > 1)
@@ -47,7 +51,7 @@ export function checkDescribe(args: Names, choices?: string): void {
   if (args.value('state') !== undefined) throw new UsageError('Option [describe] does not take a value for [state]');
 }
 
-/** Errors: `UsageError` unless exactly one of `--execute` and `--dry-run` is present, or at most one if `isOptional`. */
+/** @throws UsageError unless exactly one of `--execute` and `--dry-run` is present, or at most one if `isOptional`. */
 export function checkExecution(args: Names, isOptional = false): void {
   if (args.has('dry-run') && args.has('execute'))
     throw new UsageError('Option [reset-offsets] only accepts one of [execute] and [dry-run]');
@@ -55,7 +59,7 @@ export function checkExecution(args: Names, isOptional = false): void {
     throw new UsageError('Option [reset-offsets] takes the option: [execute] or [dry-run]');
 }
 
-/** Errors: `UsageError` if more than one option says where to reset the offsets to. */
+/** @throws UsageError if more than one option says where to reset the offsets to. */
 export function checkScenarios<Name extends string>(
   args: ToolArguments<Name>,
   scenarios: readonly Name[] = RESET_SCENARIOS as readonly string[] as readonly Name[],
@@ -63,7 +67,11 @@ export function checkScenarios<Name extends string>(
   for (const scenario of scenarios) args.exclude(scenario, ...scenarios.filter((other) => other !== scenario));
 }
 
-/** `names` are the actions as Kafka's message lists them. Errors: `UsageError` unless exactly one is present. */
+/**
+ * `names` are the actions as Kafka's message lists them.
+ *
+ * @throws UsageError unless exactly one is present.
+ */
 export function requireOneAction<Name extends string>(
   args: ToolArguments<Name>,
   actions: readonly Name[],

@@ -12,7 +12,11 @@ const NAME =
 export const isInternalTopic = (applicationId: string, topic: string): boolean =>
   topic.startsWith(`${applicationId}-`) && NAME.test(topic);
 
-/** Returns the internal topics of a group. A topic whose name does not look like that of an internal topic is reported and omitted. Errors: `ApiError`. */
+/**
+ * Returns the internal topics of a group. A topic whose name does not look like that of an internal topic is reported and omitted.
+ *
+ * @throws ApiError
+ */
 export async function internalTopicsOf(client: AdminClient, groupId: string, stdout: Output): Promise<string[]> {
   const { subtopologies } = onlyResult(await describeStreamsGroups(client, [groupId]));
   const sources = subtopologies.flatMap(({ sourceTopics }) => sourceTopics);
@@ -32,7 +36,11 @@ export async function internalTopicsOf(client: AdminClient, groupId: string, std
   });
 }
 
-/** Deletes topics. `onRefused` is called for each topic that the cluster refuses to delete. Errors: the `ApiError` of the first such topic. */
+/**
+ * Deletes topics. `onRefused` is called for each topic that the cluster refuses to delete.
+ *
+ * @throws the `ApiError` of the first such topic.
+ */
 export async function deleteTopics(
   client: AdminClient,
   names: readonly string[],

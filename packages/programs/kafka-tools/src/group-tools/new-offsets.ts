@@ -14,7 +14,13 @@ import { RESET_SCENARIOS } from './reset-scenarios.ts';
 import { parseDateTime, parseDuration } from './reset-time.ts';
 import { parseTopicPartitions } from './topic-partitions.ts';
 
-/** Returns the new offsets of partitions. `committed` has the current ones by `partitionName`. Errors: `StateError`, `UsageError`, `ApiError`. */
+/**
+ * Returns the new offsets of partitions. `committed` has the current ones by `partitionName`.
+ *
+ * @throws StateError
+ * @throws UsageError
+ * @throws ApiError
+ */
 export async function newOffsets(
   client: AdminClient,
   groupId: string,
@@ -82,7 +88,12 @@ export async function newOffsets(
   }
 }
 
-/** Returns the partitions that strings such as `orders` and `orders:0,1` name, sorted. Errors: `UsageError`, `ApiError`. */
+/**
+ * Returns the partitions that strings such as `orders` and `orders:0,1` name, sorted.
+ *
+ * @throws UsageError
+ * @throws ApiError
+ */
 export async function namedPartitions(client: AdminClient, texts: readonly string[]): Promise<TopicPartition[]> {
   const [some, whole] = [true, false].map((hasIds) => texts.filter((text) => text.includes(':') === hasIds));
   return sortPartitions([...some!.flatMap(parseTopicPartitions), ...(await leadersOf(client, whole!)).values()]);
@@ -91,7 +102,7 @@ export async function namedPartitions(client: AdminClient, texts: readonly strin
 export const sortPartitions = <Partition extends TopicPartition>(partitions: readonly Partition[]): Partition[] =>
   partitions.toSorted(byPartition);
 
-/** Errors: `StateError` if a partition does not exist or has no leader. */
+/** @throws StateError if a partition does not exist or has no leader. */
 export async function checkPartitions(client: AdminClient, partitions: readonly TopicPartition[]): Promise<void> {
   const leaders = await leadersOf(client, topicsOf(partitions));
   const names = partitions.map(partitionName);
@@ -101,7 +112,11 @@ export async function checkPartitions(client: AdminClient, partitions: readonly 
   if (leaderless.length > 0) throw new StateError(`The partitions "${leaderless.join(',')}" have no leader`);
 }
 
-/** Looks up the offset of each partition for an `OffsetSpec`, or -1 if no record matches. Errors: that of the first partition that failed. */
+/**
+ * Looks up the offset of each partition for an `OffsetSpec`, or -1 if no record matches.
+ *
+ * @throws the error of the first partition that failed.
+ */
 export async function offsetsAt(
   client: AdminClient,
   partitions: readonly TopicPartition[],

@@ -25,7 +25,11 @@ function quoted(text: string): string {
   return text.length > MAX_UNQUOTED || /[\0-,]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
-/** Reads offsets; `group` is the group of lines without one. Errors: `StateError` for a malformed line. */
+/**
+ * Reads offsets; `group` is the group of lines without one.
+ *
+ * @throws StateError for a malformed line.
+ */
 export function parseOffsets(text: string, group: string | undefined): (NewOffset & { group: string })[] {
   return text
     .split(/\r?\n/)

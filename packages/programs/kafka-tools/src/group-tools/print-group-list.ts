@@ -6,7 +6,12 @@ import { connectWithTimeout, parseNames } from './select-groups.ts';
 
 const MIN_WIDTH = 15;
 
-/** Prints the groups of a type. `states` are those that the user may select. Errors: `UsageError`, `ApiError`. */
+/**
+ * Prints the groups of a type. `states` are those that the user may select.
+ *
+ * @throws UsageError
+ * @throws ApiError
+ */
 export async function printGroupList(
   context: ToolContext<'state' | 'json' | 'timeout'>,
   type: 'Share' | 'Streams',

@@ -6,7 +6,11 @@ const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 
-/** Parses `YYYY-MM-DDThh:mm:ss.sss`, in UTC unless an offset follows. Returns milliseconds since 1970. Errors: `StateError`. */
+/**
+ * Parses `YYYY-MM-DDThh:mm:ss.sss`, in UTC unless an offset follows. Returns milliseconds since 1970.
+ *
+ * @throws StateError
+ */
 export function parseDateTime(text: string): number {
   if (!text.includes('T'))
     throw new StateError("Error parsing timestamp. It does not contain a 'T' according to ISO8601 format");
@@ -23,7 +27,11 @@ export function parseDateTime(text: string): number {
   return date.getTime() - (sign === '-' ? -offsetMs : offsetMs);
 }
 
-/** Parses `PnDTnHnMn.nS`. Returns milliseconds. Errors: `StateError`. */
+/**
+ * Parses `PnDTnHnMn.nS`. Returns milliseconds.
+ *
+ * @throws StateError
+ */
 export function parseDuration(text: string): number {
   const pattern =
     /^([+-])?P(?=.)(?:([+-]?\d+)D)?(?:T(?=.)(?:([+-]?\d+)H)?(?:([+-]?\d+)M)?(?:([+-]?\d+(?:[.,]\d*)?)S)?)?$/i;

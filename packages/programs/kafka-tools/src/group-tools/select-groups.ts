@@ -20,7 +20,11 @@ export async function selectGroups(
   return (await list()).map(({ groupId }) => groupId);
 }
 
-/** Parses names regardless of case. Errors: `UsageError`. */
+/**
+ * Parses names regardless of case.
+ *
+ * @throws UsageError
+ */
 export function parseNames<Name extends string>(
   text: string | undefined,
   valid: readonly Name[],

@@ -3,7 +3,7 @@
 import type { TopicPartition } from '@skarab/client';
 import { UsageError } from '@skarab/command-line';
 
-/** Errors: `UsageError`. */
+/** @throws UsageError */
 export function parseTopicPartitions(text: string): TopicPartition[] {
   const [topic, ids, ...more] = text.split(':');
   if (!ids || more.some(Boolean))

@@ -61,7 +61,7 @@ function selectedPartition(args: LeaderElectionContext['args']): TopicPartition[
   return topic === undefined ? undefined : [{ topic, partition: args.integer('partition')! }];
 }
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 function readPartitions(file: string): TopicPartition[] {
   const { partitions } = readJsonFile(file);
   if (!Array.isArray(partitions)) throw new StateError('Replica election data is missing "partitions" field');

@@ -48,7 +48,7 @@ function printReplicas({ voters, observers }: QuorumDescription, leader: QuorumR
   );
 }
 
-/** Errors: `StateError` for a time in the future. */
+/** @throws StateError for a time in the future. */
 function ageMs(timestampMs: number, event: string): number {
   const now = Date.now();
   if (timestampMs > 0 && timestampMs <= now) return now - timestampMs;

@@ -2,7 +2,7 @@
 import { decodeMetadataRecord, type MetadataImage, MetadataStateMachine } from '@skarab/metadata';
 import { SegmentFile } from '../segment-file.ts';
 
-/** Errors: `StateError` if the file can't be read, `CorruptDataError`. */
+/** @throws StateError if the file can't be read, `CorruptDataError`. */
 export function readImage(path: string): MetadataImage {
   using file = new SegmentFile(path);
   const metadata = new MetadataStateMachine();

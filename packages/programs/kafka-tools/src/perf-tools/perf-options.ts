@@ -22,13 +22,17 @@ export const PERF_OPTIONS = {
 
 type Name = keyof typeof PERF_OPTIONS;
 
-/** Errors: `UsageError` unless exactly one of the two options is present. */
+/** @throws UsageError unless exactly one of the two options is present. */
 export function requireOne<Option extends string>(args: ToolArguments<Option>, a: Option, b: Option): void {
   if (args.has(a) === args.has(b))
     throw new UsageError(`Exactly one of the following arguments is required: [${a}], [${b}]`);
 }
 
-/** Prints warnings for deprecated names. Errors: `UsageError`. */
+/**
+ * Prints warnings for deprecated names.
+ *
+ * @throws UsageError
+ */
 export function checkPerfOptions(args: ToolArguments<Name>, stdout: Output): void {
   requireOne(args, 'messages', 'num-records');
   args.exclude('consumer.config', 'command-config');

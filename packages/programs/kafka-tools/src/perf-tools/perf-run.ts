@@ -19,7 +19,7 @@ export interface PerfRun {
   readonly properties: Map<string, string>;
 }
 
-/** Errors: `UsageError` for an invalid number, `StateError` for an invalid date format or if a file cannot be read. */
+/** @throws UsageError for an invalid number, `StateError` for an invalid date format or if a file cannot be read. */
 export function perfRun(args: ToolArguments<keyof typeof PERF_OPTIONS>, clientId: string): PerfRun {
   const file = args.value('consumer.config') ?? args.value('command-config');
   const properties = mergedProperties(file, args.values('command-property'));

@@ -91,7 +91,11 @@ function producerProperties(args: ProducerPerfTestContext['args']): Map<string, 
   return properties;
 }
 
-/** Returns the function that makes the payload of each record. Errors: `StateError` if the file is missing or empty. */
+/**
+ * Returns the function that makes the payload of each record.
+ *
+ * @throws StateError if the file is missing or empty.
+ */
 function payloads(args: ProducerPerfTestContext['args'], text: Output): (index: number) => Uint8Array {
   if (args.has('payload-monotonic')) return (index) => Buffer.from(String(index));
   const file = args.value('payload-file');

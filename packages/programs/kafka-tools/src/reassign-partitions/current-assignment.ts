@@ -6,7 +6,11 @@ import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { type PartitionReplicas, type ReplicaDirectory, replicaName } from './reassignment-file.ts';
 
-/** Returns the partitions of the topics. Unknown topics are left out. Errors: `ApiError`. */
+/**
+ * Returns the partitions of the topics. Unknown topics are left out.
+ *
+ * @throws ApiError
+ */
 export async function partitionsOf(client: AdminClient, topics: readonly string[]): Promise<PartitionReplicas[]> {
   const outcomes = await describeTopics(client, [...new Set(topics)]);
   return [...outcomes].flatMap(([topic, outcome]) => {
@@ -16,7 +20,11 @@ export async function partitionsOf(client: AdminClient, topics: readonly string[
   });
 }
 
-/** Like `partitionsOf`, but all topics must exist. Errors: `ApiError`, also for an unknown topic. */
+/**
+ * Like `partitionsOf`, but all topics must exist.
+ *
+ * @throws ApiError, also for an unknown topic.
+ */
 export async function partitionsOfExisting(
   client: AdminClient,
   topics: readonly string[],
@@ -27,7 +35,11 @@ export async function partitionsOfExisting(
   throw new ApiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${missing} not found.`);
 }
 
-/** Returns the log directory of each replica on a live broker. Errors: `ApiError`. */
+/**
+ * Returns the log directory of each replica on a live broker.
+ *
+ * @throws ApiError
+ */
 export async function directoriesOf(
   client: AdminClient,
   partitions: readonly PartitionReplicas[],
@@ -44,7 +56,11 @@ export async function directoriesOf(
   });
 }
 
-/** Returns the log directories of replicas by `replicaName`. Errors: `ApiError`. */
+/**
+ * Returns the log directories of replicas by `replicaName`.
+ *
+ * @throws ApiError
+ */
 export async function placesOf(
   client: AdminClient,
   replicas: readonly Replica[],

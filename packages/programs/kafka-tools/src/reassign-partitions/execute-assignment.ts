@@ -58,7 +58,7 @@ export function errorLines(outcomes: Outcomes<true>): string[] {
   );
 }
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 function checkPartitions(partitions: readonly PartitionReplicas[]): void {
   if (partitions.length === 0) throw new StateError('Partition reassignment list cannot be empty');
   if (partitions.some(({ replicas }) => replicas.length === 0))
@@ -74,7 +74,7 @@ function checkPartitions(partitions: readonly PartitionReplicas[]): void {
     throw new StateError(`Partition replica lists may not contain duplicate entries: ${repeated.join('. ')}`);
 }
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 async function checkBrokers(client: AdminClient, partitions: readonly PartitionReplicas[]): Promise<void> {
   const { brokers } = await client.describeCluster();
   const unknown = partitions
@@ -83,7 +83,7 @@ async function checkBrokers(client: AdminClient, partitions: readonly PartitionR
   if (unknown !== undefined) throw new StateError(`Unknown broker id ${unknown}`);
 }
 
-/** Errors: `ApiError` for unknown partitions. */
+/** @throws ApiError for unknown partitions. */
 async function currentReplicas(
   client: AdminClient,
   partitions: readonly PartitionReplicas[],

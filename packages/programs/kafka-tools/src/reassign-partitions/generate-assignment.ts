@@ -30,7 +30,7 @@ export async function generateAssignment({ args, stdout, connect }: ReassignCont
   stdout.write(`Proposed partition reassignment configuration\n${formatReassignment(proposed, [])}\n`);
 }
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 function readTopics(file: string): string[] {
   const { version = 1, topics = [] } = readJsonFile(file);
   if (version !== 1) throw new StateError(`Not supported version field value ${String(version)}`);
@@ -61,7 +61,11 @@ async function usableBrokers(client: AdminClient, ids: readonly number[], isRack
   );
 }
 
-/** Proposes replicas for all partitions of a topic. Errors: `StateError`. */
+/**
+ * Proposes replicas for all partitions of a topic.
+ *
+ * @throws StateError
+ */
 function proposeFor(partitions: readonly PartitionReplicas[], brokers: readonly Broker[]): PartitionReplicas[] {
   const { topic, replicas } = partitions[0]!;
   const spec = { partitionCount: partitions.length, replicationFactor: replicas.length };

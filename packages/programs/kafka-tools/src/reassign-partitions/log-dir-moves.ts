@@ -11,7 +11,12 @@ import { byReplica, type ReplicaDirectory, replicaName } from './reassignment-fi
 
 const RETRY_MS = 100;
 
-/** Starts the moves. Replicas that their broker does not have yet are tried again until the time is over. Errors: `TerseFailure`, `StateError`. */
+/**
+ * Starts the moves. Replicas that their broker does not have yet are tried again until the time is over.
+ *
+ * @throws TerseFailure
+ * @throws StateError
+ */
 export async function startMoves(
   client: AdminClient,
   moves: readonly ReplicaDirectory[],

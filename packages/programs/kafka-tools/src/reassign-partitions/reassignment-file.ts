@@ -27,7 +27,7 @@ export const replicaName = (replica: Omit<ReplicaDirectory, 'logDir'>): string =
 export const byReplica = (a: ReplicaDirectory, b: ReplicaDirectory): number =>
   a.brokerId - b.brokerId || byPartition(a, b);
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 export function readReassignment(file: string): Reassignment {
   const { version = 1, partitions = [] } = readJsonFile(file);
   if (version !== 1) throw new StateError(`Not supported version field value ${String(version)}`);

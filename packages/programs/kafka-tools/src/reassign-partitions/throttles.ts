@@ -39,7 +39,11 @@ export function movesOf(
   return [...moves.values()];
 }
 
-/** Limits the replication between the brokers of these moves. Errors: `ApiError`. */
+/**
+ * Limits the replication between the brokers of these moves.
+ *
+ * @throws ApiError
+ */
 export async function throttleReplication(
   client: AdminClient,
   moves: readonly PartitionMove[],
@@ -58,7 +62,11 @@ export async function throttleReplication(
   stdout.write(`The inter-broker throttle limit was set to ${bytesPerSecond} B/s\n`);
 }
 
-/** Limits the replication between log directories. Errors: `ApiError`. */
+/**
+ * Limits the replication between log directories.
+ *
+ * @throws ApiError
+ */
 export async function throttleLogDirs(
   client: AdminClient,
   brokerIds: readonly number[],
@@ -80,7 +88,11 @@ async function setRates(
   allResults(await alterConfigs(client, changes));
 }
 
-/** Removes the limits from all brokers, because any of them may have been a source, and from the topics. Errors: `ApiError`. */
+/**
+ * Removes the limits from all brokers, because any of them may have been a source, and from the topics.
+ *
+ * @throws ApiError
+ */
 export async function clearThrottles(
   client: AdminClient,
   partitions: readonly PartitionReplicas[],

@@ -81,7 +81,7 @@ export async function resetShareOffsets(context: ShareGroupsContext): Promise<vo
   );
 }
 
-/** Errors: `ApiError` that names all partitions that were refused. */
+/** @throws ApiError that names all partitions that were refused. */
 async function alterOffsets(client: AdminClient, groupId: string, offsets: readonly NewOffset[]): Promise<void> {
   const outcomes = await alterShareGroupOffsets(client, groupId, offsets).catch((error: unknown) => {
     if (!(error instanceof ApiError)) throw error;
@@ -94,7 +94,11 @@ async function alterOffsets(client: AdminClient, groupId: string, offsets: reado
   throw new ApiError(errorCode, `Failed altering group offsets for the following partitions: [${names}]`);
 }
 
-/** Checks that a share group is inactive. A group that does not exist yet passes, because offsets can also be set for it. Errors: `TerseFailure`. */
+/**
+ * Checks that a share group is inactive. A group that does not exist yet passes, because offsets can also be set for it.
+ *
+ * @throws TerseFailure
+ */
 async function checkInactive(client: AdminClient, groupId: string): Promise<void> {
   try {
     const { state } = onlyResult(await describeShareGroups(client, [groupId]));

@@ -12,7 +12,11 @@ import {
 import type { Outputs } from '../json-output.ts';
 import { TerseFailure } from '../terse-failure.ts';
 
-/** Lists the default levels of all features in a release. Errors: TerseFailure for an unknown release. */
+/**
+ * Lists the default levels of all features in a release.
+ *
+ * @throws TerseFailure for an unknown release.
+ */
 export function printVersionMapping(release: string | undefined, { text, printJson }: Outputs): void {
   const name = release ?? metadataVersionName(LATEST_PRODUCTION_METADATA_VERSION);
   const level = terse(() => parseMetadataVersion(name, true));
@@ -21,7 +25,11 @@ export function printVersionMapping(release: string | undefined, { text, printJs
   printJson({ release: name, features: { [METADATA_VERSION_FEATURE]: level, ...Object.fromEntries(levels) } });
 }
 
-/** Prints the dependencies of each `feature=level`. Errors: TerseFailure at the first invalid one; those before it are printed. */
+/**
+ * Prints the dependencies of each `feature=level`.
+ *
+ * @throws TerseFailure at the first invalid one; those before it are printed.
+ */
 export function printFeatureDependencies(wanted: readonly string[], { text, printJson }: Outputs): void {
   for (const named of wanted) {
     const found = dependenciesOf(named);
@@ -90,7 +98,11 @@ function terse<T>(action: () => T): T {
   }
 }
 
-/** Parses `feature=level`. Errors: an instance of `Failure`, a class that differs between the tools. */
+/**
+ * Parses `feature=level`.
+ *
+ * @throws an instance of `Failure`, a class that differs between the tools.
+ */
 export function parseFeatureLevel(text: string, Failure: new (message: string) => Error): [string, number] {
   const equals = text.indexOf('=');
   if (equals < 0) throw new Failure(`Can't parse feature=level string ${text}: equals sign not found.`);

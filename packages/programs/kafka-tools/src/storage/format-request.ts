@@ -23,7 +23,11 @@ export function logDirectoriesOf(config: BrokerConfig): string[] {
   return [...new Set([...config.logDirs, config.metadataLogDir])].sort();
 }
 
-/** Builds the request. Errors: TerseFailure and KafkaError with Kafka's text. */
+/**
+ * Builds the request.
+ *
+ * @throws TerseFailure and KafkaError with Kafka's text.
+ */
 export function formatRequest(config: BrokerConfig, args: FormatArguments, newDirectoryId: () => Uuid): FormatRequest {
   const unstableFeatureVersionsEnabled = config.get('unstable.feature.versions.enable');
   if (args.releaseVersion !== undefined) parseMetadataVersion(args.releaseVersion, unstableFeatureVersionsEnabled);

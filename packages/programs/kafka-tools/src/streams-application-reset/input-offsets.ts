@@ -13,7 +13,12 @@ import type { StreamsApplicationResetContext } from './streams-application-reset
 
 type OffsetOf = (partition: TopicPartition) => number;
 
-/** `committed` has the current offsets by `partitionName`. Errors: `StateError`, `ApiError`. */
+/**
+ * `committed` has the current offsets by `partitionName`.
+ *
+ * @throws StateError
+ * @throws ApiError
+ */
 export async function inputOffsets(
   client: AdminClient,
   partitions: readonly TopicPartition[],
@@ -62,7 +67,7 @@ function withinLog(wanted: NewOffset, start: number, end: number, stdout: Output
   return { ...wanted, offset };
 }
 
-/** Errors: `StateError`, also from the returned function for a partition without an offset. */
+/** @throws StateError, also from the returned function for a partition without an offset. */
 function resetPlan(text: string): OffsetOf {
   if (text === '') throw new StateError('Error parsing reset plan CSV file. It is empty,');
   const offsets = new Map(

@@ -50,7 +50,11 @@ function topicsIn(
   return args.values(name).flatMap((text) => text.split(','));
 }
 
-/** Removes members that are left over, if `--force` allows it. Errors: `StateError` if the application is running. */
+/**
+ * Removes members that are left over, if `--force` allows it.
+ *
+ * @throws StateError if the application is running.
+ */
 async function checkInactive(
   client: AdminClient,
   groupId: string,

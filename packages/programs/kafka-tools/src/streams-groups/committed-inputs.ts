@@ -4,7 +4,11 @@ import { describeStreamsGroups, onlyResult } from '@skarab/client/admin';
 import type { AdminClient } from '../client/admin-client.ts';
 import { committedOffsets } from '../client/group-requests.ts';
 
-/** Returns the offsets by `partitionName`. Errors: `ApiError`. */
+/**
+ * Returns the offsets by `partitionName`.
+ *
+ * @throws ApiError
+ */
 export async function committedInputs(client: AdminClient, groupId: string): Promise<Map<string, CommittedOffset>> {
   const { subtopologies } = onlyResult(await describeStreamsGroups(client, [groupId]));
   const topics = new Set(subtopologies.flatMap(({ sourceTopics }) => sourceTopics));

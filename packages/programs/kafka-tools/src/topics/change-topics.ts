@@ -73,7 +73,11 @@ function parseConfig(text: string): [string, string] {
   return [name.trim(), value.trim()];
 }
 
-/** Parses `1:2,2:3` into the broker IDs of each partition. Errors: `StateError`. */
+/**
+ * Parses `1:2,2:3` into the broker IDs of each partition.
+ *
+ * @throws StateError
+ */
 function parseAssignment(text: string | undefined): number[][] {
   if (!text) return [];
   const partitions = text.split(',').map((partition) => partition.split(':').map((id) => parseBrokerId(id.trim())));

@@ -11,7 +11,11 @@ export async function allTopics(client: AdminClient): Promise<(MetadataResponseT
   return topics.map((topic) => ({ ...topic, name: topic.name ?? '' })).sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Returns the names that match --topic. Errors: `StateError` if there is none, unless `isOptional` is set. */
+/**
+ * Returns the names that match --topic.
+ *
+ * @throws StateError if there is none, unless `isOptional` is set.
+ */
 export async function findTopics(
   client: AdminClient,
   args: TopicsArguments,

@@ -1,7 +1,11 @@
 /** Failures of `skarab transactions`: what was attempted, and why it failed. */
 import { KafkaError, StateError } from '@skarab/base';
 
-/** Resolves as `result`. Errors: `StateError`, whose text begins with `attempt`. */
+/**
+ * Resolves as `result`.
+ *
+ * @throws StateError, whose text begins with `attempt`.
+ */
 export async function explained<T>(attempt: string, result: Promise<T>): Promise<T> {
   try {
     return await result;

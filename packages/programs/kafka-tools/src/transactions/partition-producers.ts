@@ -38,7 +38,11 @@ export async function managePartitionProducers(context: ToolContext): Promise<vo
   printTable(context, [...headers, 'CurrentTransactionStartOffset'], rows);
 }
 
-/** Returns how to find the transaction that the options name. Errors: `StateError`. */
+/**
+ * Returns how to find the transaction that the options name.
+ *
+ * @throws StateError
+ */
 function openTransaction(
   { args }: ToolContext,
   partition: TopicPartition,

@@ -191,7 +191,11 @@ export class ClassicMember extends Member {
     }
   }
 
-  /** Returns true for a response without an error. Errors: Error for an error code that breaks the protocol. */
+  /**
+   * Returns true for a response without an error.
+   *
+   * @throws Error for an error code that breaks the protocol.
+   */
   #isAccepted(what: string, errorCode: number | undefined, sentMs: number): boolean {
     if (errorCode === undefined || TRANSIENT_ERRORS.has(errorCode)) this.coordinator.forget();
     else if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.REBALANCE_IN_PROGRESS) {

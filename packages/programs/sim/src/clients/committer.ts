@@ -26,7 +26,7 @@ export class Committer extends RunningClient {
     this.#offsets = new GroupOffsets(this.#coordinator, topic);
   }
 
-  /** Errors: Error when another offset is found. */
+  /** @throws Error when another offset is found. */
   protected override async finish(): Promise<void> {
     const { offset } = await this.#offsets.committed(0);
     if (offset !== this.#last && !this.#repeated.has(offset))

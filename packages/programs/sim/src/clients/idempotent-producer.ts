@@ -63,7 +63,8 @@ export class IdempotentProducer {
 
   /**
    * Sends a batch and resolves with its offset. `acksTimeoutMs` may limit the time that the leader waits for its followers, for each attempt.
-   * Errors: Error when a leader responds with an error that is not transient.
+   *
+   * @throws Error when a leader responds with an error that is not transient.
    */
   async send(
     records: readonly SentRecord[],

@@ -47,7 +47,7 @@ export class Owners {
     }));
   }
 
-  /** Errors: AssertionError if another member owns the partition. */
+  /** @throws AssertionError if another member owns the partition. */
   take(partition: number, owner: Owner): void {
     const at = this.#partitions[partition]!;
     const nowMs = this.#nowMs();
@@ -86,8 +86,9 @@ export class Owners {
   }
 
   /**
-   * Called when a member has fetched its position. `atLeast` is the offset that had been committed before the fetch. Errors: AssertionError if the position has decreased or skips
-   * records.
+   * Called when a member has fetched its position. `atLeast` is the offset that had been committed before the fetch.
+   *
+   * @throws AssertionError if the position has decreased or skips records.
    */
   foundPosition(partition: number, position: number, atLeast: number): void {
     const { deliveredEnd, unanswered } = this.#partitions[partition]!;
@@ -101,7 +102,7 @@ export class Owners {
     this.commit(partition, position);
   }
 
-  /** Errors: AssertionError if the record is wrong or earlier ones were skipped. */
+  /** @throws AssertionError if the record is wrong or earlier ones were skipped. */
   deliver(partition: number, offset: number, value: string): void {
     const at = this.#partitions[partition]!;
     assert.equal(value, `${this.#topic}-${partition}-${offset}`);

@@ -55,7 +55,7 @@ export class RandomCalls {
     this.#pending.set(settled, name);
   }
 
-  /** Errors: rejects if a call never settles. */
+  /** @throws Error if a call never settles. */
   async settled(): Promise<void> {
     await this.simulation
       .until('all calls have settled', () => this.#pending.size === 0, SETTLE_LIMIT_MS)

@@ -19,7 +19,11 @@ export class ShareDeliveryTracker {
     this.#partitions = Array.from({ length: partitions }, () => ({ acceptedMs: new Map(), open: new Map() }));
   }
 
-  /** Called for each record of a fetch that was sent at `sentMs`. Errors: AssertionError if the record was accepted before, or is wrong. */
+  /**
+   * Called for each record of a fetch that was sent at `sentMs`.
+   *
+   * @throws AssertionError if the record was accepted before, or is wrong.
+   */
   deliver(partition: number, offset: number, value: string, sentMs: number): void {
     const { acceptedMs } = this.#partitions[partition]!;
     const name = `${this.#topic}-${partition}-${offset}`;

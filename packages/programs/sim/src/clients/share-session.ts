@@ -124,7 +124,11 @@ export class ShareSession {
       this.#cluster.metadata.markUnavailable(this.#nodeId);
   }
 
-  /** Returns true for a response without an error. Errors: Error for an error code that breaks the protocol. */
+  /**
+   * Returns true for a response without an error.
+   *
+   * @throws Error for an error code that breaks the protocol.
+   */
   #accept(what: string, errorCode: number | undefined): boolean {
     if (errorCode === ErrorCode.NONE) {
       this.#epoch++;

@@ -67,7 +67,12 @@ export interface TransactionalProducerOptions {
   readonly transactionVersion: number;
 }
 
-/** Runs one transaction after the other. Errors: ProducerFencedError, TransactionAbortableError. */
+/**
+ * Runs one transaction after the other.
+ *
+ * @throws ProducerFencedError
+ * @throws TransactionAbortableError
+ */
 export interface Transactor {
   /** Fences the previous producer with this transactional ID and aborts its open transaction. */
   initialize(): Promise<void>;
@@ -130,12 +135,16 @@ export class TransactionalProducer implements Transactor {
     this.#earlierRetries = this.retries;
   }
 
-  /** Call this before each transaction. Errors: ProducerFencedError. */
+  /**
+   * Call this before each transaction.
+   *
+   * @throws ProducerFencedError
+   */
   async begin(): Promise<void> {
     if (!this.#isVersion2 && this.retries > this.#earlierRetries) await this.#initialize(this.#identity);
   }
 
-  /** Errors: ProducerFencedError. */
+  /** @throws ProducerFencedError */
   async send(topic: string, index: number, values: readonly string[]): Promise<void> {
     const key = `${topic}-${index}`;
     if (!this.#isVersion2) await this.#addPartition(topic, index);
@@ -157,7 +166,11 @@ export class TransactionalProducer implements Transactor {
     this.#sequences.set(key, baseSequence + values.length);
   }
 
-  /** Commits an offset of a group with the transaction. Errors: ProducerFencedError. */
+  /**
+   * Commits an offset of a group with the transaction.
+   *
+   * @throws ProducerFencedError
+   */
   async commitOffset(groupId: string, name: string, partitionIndex: number, offset: number): Promise<void> {
     if (!this.#isVersion2) await this.#addOffsets(groupId);
     const partition = newTxnOffsetCommitRequestPartition({ partitionIndex, committedOffset: BigInt(offset) });
@@ -172,7 +185,11 @@ export class TransactionalProducer implements Transactor {
     this.#check('TxnOffsetCommit', response.errorCode);
   }
 
-  /** Commits or aborts. Errors: ProducerFencedError, after which the transaction may have been committed. */
+  /**
+   * Commits or aborts.
+   *
+   * @throws ProducerFencedError, after which the transaction may have been committed.
+   */
   async end(committed: boolean): Promise<void> {
     const request = newEndTxnRequest({ ...this.#identity, committed });
     const response = await this.#send(this.#coordinator, this.#apis.end, request, (whole) => whole);
@@ -217,7 +234,11 @@ export class TransactionalProducer implements Transactor {
     return result;
   }
 
-  /** Resolves with the error of one attempt. Errors: ApiError for a transient one. */
+  /**
+   * Resolves with the error of one attempt.
+   *
+   * @throws ApiError for a transient one.
+   */
   async #produce(name: string, index: number, records: Uint8Array): Promise<ErrorCode> {
     const leader = await this.#cluster.leaderOf(name, index);
     const response = await this.#cluster.send(

@@ -44,7 +44,11 @@ export class TransferTracker {
     return last?.to ?? 0;
   }
 
-  /** Called when a new processor has fetched its position. Errors: AssertionError if it is before `atLeast` or not the end of a transaction. */
+  /**
+   * Called when a new processor has fetched its position.
+   *
+   * @throws AssertionError if it is before `atLeast` or not the end of a transaction.
+   */
   foundPosition(input: string, position: number, atLeast: number): void {
     assert.ok(position >= atLeast, `${input}: ${atLeast} was committed, but the position is ${position}`);
     const isKnown = this.#transactions.some(
@@ -53,7 +57,11 @@ export class TransferTracker {
     assert.ok(isKnown || position === 0, `${input}: the position is ${position}, which was never committed`);
   }
 
-  /** Called when a consumer has seen a record. Errors: AssertionError if it must not be visible. */
+  /**
+   * Called when a consumer has seen a record.
+   *
+   * @throws AssertionError if it must not be visible.
+   */
   show(where: string, value: string): void {
     const text = `${where}: ${value}`;
     const transaction = this.#transactions[Number(value.slice(0, value.indexOf(' ')))];
@@ -64,7 +72,11 @@ export class TransferTracker {
     this.#shownTransactions.add(transaction.id);
   }
 
-  /** Called at the end, after consumers have read everything. `last` is the last offset of each input. Errors: AssertionError. */
+  /**
+   * Called at the end, after consumers have read everything. `last` is the last offset of each input.
+   *
+   * @throws AssertionError
+   */
   check(last: ReadonlyMap<string, number>): void {
     const position = new Map<string, number>();
     for (const { id, input, from, to, written, outcome } of this.#transactions) {

@@ -58,7 +58,11 @@ export class Deletions {
     this.#done.set(topic, Math.max(offset, this.#done.get(topic) ?? 0));
   }
 
-  /** Called after every event. Errors: AssertionError if deleted records have come back. */
+  /**
+   * Called after every event.
+   *
+   * @throws AssertionError if deleted records have come back.
+   */
   observe(): void {
     for (const node of this.#nodes) {
       if (node.kafka?.metadata === undefined) continue;
@@ -67,7 +71,7 @@ export class Deletions {
     }
   }
 
-  /** Errors: AssertionError if a record is missing without a reason. */
+  /** @throws AssertionError if a record is missing without a reason. */
   explain(topic: string, { offset, sentMs, value }: AcknowledgedRecord): void {
     const deletion = this.#deletions.get(topic)!.find(({ startOffset }) => startOffset > offset);
     if (deletion === undefined || offset < (this.#wanted.get(topic) ?? 0)) return;

@@ -45,7 +45,7 @@ export class Invariants {
     return this.#highWatermarks.get(`${topic}-${partition}`) ?? 0;
   }
 
-  /** Errors: AssertionError. */
+  /** @throws AssertionError */
   check(): void {
     const active = this.#nodes.find(({ id, kafka }) => kafka?.metadata?.leader.leaderId === id);
     for (const node of this.#nodes) {

@@ -112,7 +112,7 @@ export class Simulation {
     this.deletions = new Deletions(this.nodes, () => this.clock.nowMs());
   }
 
-  /** Errors: RangeError for an unknown ID. */
+  /** @throws RangeError for an unknown ID. */
   node(id: number): SimNode {
     const node = this.nodes[id - 1];
     if (node === undefined) throw new RangeError(`unknown node ${id}`);
@@ -129,7 +129,11 @@ export class Simulation {
     this.#violations.push(error);
   }
 
-  /** Runs the next timer, or several in a long turn, and checks the invariants. Errors: rejects with a violation. */
+  /**
+   * Runs the next timer, or several in a long turn, and checks the invariants.
+   *
+   * @throws Error with a violation.
+   */
   async step(): Promise<void> {
     this.clock.runNext();
     while (this.#longTurnShare > 0 && this.#turns.next() < this.#longTurnShare) {
@@ -151,7 +155,11 @@ export class Simulation {
     while (this.clock.monotonicMs() < endMs) await this.step();
   }
 
-  /** Lets time pass until a condition is true. Errors: rejects after `limitMs`. */
+  /**
+   * Lets time pass until a condition is true.
+   *
+   * @throws Error after `limitMs`.
+   */
   async until(what: string, condition: () => boolean, limitMs: number): Promise<void> {
     const endMs = this.clock.monotonicMs() + limitMs;
     await this.#drain();
@@ -161,7 +169,11 @@ export class Simulation {
     }
   }
 
-  /** Lets time pass until `work` has settled. Errors: rejects with the error of `work`, or after `limitMs`. */
+  /**
+   * Lets time pass until `work` has settled.
+   *
+   * @throws Error with the error of `work`, or after `limitMs`.
+   */
   async run<T>(what: string, work: Promise<T>, limitMs: number): Promise<T> {
     let outcome: { readonly value: T } | { readonly error: unknown } | undefined;
     work.then(

@@ -35,7 +35,7 @@ export class Tiers {
     this.#topics = topics;
   }
 
-  /** Errors: AssertionError. */
+  /** @throws AssertionError */
   readonly check = (): void => {
     const { nodes, bucket } = this.#simulation;
     for (const topic of this.#topics) {

@@ -26,7 +26,11 @@ export function logsOf(simulation: Simulation, topic: string, index: number): Ma
   return logs;
 }
 
-/** Waits until all replicas of a topic are identical. Errors: rejects after a timeout. */
+/**
+ * Waits until all replicas of a topic are identical.
+ *
+ * @throws Error after a timeout.
+ */
 export async function allEqual(
   simulation: Simulation,
   topic: string,
@@ -70,7 +74,7 @@ function endsOf(simulation: Simulation, topic: string, index: number): string {
   return `${topic}-${index} [${ends.join('; ')}]`;
 }
 
-/** Errors: AssertionError. */
+/** @throws AssertionError */
 export function validate(simulation: Simulation, producer: Writer, reader: Reader): void {
   const { topic, partition } = producer;
   const name = `${topic}-${partition}`;
@@ -101,7 +105,11 @@ function textOf(bytes: Uint8Array | null): string | null {
   return bytes === null ? null : Buffer.from(bytes).toString();
 }
 
-/** Checks that the leader epochs of each replica match its records. Errors: AssertionError. */
+/**
+ * Checks that the leader epochs of each replica match its records.
+ *
+ * @throws AssertionError
+ */
 export function epochsAreRight(simulation: Simulation, topic: string, index: number): void {
   for (const [id, log] of logsOf(simulation, topic, index)) {
     for (const { partitionLeaderEpoch: epoch, baseOffset, lastOffset } of iterateBatches(bytesOf(log))) {

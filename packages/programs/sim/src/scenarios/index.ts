@@ -78,7 +78,11 @@ export const scenarios: readonly Scenario[] = [
 
 export const sweeps: readonly Sweep[] = [...connectSweeps, ...replicatorSweeps, ...streamsSweeps];
 
-/** Returns the scenario with this name. It also finds the single runs of sweeps, by names such as `connect-poll/kill-worker/120`. Errors: RangeError for an unknown name. */
+/**
+ * Returns the scenario with this name. It also finds the single runs of sweeps, by names such as `connect-poll/kill-worker/120`.
+ *
+ * @throws RangeError for an unknown name.
+ */
 export function scenarioNamed(name: string): Scenario {
   const found =
     scenarios.find((scenario) => scenario.name === name) ?? sweepNamed(sweeps, name) ?? tieredSweepNamed(name);

@@ -152,7 +152,11 @@ export class Fleet<Running extends Service = Service> {
     });
   }
 
-  /** Sends a request. A frozen process serves it when it wakes up, even if the caller has given up. Errors: those of `serve`; a retriable one. */
+  /**
+   * Sends a request. A frozen process serves it when it wakes up, even if the caller has given up.
+   *
+   * @throws the errors of `serve`; a retriable one.
+   */
   call<Result>(caller: Caller, url: string, serve: (service: Running) => Promise<Result>): Promise<Result> {
     const { network, random } = this.#simulation;
     const { promise, resolve } = Promise.withResolvers<Result>();

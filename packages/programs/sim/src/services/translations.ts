@@ -33,7 +33,11 @@ export class Translations extends RunningClient {
     this.#fleet = fleet;
   }
 
-  /** Takes the committed records of each partition. Errors: AssertionError. */
+  /**
+   * Takes the committed records of each partition.
+   *
+   * @throws AssertionError
+   */
   check(sources: readonly CommittedRecord[][], copies: readonly CommittedRecord[][]): void {
     for (const { partition, downstreamOffset, upstreamOffset } of this.#seen) {
       const ahead = new Set(

@@ -17,7 +17,11 @@ export interface ServiceWorkload extends Workload {
   redivide(): Promise<void>;
   /** Performs a random action that an operator may perform at any time. */
   meddle(): void;
-  /** Waits until all faults have ended and the service has recovered by itself. Errors: rejects with what is wrong. */
+  /**
+   * Waits until all faults have ended and the service has recovered by itself.
+   *
+   * @throws Error with what is wrong.
+   */
   settle(): Promise<void>;
   /** Crashes the systems that the service reads from and writes to. The first cluster is never crashed. */
   crashOtherSystems(downMs: number): void;
@@ -29,7 +33,11 @@ const READER = 198;
 /** The time limit for a service to recover. It is long because of transactions. A dead task's transaction may stay open until its timeout of a minute, and other tasks wait for it. */
 export const SERVICE_RECOVERY_MS = 120_000;
 
-/** Lets time pass until `mismatch` has returned nothing for `calmMs`. Errors: rejects with its last result. */
+/**
+ * Lets time pass until `mismatch` has returned nothing for `calmMs`.
+ *
+ * @throws Error with its last result.
+ */
 export async function untilRight(
   simulation: Simulation,
   mismatch: () => string | undefined,
@@ -65,7 +73,11 @@ export async function readCommitted(
   return found;
 }
 
-/** Checks the copies against the source. Without exactly-once, duplicates are allowed, but the first copies must be complete and in order. Errors: AssertionError. */
+/**
+ * Checks the copies against the source. Without exactly-once, duplicates are allowed, but the first copies must be complete and in order.
+ *
+ * @throws AssertionError
+ */
 export function checkCopies(
   what: string,
   found: readonly string[],

@@ -2,10 +2,16 @@
  * A workload: the clients of a run and the checks of their results.
  */
 export interface Workload {
-  /** Creates the topics and starts the clients. Errors: rejects after a timeout. */
+  /**
+   * Creates the topics and starts the clients.
+   *
+   * @throws Error after a timeout.
+   */
   open(): Promise<void>;
   /**
-   * Called after all faults are repaired: stops the clients and checks the results. Errors: rejects with a violation.
+   * Called after all faults are repaired: stops the clients and checks the results.
+   *
+   * @throws Error with a violation.
    */
   close(): Promise<void>;
   /** Number of acknowledged records or transactions so far. */

@@ -59,7 +59,11 @@ export class VirtualClock implements Clock {
     for (const callback of due) callback();
   }
 
-  /** Advances to the next timer and runs it. Errors: throws if there is none, which is a deadlock. */
+  /**
+   * Advances to the next timer and runs it.
+   *
+   * @throws Error if there is none, which is a deadlock.
+   */
   runNext(): void {
     for (let next = this.#timers.poll(); next !== undefined; next = this.#timers.poll()) {
       if (next.callback === undefined) continue;

@@ -45,7 +45,11 @@ export async function removeMembers({ groupId, type, members, coordinator }: Gro
   }
 }
 
-/** Deletes a group with its committed offsets, unless a running consumer joins it again at once. Errors: `ApiError`. */
+/**
+ * Deletes a group with its committed offsets, unless a running consumer joins it again at once.
+ *
+ * @throws ApiError
+ */
 export async function deleteGroup(group: Group): Promise<void> {
   await removeMembers(group);
   const request = newDeleteGroupsRequest({ groupsNames: [group.groupId] });

@@ -31,7 +31,11 @@ export interface Inspection {
    * go to the same partition if they are produced together, and to the next one in the next call.
    */
   produce(topic: string, messages: GivenMessages, options?: WaitOptions): Promise<MessagePosition[]>;
-  /** Returns all committed messages of a topic by partition and offset. Errors: rejects if the topic does not exist. */
+  /**
+   * Returns all committed messages of a topic by partition and offset.
+   *
+   * @throws Error if the topic does not exist.
+   */
   messages(topic: string, options?: MessagesOptions): Promise<StoredMessage[]>;
   /**
    * Waits until a topic has at least `expected` messages, and resolves with all of them.

@@ -10,7 +10,11 @@ export interface LocalBrokers {
   readonly image: () => MetadataImage;
   /** The time of the brokers, which a test can advance. */
   readonly nowMs: () => number;
-  /** Returns the running brokers, keyed by broker ID. Errors: throws if no broker is running. */
+  /**
+   * Returns the running brokers, keyed by broker ID.
+   *
+   * @throws Error if no broker is running.
+   */
   readonly servers: () => ReadonlyMap<number, BrokerServer>;
 }
 

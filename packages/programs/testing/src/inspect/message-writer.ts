@@ -54,7 +54,13 @@ export class MessageWriter {
     this.#brokers = brokers;
   }
 
-  /** Returns the positions in the sequence of the messages. Errors: `ApiError`, RangeError, TypeError. */
+  /**
+   * Returns the positions in the sequence of the messages.
+   *
+   * @throws ApiError
+   * @throws RangeError
+   * @throws TypeError
+   */
   async produce(
     topicName: string,
     given: readonly (string | Uint8Array | NewMessage)[],

@@ -22,7 +22,11 @@ export interface NewMessage {
 
 const FIELDS = new Set(['value', 'key', 'headers', 'partition', 'timestamp']);
 
-/** Converts a bare value to a `NewMessage`. Errors: TypeError for an object that is not a message. */
+/**
+ * Converts a bare value to a `NewMessage`.
+ *
+ * @throws TypeError for an object that is not a message.
+ */
 export function toNewMessage(given: string | Uint8Array | NewMessage): NewMessage {
   if (typeof given === 'string' || isBytes(given)) return { value: given };
   const isMessage = typeof given === 'object' && given !== null && given.value !== undefined;
@@ -32,7 +36,7 @@ export function toNewMessage(given: string | Uint8Array | NewMessage): NewMessag
   throw new TypeError(`${reason}; expected { value, key, headers, partition, timestamp } or a string`);
 }
 
-/** Errors: TypeError for a key, value or header that cannot be encoded. */
+/** @throws TypeError for a key, value or header that cannot be encoded. */
 export function toRecord({ value, key, headers = {}, timestamp }: NewMessage, nowMs: number): SimpleRecord {
   return {
     timestamp: timestamp === undefined ? nowMs : toMs(timestamp),

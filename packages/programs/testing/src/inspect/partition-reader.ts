@@ -39,7 +39,8 @@ export class PartitionReader {
 
   /**
    * Returns the next messages. An empty array means that there are none now.
-   * Errors: `ApiError`, which is retriable while the leader changes.
+   *
+   * @throws ApiError, which is retriable while the leader changes.
    */
   async read(leader: LocalClient, isolationLevel: IsolationLevel): Promise<StoredMessage[]> {
     for (;;) {

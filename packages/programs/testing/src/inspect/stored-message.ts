@@ -55,7 +55,11 @@ export class StoredMessage {
     return this.#value;
   }
 
-  /** Parses the value as JSON; null for a tombstone. Errors: SyntaxError that names the message. */
+  /**
+   * Parses the value as JSON; null for a tombstone.
+   *
+   * @throws SyntaxError that names the message.
+   */
   json<T = unknown>(): T {
     if (this.#value === null) return null as T;
     try {

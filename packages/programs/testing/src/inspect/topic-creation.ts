@@ -20,7 +20,7 @@ const TIMEOUT_MS = 30_000;
 /** The partition count or replication factor that selects the broker's default. */
 const DEFAULT = -1;
 
-/** Errors: `ApiError` for an invalid name, and if the brokers don't create topics automatically. */
+/** @throws ApiError for an invalid name, and if the brokers don't create topics automatically. */
 export async function createMissingTopic(brokers: LocalBrokers, name: string): Promise<void> {
   const [id, { localClient: client }] = [...brokers.servers()][0]!;
   if (!(await createsTopics(client, id)))

@@ -13,7 +13,8 @@ const INTERVAL_MS = 5;
 
 /**
  * Repeats `attempt` every few milliseconds until it returns a value other than undefined, at least once.
- * Errors: those of `attempt`; after `timeoutMs` an error with the text that `explain` returns.
+ *
+ * @throws the errors of `attempt`; after `timeoutMs` an error with the text that `explain` returns.
  */
 export function waitFor<T>(
   attempt: () => Promise<T | undefined>,

@@ -7,7 +7,7 @@ type Configs = Readonly<Record<string, unknown>>;
 /** Matches the configurations of the tiered storage plugins, which the broker validates itself. */
 const OF_TIERED_STORAGE = /^(rsm|rlmm)\.config\./;
 
-/** Errors: TypeError for the first name that no broker configuration has. */
+/** @throws TypeError for the first name that no broker configuration has. */
 export function checkBrokerConfigs(configs: Configs): void {
   const unknown = Object.keys(configs).find((name) => !isBrokerConfig(name) && !OF_TIERED_STORAGE.test(name));
   if (unknown === undefined) return;
@@ -15,7 +15,7 @@ export function checkBrokerConfigs(configs: Configs): void {
   throw unknownConfig('broker', unknown, ofTopics ?? nearest(unknown, namesOf(brokerConfigDef)));
 }
 
-/** Errors: TypeError for the first name that no topic configuration has. */
+/** @throws TypeError for the first name that no topic configuration has. */
 export function checkTopicConfigs(configs: Configs): void {
   const unknown = Object.keys(configs).find((name) => !topicConfigDef.has(name));
   if (unknown === undefined) return;

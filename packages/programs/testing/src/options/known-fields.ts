@@ -1,6 +1,10 @@
 import { nearest } from '@skarab/base';
 
-/** Rejects misspelled options, which would have no effect. Errors: TypeError names the first unknown field of `given`, which `what` describes. */
+/**
+ * Rejects misspelled options, which would have no effect.
+ *
+ * @throws TypeError names the first unknown field of `given`, which `what` describes.
+ */
 export function checkFields(what: string, given: unknown, known: readonly string[]): void {
   if (typeof given !== 'object' || given === null || Array.isArray(given))
     throw new TypeError(`${what} must be an object with ${known.join(', ')}, not ${JSON.stringify(given)}`);

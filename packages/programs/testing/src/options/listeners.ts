@@ -21,7 +21,7 @@ export class TestListeners {
   /** The bound port of each listener. The ports stay the same after a restart. */
   readonly #boundPorts = new Map<string, number>();
 
-  /** Errors: TypeError for an invalid name. */
+  /** @throws TypeError for an invalid name. */
   constructor(main: TestListener, others: Readonly<Record<string, TestListener>> = {}) {
     const named = Object.entries(others).map(([name, listener]) => [checkedName(name), listener] as const);
     this.#listeners = new Map([[MAIN_LISTENER, main], ...named]);
@@ -37,7 +37,11 @@ export class TestListeners {
     return this.#boundPorts.get(name) ?? this.#listeners.get(name)?.port ?? 0;
   }
 
-  /** Returns the address that clients of a listener connect to. Errors: RangeError if there is none of this name. */
+  /**
+   * Returns the address that clients of a listener connect to.
+   *
+   * @throws RangeError if there is none of this name.
+   */
   addressOf(listener: string): string {
     const name = listener.toUpperCase();
     const found = this.#listeners.get(name);

@@ -12,13 +12,21 @@ export interface TestTopic {
   readonly configs?: Readonly<Record<string, string | number | boolean>>;
 }
 
-/** Returns topics in their long form. Errors: TypeError for a value that is no array. */
+/**
+ * Returns topics in their long form.
+ *
+ * @throws TypeError for a value that is no array.
+ */
 export function inLongForm<Topic extends TestTopic>(topics: readonly (string | Topic)[]): (Topic | TestTopic)[] {
   if (!Array.isArray(topics)) throw new TypeError(`topics must be an array, not ${JSON.stringify(topics)}`);
   return topics.map((topic) => (typeof topic === 'string' ? { topic } : topic));
 }
 
-/** Returns a topic with its defaults. Errors: TypeError for a wrong type, and for unknown fields and configurations. */
+/**
+ * Returns a topic with its defaults.
+ *
+ * @throws TypeError for a wrong type, and for unknown fields and configurations.
+ */
 export function checkedTopic(
   given: TestTopic,
   otherFields: readonly string[] = [],

@@ -33,7 +33,8 @@ const EMPTY = new Uint8Array();
 /**
  * Returns `metrics` (a MetricsData message) with `attributes` added to every resource. They replace any attributes of the same name that the client has sent.
  * Java clients repeat their resource for every metric, so equal resources are merged. Several results can be concatenated to form one message.
- * Errors: `CorruptDataError`.
+ *
+ * @throws CorruptDataError
  */
 export function withResourceAttributes(metrics: Uint8Array, attributes: ReadonlyMap<string, string>): Buffer {
   const fields = new FieldReader(ALWAYS_ALLOWED_FIELDS + metrics.length / MIN_BYTES_PER_FIELD);

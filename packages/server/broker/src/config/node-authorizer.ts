@@ -51,7 +51,7 @@ function opaAuthorizer(
   });
 }
 
-/** Errors: ConfigError. */
+/** @throws ConfigError */
 function readStore(path: string): Buffer {
   try {
     return readFileSync(path);

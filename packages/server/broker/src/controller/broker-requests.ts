@@ -51,7 +51,11 @@ export class BrokerRequests {
     return this.#controller.createTopics(context, request, access);
   }
 
-  /** Allocates a block of producer IDs. Errors: ApiError. */
+  /**
+   * Allocates a block of producer IDs.
+   *
+   * @throws ApiError
+   */
   async allocateProducerIds(brokerEpoch: number): Promise<{ first: number; length: number }> {
     const request = { brokerId: this.#brokerId, brokerEpoch: BigInt(brokerEpoch) };
     const response = await this.#controller.allocateProducerIds({ requestVersion: 0 }, request);

@@ -9,8 +9,8 @@ import type { Api, ErrorCode } from '@skarab/protocol';
 export interface ControllerChannel {
   /**
    * Sends a request in the highest version that both sides support. If the response has the error code NOT_CONTROLLER, the request is retried.
-   * Errors: ApiError REQUEST_TIMED_OUT when no controller has responded in time; UNSUPPORTED_VERSION when the controller does not know the API;
-   * NOT_CONTROLLER when this node is the active controller.
+   *
+   * @throws ApiError REQUEST_TIMED_OUT when no controller has responded in time; UNSUPPORTED_VERSION when the controller does not know the API; NOT_CONTROLLER when this node is the active controller.
    */
   call<Request, Response extends { readonly errorCode?: ErrorCode }>(
     api: Api<Request, Response>,

@@ -28,7 +28,11 @@ export function controllerHandler<M extends ControllerMethodName>(
   return { api, handle: authorizedCall(controller, method, operation), failure };
 }
 
-/** Returns a controller method that checks `operation` on the cluster first. Errors: ApiError CLUSTER_AUTHORIZATION_FAILED. */
+/**
+ * Returns a controller method that checks `operation` on the cluster first.
+ *
+ * @throws ApiError CLUSTER_AUTHORIZATION_FAILED.
+ */
 export function authorizedCall<M extends ControllerMethodName>(
   controller: Pick<ControllerApi, M>,
   method: M,

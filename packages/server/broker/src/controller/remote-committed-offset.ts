@@ -3,7 +3,7 @@ import { ApiError, describeQuorumApi, newDescribeQuorumRequest } from '@skarab/p
 import { CLUSTER_METADATA_TOPIC } from '@skarab/raft';
 import type { ControllerChannel } from './controller-channel.ts';
 
-/** Errors: ApiError, and those of `ControllerChannel.call`. */
+/** @throws ApiError, and those of `ControllerChannel.call`. */
 export async function remoteCommittedOffset(channel: ControllerChannel): Promise<number> {
   const topics = [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }];
   const { errorCode, topics: results } = await channel.call(describeQuorumApi, newDescribeQuorumRequest({ topics }));

@@ -5,15 +5,21 @@ import { ApiError, ErrorCode } from '@skarab/protocol';
 interface ControllerRoutes {
   /** Returns this node's controller while it leads the quorum. */
   readonly own: () => ControllerApi | undefined;
-  /** The active controller on another node; waits until there is one. Errors: ApiError NOT_CONTROLLER when this node leads. */
+  /**
+   * The active controller on another node; waits until there is one.
+   *
+   * @throws ApiError NOT_CONTROLLER when this node leads.
+   */
   readonly remote: ControllerApi;
   /** Maximum number of attempts per request. */
   readonly maxAttempts: number;
 }
 
 /**
- * Chooses the controller at every call, and again when the leadership moves during the call. Errors: ApiError NOT_CONTROLLER after `maxAttempts`.
+ * Chooses the controller at every call, and again when the leadership moves during the call.
  * Code path: create-topics, step 3 — uses the controller of this node if it is active, otherwise the remote one.
+ *
+ * @throws ApiError NOT_CONTROLLER after `maxAttempts`.
  */
 export function routedController({ own, remote, maxAttempts }: ControllerRoutes): ControllerApi {
   return createControllerApi((name) => async (...args) => {

@@ -92,7 +92,11 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
   }
 }
 
-/** Resolves once all accepted batches are flushed and visible. Errors: rejects with `StorageError`. */
+/**
+ * Resolves once all accepted batches are flushed and visible.
+ *
+ * @throws StorageError
+ */
 function flush(log: PartitionLog): Promise<void> {
   return new Promise((resolve, reject) => {
     log.flush((error) => (error === null ? resolve() : reject(error)));

@@ -217,7 +217,7 @@ export class Dispatcher implements FrameHandler {
     return throttleMs;
   }
 
-  /** Errors: throws if a value does not fit into its field. */
+  /** @throws Error if a value does not fit into its field. */
   #encode(handler: AnyApiHandler, { correlationId, apiKey, apiVersion }: RequestContext, message: object) {
     return encodeResponseFrame(correlationId, apiKey, apiVersion, handler.api.encodeResponse, message);
   }

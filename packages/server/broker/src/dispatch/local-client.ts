@@ -27,7 +27,8 @@ export class LocalClient {
 
   /**
    * Handles a request in the latest version of its API. Resolves with null if it has no response.
-   * Errors: `ApiError` for a request that fails as a whole, `StateError` if the API is not served.
+   *
+   * @throws ApiError for a request that fails as a whole, `StateError` if the API is not served.
    */
   async call<Request extends object, Response extends object>(
     api: Api<Request, Response>,

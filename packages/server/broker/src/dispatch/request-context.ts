@@ -105,7 +105,8 @@ export class RequestContext implements RequestDetails {
 
   /**
    * True if the client is authorized for `operation` on the named resource. Handlers may call this method for each partition of a topic, because the authorizer is asked only once per resource.
-   * Errors: `DecisionPending`, after which the handler is run again. So a handler must authorize before it changes anything.
+   *
+   * @throws DecisionPending, after which the handler is run again. So a handler must authorize before it changes anything.
    */
   isAuthorized(
     operation: AclOperation,
@@ -155,7 +156,11 @@ export class RequestContext implements RequestDetails {
     return pending.length < 2 ? pending[0] : Promise.all(pending).then(() => {});
   }
 
-  /** Like `whenDecided`, for handlers that can safely be run again. Errors: `DecisionPending`. */
+  /**
+   * Like `whenDecided`, for handlers that can safely be run again.
+   *
+   * @throws DecisionPending
+   */
   needDecisions(...resources: Parameters<RequestContext['whenDecided']>): void {
     const decided = this.whenDecided(...resources);
     if (decided !== undefined) throw new DecisionPending(decided);

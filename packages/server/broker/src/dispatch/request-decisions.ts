@@ -30,12 +30,12 @@ export class RequestDecisions implements Authorizer {
     this.#remote = remote;
   }
 
-  /** Errors: `DecisionPending`. */
+  /** @throws DecisionPending */
   authorize(action: Action): boolean {
     return this.#decide(action, () => this.#remote.authorize(action));
   }
 
-  /** Errors: `DecisionPending`. */
+  /** @throws DecisionPending */
   authorizeByResourceType(action: Omit<Action, 'resourceName'>): boolean {
     return this.#decide(action, () => this.#remote.authorizeByResourceType(action));
   }

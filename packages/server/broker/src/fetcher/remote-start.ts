@@ -16,7 +16,7 @@ const EARLIEST_PENDING_UPLOAD_TIMESTAMP = -6;
  * Returns where the follower's log should start, or undefined if the follower can fetch all missing records from the leader's disk.
  * If `skipsTiered` is set, an empty follower skips all records in remote storage, even those that are still on the leader's disk.
  *
- * Errors: `StateError` while no suitable segment is known, and errors of the requests to the leader.
+ * @throws StateError while no suitable segment is known, and errors of the requests to the leader.
  */
 export async function findRemoteStart(
   partition: Partition,

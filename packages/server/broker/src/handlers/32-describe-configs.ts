@@ -196,7 +196,7 @@ function describe(
   }
 }
 
-/** Errors: ApiError for the loggers of another broker. */
+/** @throws ApiError for the loggers of another broker. */
 function checkLoggerName(name: string, nodeId: number): void {
   if (name === '') throw new ApiError(ErrorCode.INVALID_REQUEST, 'Broker id must not be empty');
   if (Number(name) !== nodeId) {

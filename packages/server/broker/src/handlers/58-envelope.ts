@@ -82,7 +82,11 @@ function principalOf({ requestPrincipal }: EnvelopeRequest): Principal {
   }
 }
 
-/** Formats an address of 4 or 16 bytes. Errors: ApiError INVALID_REQUEST for other lengths. */
+/**
+ * Formats an address of 4 or 16 bytes.
+ *
+ * @throws ApiError INVALID_REQUEST for other lengths.
+ */
 function hostOf(address: Uint8Array): string {
   if (address.length === 4) return address.join('.');
   if (address.length !== 16)
@@ -91,7 +95,11 @@ function hostOf(address: Uint8Array): string {
   return canonicalAddress(groups.join(':'));
 }
 
-/** Decodes the inner request. Errors: ApiError INVALID_REQUEST if its API cannot be forwarded, UNSUPPORTED_VERSION if it cannot be decoded. */
+/**
+ * Decodes the inner request.
+ *
+ * @throws ApiError INVALID_REQUEST if its API cannot be forwarded, UNSUPPORTED_VERSION if it cannot be decoded.
+ */
 function innerRequest(apis: ServedApis, bytes: Uint8Array): { api: ServedApi; frame: RequestFrame; request: object } {
   const frame = headerOf(bytes);
   const api = apis.get(frame.apiKey);

@@ -86,7 +86,9 @@ export class BrokerLifecycle {
   }
 
   /**
-   * Registers the broker; retries while no controller is available. Errors: StateError if the controller rejects the broker or the timeout expires.
+   * Registers the broker; retries while no controller is available.
+   *
+   * @throws StateError if the controller rejects the broker or the timeout expires.
    */
   async register(registration: BrokerRegistrationRequest): Promise<void> {
     const { controller, registrationTimeoutMs, clock, logger } = this.#options;

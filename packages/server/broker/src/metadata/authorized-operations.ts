@@ -15,7 +15,11 @@ const SUPPORTED: Partial<Record<ResourceType, readonly AclOperation[]>> = {
   CLUSTER: ['CREATE', 'CLUSTER_ACTION', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS', 'IDEMPOTENT_WRITE', 'ALTER', 'DESCRIBE'],
 };
 
-/** Requests the decisions for `authorizedOperations` of many resources at once. Errors: `DecisionPending`. */
+/**
+ * Requests the decisions for `authorizedOperations` of many resources at once.
+ *
+ * @throws DecisionPending
+ */
 export function needAuthorizedOperations(context: RequestContext, type: ResourceType, names: () => string[]): void {
   for (const operation of SUPPORTED[type] ?? []) context.needDecisions(operation, type, names, 'never');
 }

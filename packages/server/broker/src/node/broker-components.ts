@@ -39,7 +39,13 @@ export interface BrokerComponents extends CoordinatorDependencies, BrokerApis {
 
 const FRAME_POOL_BYTES = 8 << 20;
 
-/** Loads the logs and creates all components, but binds no port yet. Errors: `ConfigError`, `StateError`, `StorageError`. */
+/**
+ * Loads the logs and creates all components, but binds no port yet.
+ *
+ * @throws ConfigError
+ * @throws StateError
+ * @throws StorageError
+ */
 export async function createBrokerComponents(options: BrokerOptions): Promise<BrokerComponents> {
   return withListeners(options, withCoordinators(options, await withReplicas(options, await openBrokerLogs(options))));
 }

@@ -47,7 +47,11 @@ export interface BrokerLogs {
 
 const TIERED = 'remote.storage.enable';
 
-/** Errors: `ConfigError`, `StateError`, `StorageError`. */
+/**
+ * @throws ConfigError
+ * @throws StateError
+ * @throws StorageError
+ */
 export async function openBrokerLogs(options: BrokerLogsOptions): Promise<BrokerLogs> {
   const { config, storage, clock, dataClock = clock, random, logger, onFatal } = options;
   const { nodeId, logDirs, metadataLogDir } = config.current;
@@ -101,7 +105,8 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
 
 /**
  * Called when tiered storage is disabled. Stops the start if this broker has a replica of a tiered topic, because the topic's remote records would appear lost.
- * Errors: `ConfigError`.
+ *
+ * @throws ConfigError
  */
 function checkNoneIsTiered(image: MetadataImage, nodeId: number): void {
   for (const { name, partitions } of image.topics.byId.values()) {

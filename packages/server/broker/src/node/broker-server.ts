@@ -32,7 +32,13 @@ export class BrokerServer {
   readonly #components: BrokerComponents;
   readonly #stopWatchingConfig: () => void;
 
-  /** Loads the logs, but binds no port yet. Errors: `ConfigError`, `StateError`, `StorageError`. */
+  /**
+   * Loads the logs, but binds no port yet.
+   *
+   * @throws ConfigError
+   * @throws StateError
+   * @throws StorageError
+   */
   static async create(options: BrokerOptions): Promise<BrokerServer> {
     return new BrokerServer(options, await createBrokerComponents(options));
   }
@@ -101,12 +107,20 @@ export class BrokerServer {
     for (const { name } of topics) for (const partition of this.replicas.ofTopic(name)) partition.restartAtZero();
   }
 
-  /** Binds the ports. Errors: TransportError LISTEN. */
+  /**
+   * Binds the ports.
+   *
+   * @throws TransportError LISTEN.
+   */
   bind(): Promise<void> {
     return this.listeners.bind();
   }
 
-  /** Joins the cluster and starts to serve clients. Errors: `StateError` if the controller rejects this broker. */
+  /**
+   * Joins the cluster and starts to serve clients.
+   *
+   * @throws StateError if the controller rejects this broker.
+   */
   async start(): Promise<void> {
     const { config, clusterId, subscribe, random } = this.#options;
     const registration = brokerRegistration({

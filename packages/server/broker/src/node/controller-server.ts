@@ -34,7 +34,7 @@ export class ControllerServer {
   #image: () => MetadataImage = () => EMPTY_IMAGE;
   #dispatcher: Dispatcher | undefined;
 
-  /** Errors: `ConfigError` for listeners that are not supported. */
+  /** @throws ConfigError for listeners that are not supported. */
   constructor(options: NodeEnvironment) {
     const { config, logins, tls, metrics, clock, random, logger } = options;
     this.#options = options;
@@ -66,7 +66,11 @@ export class ControllerServer {
     return this.#listeners.advertised();
   }
 
-  /** Binds the ports, which `advertised` needs. Errors: `TransportError` LISTEN. */
+  /**
+   * Binds the ports, which `advertised` needs.
+   *
+   * @throws TransportError LISTEN.
+   */
   bind(): Promise<void> {
     return this.#listeners.bind();
   }

@@ -18,7 +18,7 @@ export interface CurrentMetadataOptions {
 
 const RETRY_MS = 50;
 
-/** Errors: StateError if no controller responds within `initial.broker.registration.timeout.ms`. */
+/** @throws StateError if no controller responds within `initial.broker.registration.timeout.ms`. */
 export async function currentMetadata(options: CurrentMetadataOptions): Promise<MetadataImage> {
   const { config, committedOffset, committedImage, clock, logger } = options;
   const timeoutMs = config.current.get('initial.broker.registration.timeout.ms');

@@ -38,7 +38,11 @@ export class InterNodeChannels {
   /** For each node, the time before which its rejections are not logged again. */
   readonly #quietUntilMs = new Map<string, number>();
 
-  /** `peers` are the nodes at the other end. Errors: `ConfigError` if this node cannot authenticate to their listeners. */
+  /**
+   * `peers` are the nodes at the other end.
+   *
+   * @throws ConfigError if this node cannot authenticate to their listeners.
+   */
   constructor(peers: Peers, options: InterNodeChannelsOptions) {
     this.#options = options;
     this.#sasl = interNodeSasl(peers, { ...options, config: options.config() });

@@ -95,7 +95,12 @@ export class KafkaNode {
 
   /**
    * Starts the node that `config` describes. If that fails, nothing is left running.
-   * Errors: `ConfigError`, `CorruptDataError`, `StateError`, `StorageError`, `TransportError`.
+   *
+   * @throws ConfigError
+   * @throws CorruptDataError
+   * @throws StateError
+   * @throws StorageError
+   * @throws TransportError
    */
   static async start(options: KafkaNodeOptions): Promise<KafkaNode> {
     const { config, cores = 1, dialer = tcpDialer, listen } = options;
@@ -174,7 +179,11 @@ export class KafkaNode {
     return this.#lifecycle.reasonNotReady();
   }
 
-  /** Creates a topic unless it exists. Resolves once clients can use it. Errors: `ApiError`. */
+  /**
+   * Creates a topic unless it exists. Resolves once clients can use it.
+   *
+   * @throws ApiError
+   */
   async createTopic(name: string, numPartitions: number, configs: Readonly<Record<string, string>>): Promise<void> {
     const { metadata } = this;
     await createOwnTopic(metadata.controller, { name, numPartitions, replicationFactor: -1 }, configs);
@@ -236,7 +245,11 @@ function openStorage({ processRoles, logDirs, metadataLogDir }: BrokerConfig, li
   return storage;
 }
 
-/** Locks the metadata log directory against other processes, even during a start that later fails. Errors: `StateError`. */
+/**
+ * Locks the metadata log directory against other processes, even during a start that later fails.
+ *
+ * @throws StateError
+ */
 function lockMetadata({ storage, config }: NodeEnvironment, lifecycle: NodeLifecycle): () => void {
   const { metadataLogDir } = config.current;
   const release = storage.lock(metadataLogDir, LOCK_FILE);

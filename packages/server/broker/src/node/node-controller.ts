@@ -37,7 +37,11 @@ const RECONNECT = { initialMs: 50, maxMs: 1000 };
 export class NodeController implements MetadataPublisher {
   readonly name = 'controller-channels';
   readonly api: ControllerApi;
-  /** Resolves with the high watermark of the metadata log, according to the active controller. Errors: those of `ControllerChannel.call`. */
+  /**
+   * Resolves with the high watermark of the metadata log, according to the active controller.
+   *
+   * @throws the errors of `ControllerChannel.call`.
+   */
   readonly committedOffset: () => Promise<number>;
   /** Called when the heartbeat connection is lost. The controller then suspects that the broker has failed. May be set after construction. */
   onHeartbeatConnectionLost: () => void = () => {};

@@ -26,7 +26,12 @@ export class NodeLifecycle {
     this.ended.catch(() => {});
   }
 
-  /** Runs `begin`, and stops everything again if that fails. Errors: those of `begin`; `StateError` if it exceeds the limits. */
+  /**
+   * Runs `begin`, and stops everything again if that fails.
+   *
+   * @throws the errors of `begin`.
+   * @throws StateError if it exceeds the limits.
+   */
   start<Result>(begin: () => Promise<Result>, limits: StartLimits): Promise<Result> {
     return this.#keepingAlive(async () => {
       const starting = begin();

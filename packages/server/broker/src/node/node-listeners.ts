@@ -80,7 +80,7 @@ export class NodeListeners {
   readonly #addressRates: AddressRates;
   #overrides: { readonly text: string; readonly limits: ReadonlyMap<string, number> } | undefined;
 
-  /** Errors: ConfigError for security protocols that are not supported yet. */
+  /** @throws ConfigError for security protocols that are not supported yet. */
   constructor(options: NodeListenersOptions) {
     this.#options = options;
     checkSocketBuffers(options.config(), options.logger);
@@ -115,7 +115,11 @@ export class NodeListeners {
     );
   }
 
-  /** Binds all ports, or none after an error. Errors: TransportError LISTEN. */
+  /**
+   * Binds all ports, or none after an error.
+   *
+   * @throws TransportError LISTEN.
+   */
   async bind(): Promise<void> {
     const results = await Promise.allSettled(this.#listeners.map((listener) => listener.bind()));
     const failure = results.find((result) => result.status === 'rejected');

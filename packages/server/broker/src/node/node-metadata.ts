@@ -21,7 +21,12 @@ interface NodeMetadataOptions extends NodeEnvironment {
   readonly onFault: (error: unknown) => void;
 }
 
-/** Opens the log, which `start` then loads. Errors: CorruptDataError, StorageError. */
+/**
+ * Opens the log, which `start` then loads.
+ *
+ * @throws CorruptDataError
+ * @throws StorageError
+ */
 export async function openNodeMetadata(options: NodeMetadataOptions): Promise<MetadataNode> {
   const { clusterId, storage, directoryIds, endpoints, transport, clock, random, logger, onFault } = options;
   const { current: config } = options.config;

@@ -34,7 +34,14 @@ export interface NodeQuorum {
 const RAFT_MAX_IN_FLIGHT = 16;
 const RAFT_RECONNECT = { initialMs: 20, maxMs: 500 };
 
-/** Resolves once the committed metadata is loaded and the quorum has a leader. Errors: `CorruptDataError`, `StateError`, `StorageError`, `TransportError`. */
+/**
+ * Resolves once the committed metadata is loaded and the quorum has a leader.
+ *
+ * @throws CorruptDataError
+ * @throws StateError
+ * @throws StorageError
+ * @throws TransportError
+ */
 export async function joinQuorum(environment: NodeEnvironment, lifecycle: NodeLifecycle): Promise<NodeQuorum> {
   const { config, dialer, clock } = environment;
   const { nodeId } = config.current;

@@ -59,7 +59,12 @@ export class DirectoryMover {
     this.#options = options;
   }
 
-  /** Starts moving a replica; cancels its move to another directory. Errors: StateError, StorageError. */
+  /**
+   * Starts moving a replica; cancels its move to another directory.
+   *
+   * @throws StateError
+   * @throws StorageError
+   */
   move(partition: Partition, directory: string): void {
     const { logs } = this.#options;
     const { topicPartition } = partition.log;

@@ -78,7 +78,11 @@ export function appendAsLeader(
   return { errorCode: 0, baseOffset: firstOffset, nextOffset: lastOffset + 1, logAppendTimeMs, logStartOffset };
 }
 
-/** Stages records fetched from the leader of epoch `leaderEpoch`. Errors: StorageError. */
+/**
+ * Stages records fetched from the leader of epoch `leaderEpoch`.
+ *
+ * @throws StorageError
+ */
 export function appendAsFollower(log: PartitionLog, bytes: Uint8Array, leaderEpoch: number): AppendResult {
   const result = log.appendAsFollower(bytes, { leaderEpoch });
   const { errorCode, firstOffset, lastOffset } = result;

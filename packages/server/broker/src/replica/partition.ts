@@ -121,7 +121,11 @@ export class Partition {
     return this.remote !== undefined && (this.#history !== 'unknown' || this.log.stagedEndOffset === 0);
   }
 
-  /** Brings the replica online with a new log that continues after `history`, or with its existing log if `history` is null. Errors: `StorageError`. */
+  /**
+   * Brings the replica online with a new log that continues after `history`, or with its existing log if `history` is null.
+   *
+   * @throws StorageError
+   */
   async resumeAfter(history: LogHistory | null): Promise<void> {
     const { log } = this;
     this.#history = 'restoring';
@@ -235,7 +239,11 @@ export class Partition {
     return undefined;
   }
 
-  /** Removes all records of a leader without followers; offsets start at 0 again. For tests. Errors: StorageError. */
+  /**
+   * Removes all records of a leader without followers; offsets start at 0 again. For tests.
+   *
+   * @throws StorageError
+   */
   restartAtZero(): void {
     this.log.truncateFullyAndStartAt(0);
     this.#lastSize = 0;

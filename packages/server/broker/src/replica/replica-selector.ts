@@ -31,7 +31,11 @@ export const selectRackAware: ReplicaSelector = (rack, leader, followers) => {
 
 const RACK_AWARE = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
 
-/** Returns the selector for a value of `replica.selector.class`, undefined if it is unset. Errors: ConfigError for unsupported classes. */
+/**
+ * Returns the selector for a value of `replica.selector.class`, undefined if it is unset.
+ *
+ * @throws ConfigError for unsupported classes.
+ */
 export function createReplicaSelector(className: string | null): ReplicaSelector | undefined {
   if (className === null || className === '') return undefined;
   if (className === RACK_AWARE) return selectRackAware;

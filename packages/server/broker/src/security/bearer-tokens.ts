@@ -14,7 +14,7 @@ const OF_VALIDATOR = [
   'sasl.oauthbearer.expected.audience',
 ] as const;
 
-/** Errors: `ConfigError`. */
+/** @throws ConfigError */
 export function bearerTokens(configs: OAuthConfigs, clock: Clock, logger: Logger): BearerCheck {
   const handler = configs.get('sasl.server.callback.handler.class');
   if (handler === null) {

@@ -29,7 +29,11 @@ interface InterNodeSaslOptions {
   readonly logger: Logger;
 }
 
-/** Returns undefined if the listeners of the other nodes do not use SASL. Errors: `ConfigError`. */
+/**
+ * Returns undefined if the listeners of the other nodes do not use SASL.
+ *
+ * @throws ConfigError
+ */
 export function interNodeSasl(
   peers: Peers,
   { config, logins, clock, random, logger }: InterNodeSaslOptions,

@@ -10,7 +10,7 @@ export class InterNodeTls implements TlsUse {
   readonly #readFile: FileReader;
   #settings: ClientTls;
 
-  /** Errors: ConfigError if the stores cannot be used, or if nodes with this configuration would not trust each other. */
+  /** @throws ConfigError if the stores cannot be used, or if nodes with this configuration would not trust each other. */
   constructor(listener: string, config: BrokerConfig, readFile: FileReader) {
     this.listener = listener;
     this.#readFile = readFile;

@@ -37,7 +37,11 @@ export const SUPPORTED_MECHANISMS = 'supported are PLAIN, SCRAM-SHA-256, SCRAM-S
 
 const NONCE_BYTES = 18;
 
-/** Returns the factory of authenticators, one per connection. Errors: `ConfigError`. */
+/**
+ * Returns the factory of authenticators, one per connection.
+ *
+ * @throws ConfigError
+ */
 export function listenerSasl(listener: string, options: ListenerSaslOptions): () => SaslAuthenticator {
   const { config, logger } = options;
   const own = config.forListener(listener);
@@ -59,7 +63,11 @@ export function listenerSasl(listener: string, options: ListenerSaslOptions): ()
   return () => new SaslAuthenticator(settings);
 }
 
-/** Returns a function that begins the exchange with a client. Errors: `ConfigError` for a mechanism that is not supported. */
+/**
+ * Returns a function that begins the exchange with a client.
+ *
+ * @throws ConfigError for a mechanism that is not supported.
+ */
 function exchanges(name: string, listener: string, options: ListenerSaslOptions): () => SaslExchange {
   const { config, logins, image, clock, random, logger } = options;
   const module = logins.moduleOf(config, listener, name);

@@ -23,7 +23,7 @@ export class ListenerTls implements TlsUse {
   readonly #readFile: FileReader;
   #loaded: ServerTls;
 
-  /** Errors: ConfigError if the keys, certificates or rules of the listener cannot be used. */
+  /** @throws ConfigError if the keys, certificates or rules of the listener cannot be used. */
   constructor(
     endpoint: Endpoint,
     config: BrokerConfig,

@@ -26,7 +26,11 @@ export class LoginContexts {
     this.systemProperties = systemProperties;
   }
 
-  /** Returns the JAAS login modules for a listener and its peers. Errors: `ConfigError` if there are none or they are malformed. */
+  /**
+   * Returns the JAAS login modules for a listener and its peers.
+   *
+   * @throws ConfigError if there are none or they are malformed.
+   */
   modulesOf(config: BrokerConfig, listener: string, mechanism: string): readonly LoginModule[] {
     const option = `${config.forListener(listener).prefix}${mechanism.toLowerCase()}.${JAAS_CONFIG}`;
     const configured = config.originals.get(option);
@@ -42,7 +46,11 @@ export class LoginContexts {
     throw new ConfigError(option, null, text, text);
   }
 
-  /** Returns the JAAS login module of a mechanism. A context in a JAAS file may have the modules of several mechanisms. Errors: those of `modulesOf`, or `ConfigError` for an unknown module. */
+  /**
+   * Returns the JAAS login module of a mechanism. A context in a JAAS file may have the modules of several mechanisms.
+   *
+   * @throws the errors of `modulesOf`, or `ConfigError` for an unknown module.
+   */
   moduleOf(config: BrokerConfig, listener: string, mechanism: string): LoginModule | undefined {
     const modules = this.modulesOf(config, listener, mechanism);
     const unknown = modules.find((module) => !isKnownModule(module));
@@ -52,7 +60,7 @@ export class LoginContexts {
   }
 }
 
-/** Errors: `ConfigError`, which does not quote the option because it contains passwords. */
+/** @throws ConfigError, which does not quote the option because it contains passwords. */
 function parsed(option: string, text: string): LoginModule {
   try {
     return parseJaasConfig(text);

@@ -56,7 +56,8 @@ export class NodeTls {
   /**
    * Returns the TLS transport of one of this node's listeners, or undefined if the listener has no TLS.
    * `onAuthenticated` is called after each failed handshake. After a successful handshake, it is called only if no SASL authentication follows.
-   * Errors: ConfigError.
+   *
+   * @throws ConfigError
    */
   transportOf(endpoint: Endpoint, onAuthenticated: OnAuthenticated): TransportFactory | undefined {
     if (!isSecured(endpoint.securityProtocol)) return undefined;
@@ -77,7 +78,11 @@ export class NodeTls {
     if (index >= 0) this.#uses.splice(index, 1);
   }
 
-  /** Returns the dialer for a listener of other nodes. Errors: ConfigError. */
+  /**
+   * Returns the dialer for a listener of other nodes.
+   *
+   * @throws ConfigError
+   */
   dialerTo(listener: string): Dialer {
     const { current } = this.#options.config;
     if (!isSecured(current.listeners.securityProtocols.get(listener))) return this.#options.dialer;

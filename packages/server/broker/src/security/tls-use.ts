@@ -6,6 +6,10 @@ export interface TlsUse {
   readonly listener: string;
   /** The earliest expiry time of the certificates that this node presents; undefined if another `TlsUse` presents the same certificates. */
   readonly validUntilMs?: number;
-  /** Reads keys and certificates. Returns a function that applies them to new connections. Errors: ConfigError if they cannot be used. */
+  /**
+   * Reads keys and certificates. Returns a function that applies them to new connections.
+   *
+   * @throws ConfigError if they cannot be used.
+   */
   prepare(next: BrokerConfig): () => void;
 }

@@ -80,7 +80,11 @@ export class BrokerCluster {
   readonly #controller: MetadataNode;
   readonly #clock: Clock;
 
-  /** Starts the controller and all brokers. Errors: those of a broker's start. */
+  /**
+   * Starts the controller and all brokers.
+   *
+   * @throws the errors of a broker's start.
+   */
   static async start(options: BrokerClusterOptions): Promise<BrokerCluster> {
     const { clock = systemClock, random = systemRandom, logger = silentLogger } = options;
     const properties = new Map(Object.entries({ ...defaultsFor(options.brokers), ...options.properties }));
@@ -137,7 +141,7 @@ export class BrokerCluster {
     return [...this.#brokers.values()];
   }
 
-  /** Errors: RangeError for an id that no broker has. */
+  /** @throws RangeError for an id that no broker has. */
   broker(id: number): ClusterBroker {
     const broker = this.#brokers.get(id);
     if (broker === undefined)
@@ -155,7 +159,11 @@ export class BrokerCluster {
     return this.#controller.image.topics.byName.get(topic)?.partitions[partition];
   }
 
-  /** Creates a topic unless it exists; resolves once all running brokers have published it. Errors: ApiError. */
+  /**
+   * Creates a topic unless it exists; resolves once all running brokers have published it.
+   *
+   * @throws ApiError
+   */
   async createTopic({
     topic,
     partitions,
@@ -192,7 +200,11 @@ export class BrokerCluster {
     for (const broker of this.brokers) broker.healController();
   }
 
-  /** Resolves once `condition` returns true, which is checked every few milliseconds. Errors: rejects after `timeoutMs`. */
+  /**
+   * Resolves once `condition` returns true, which is checked every few milliseconds.
+   *
+   * @throws Error after `timeoutMs`.
+   */
   async until(condition: () => boolean, timeoutMs = 20_000): Promise<void> {
     const deadlineMs = this.#clock.monotonicMs() + timeoutMs;
     while (!condition()) {

@@ -75,7 +75,7 @@ export class ClusterBroker {
     return this.#incarnation !== undefined;
   }
 
-  /** Errors: StateError while the broker is stopped. */
+  /** @throws StateError while the broker is stopped. */
   get server(): BrokerServer {
     if (this.#incarnation === undefined) throw new StateError(`broker ${this.id} is not running`);
     return this.#incarnation.server;

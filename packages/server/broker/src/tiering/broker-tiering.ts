@@ -63,7 +63,11 @@ export class BrokerTiering {
   /** The partition count of the metadata topic at the last check; 0 if the topic was missing. */
   #partitionCount: number | undefined;
 
-  /** Contacts neither the store nor other brokers. Errors: `ConfigError`. */
+  /**
+   * Contacts neither the store nor other brokers.
+   *
+   * @throws ConfigError
+   */
   static async open(options: BrokerTieringOptions): Promise<BrokerTiering> {
     const { current } = options.config;
     const logger = options.logger.child({ component: 'tiering' });

@@ -22,7 +22,7 @@ export interface MetadataTopicSettings {
   readonly unused: readonly string[];
 }
 
-/** Errors: `ConfigError`. */
+/** @throws ConfigError */
 export function metadataTopicSettings(config: BrokerConfig): MetadataTopicSettings {
   const prefix = config.get('remote.log.metadata.manager.impl.prefix');
   const given = config.withPrefix(prefix);

@@ -36,7 +36,11 @@ class Bank {
     });
   }
 
-  /** Stops after the transfers in flight. Errors: those of the clients. */
+  /**
+   * Stops after the transfers in flight.
+   *
+   * @throws the errors of the clients.
+   */
   async stop(): Promise<void> {
     this.#isStopping = true;
     await this.cluster.simulation.run(this.#work);

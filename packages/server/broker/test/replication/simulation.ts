@@ -66,7 +66,12 @@ export class Simulation {
     return this.#cluster!;
   }
 
-  /** Lets time pass until `work` is done. Errors: those of `work`; Error if it takes longer than `limitMs`. */
+  /**
+   * Lets time pass until `work` is done.
+   *
+   * @throws the errors of `work`.
+   * @throws Error if it takes longer than `limitMs`.
+   */
   async run<T>(work: Promise<T>, limitMs = 120_000): Promise<T> {
     let outcome: { readonly value: T } | { readonly error: unknown } | undefined;
     work.then(

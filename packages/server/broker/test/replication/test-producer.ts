@@ -37,7 +37,11 @@ export interface Produce {
   readonly producer?: Pick<BatchOptions, 'producerId' | 'producerEpoch' | 'baseSequence'>;
 }
 
-/** Sends one batch and returns the partition's result. Errors: TransportError. */
+/**
+ * Sends one batch and returns the partition's result.
+ *
+ * @throws TransportError
+ */
 export async function produce(connection: ClientConnection, batch: Produce): Promise<PartitionProduceResponse> {
   const { topicId, partition, values, acks = -1, timeoutMs = 2000, producer = {}, nowMs = Date.now() } = batch;
   const records = buildBatch({

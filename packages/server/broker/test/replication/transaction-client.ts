@@ -36,7 +36,11 @@ export class TransactionClient {
     return offset;
   }
 
-  /** Returns the coordinator as one broker reports it. Errors: ApiError if the broker does not know it. */
+  /**
+   * Returns the coordinator as one broker reports it.
+   *
+   * @throws ApiError if the broker does not know it.
+   */
   async coordinatorNamedBy(brokerId: number, keyType: CoordinatorType, key: string): Promise<number> {
     const request = newFindCoordinatorRequest({ keyType, coordinatorKeys: [key] });
     const { errorCode, nodeId } = (await this.#cluster.send(brokerId, findCoordinatorApi, request)).coordinators[0]!;

@@ -47,7 +47,11 @@ export class Recorder {
     return new Map([...this.#blocks].map(([title, lines]) => [title, lines.join('\n')]));
   }
 
-  /** Sends a request in each version and records the results. Returns the last response. Errors: rejects if `until` is never met. */
+  /**
+   * Sends a request in each version and records the results. Returns the last response.
+   *
+   * @throws Error if `until` is never met.
+   */
   async call<Response extends object>(
     title: string,
     apiKey: number,

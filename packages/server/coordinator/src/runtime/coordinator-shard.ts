@@ -34,7 +34,11 @@ export interface EncodedRecord {
 /** Encodes and decodes records. */
 export interface CoordinatorRecordSerde<U> {
   encode(record: U): EncodedRecord;
-  /** Returns the record, or the record type's number if this version does not know it. Errors: `CorruptDataError`. */
+  /**
+   * Returns the record, or the record type's number if this version does not know it.
+   *
+   * @throws CorruptDataError
+   */
   decode(key: Uint8Array, value: Uint8Array | null): U | number;
 }
 

@@ -32,7 +32,7 @@ export class PartitionLoad {
   /**
    * Replays the next batch of the log; `highWatermark` may increase between calls.
    *
-   * Errors: `CorruptDataError` for a record that cannot be decoded; the host then calls `fail`.
+   * @throws CorruptDataError for a record that cannot be decoded; the host then calls `fail`.
    */
   replay(batch: RecordBatch, highWatermark: number): void {
     if (this.#isEnded) return;

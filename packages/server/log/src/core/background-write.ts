@@ -24,7 +24,11 @@ export function beginWrite(state: LogState): BackgroundWrite | null {
   return write;
 }
 
-/** Call when the write has ended. Errors: `StorageError` if an index cannot be written. The log is then no longer usable in this process. */
+/**
+ * Call when the write has ended.
+ *
+ * @throws StorageError if an index cannot be written. The log is then no longer usable in this process.
+ */
 export function endWrite(state: LogState, write: BackgroundWrite, hasSucceeded: boolean): void {
   for (const chunk of write.chunks) releaseMemory(chunk);
   state.unfinishedWrites--;

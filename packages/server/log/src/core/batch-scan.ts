@@ -61,7 +61,7 @@ export class BatchScan {
   /**
    * Advances to the next batch; returns false if no complete one follows.
    *
-   * Errors: `CorruptDataError` for an impossible size or an offset out of order, `StorageError`.
+   * @throws CorruptDataError for an impossible size or an offset out of order, `StorageError`.
    */
   next(): boolean {
     const position = this.#next;

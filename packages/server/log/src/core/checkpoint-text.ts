@@ -22,7 +22,11 @@ export function encodeOffsets(entries: readonly PartitionOffset[]): Uint8Array {
   return encodeLines(entries.map(({ topic, partition, offset }) => `${topic} ${partition} ${offset}`));
 }
 
-/** Decodes an offset checkpoint; the keys are `<topic>-<partition>`. Errors: `CorruptDataError`. */
+/**
+ * Decodes an offset checkpoint; the keys are `<topic>-<partition>`.
+ *
+ * @throws CorruptDataError
+ */
 export function decodeOffsets(bytes: Uint8Array | null, file: string): Map<string, PartitionOffset> {
   const offsets = new Map<string, PartitionOffset>();
   for (const [topic, partition, offset] of decodeLines(bytes, 3, file)) {
@@ -37,7 +41,11 @@ export function encodeEpochs(entries: readonly EpochEntry[]): Uint8Array {
   return encodeLines(entries.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`));
 }
 
-/** Decodes `leader-epoch-checkpoint`. Errors: `CorruptDataError`. */
+/**
+ * Decodes `leader-epoch-checkpoint`.
+ *
+ * @throws CorruptDataError
+ */
 export function decodeEpochs(bytes: Uint8Array | null, file: string): EpochEntry[] {
   return decodeLines(bytes, 2, file).map(([epoch, startOffset]) => ({
     epoch: integer(epoch!, file),
@@ -50,7 +58,11 @@ export function encodePartitionMetadata(topicId: Uuid): Uint8Array {
   return Buffer.from(`version: ${VERSION}\ntopic_id: ${topicId}`);
 }
 
-/** Returns the topic ID in `partition.metadata`, or null if the file is missing. Errors: `CorruptDataError`. */
+/**
+ * Returns the topic ID in `partition.metadata`, or null if the file is missing.
+ *
+ * @throws CorruptDataError
+ */
 export function decodePartitionMetadata(bytes: Uint8Array | null, file: string): Uuid | null {
   if (bytes === null) return null;
   const [version = '', topicId = ''] = textOf(bytes).split(/\r?\n/);

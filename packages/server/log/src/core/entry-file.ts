@@ -129,7 +129,11 @@ export class EntryFile {
     return this.#count > this.#persisted || this.#isFileStale;
   }
 
-  /** Writes the entries that are only in memory. Errors: `StorageError`. */
+  /**
+   * Writes the entries that are only in memory.
+   *
+   * @throws StorageError
+   */
   writePending(): void {
     if (!this.hasPending) return;
     const start = (this.#persisted - this.#tailStart) * this.entrySize;

@@ -18,7 +18,7 @@ export function areOfSameTopic(log: PartitionLog, other: PartitionLog): boolean 
   return log.topicId === other.topicId || log.topicId === null || other.topicId === null;
 }
 
-/** Errors: `StateError` if the logs belong to different topics that had the same name at different times. */
+/** @throws StateError if the logs belong to different topics that had the same name at different times. */
 export function checkSameTopic(log: PartitionLog, other: PartitionLog): void {
   if (areOfSameTopic(log, other)) return;
   throw new StateError(
@@ -60,7 +60,7 @@ export function keepBounds(log: PartitionLog, replaced: PartitionLog): void {
 /**
  * Truncates a future log to the prefix it shares with the current log, which may have been truncated while the future log was offline.
  *
- * Errors: `StorageError`.
+ * @throws StorageError
  */
 export function alignFuture(future: PartitionLog, log: PartitionLog): void {
   const endOffset = Math.min(future.logEndOffset, log.logEndOffset);
@@ -84,7 +84,11 @@ export function promisedDurable({ recoveryPoint, logEnd, logStartOffset, localSt
   return Math.min(Math.max(recoveryPoint, localStartOffset > logStartOffset ? localStartOffset : 0), logEnd.offset);
 }
 
-/** Transfers the state that is not in the records to a complete future log. Errors: `StorageError`. */
+/**
+ * Transfers the state that is not in the records to a complete future log.
+ *
+ * @throws StorageError
+ */
 export function takeOver(future: PartitionLog, log: PartitionLog): void {
   assert(isComplete(future, log), `the future log of ${log.name} is incomplete`);
   const { state } = future;

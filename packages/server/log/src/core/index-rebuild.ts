@@ -53,7 +53,11 @@ export class IndexBuilder {
   }
 }
 
-/** Adds all batches of a segment to its indexes, which must be empty. Errors: `CorruptDataError` if the segment is damaged, `StorageError`. */
+/**
+ * Adds all batches of a segment to its indexes, which must be empty.
+ *
+ * @throws CorruptDataError if the segment is damaged, `StorageError`.
+ */
 export function indexBatches(segment: IndexedSegment, intervalBytes: number): void {
   const builder = new IndexBuilder(segment, intervalBytes);
   const scan = new BatchScan(segment.log, 0, segment.size);

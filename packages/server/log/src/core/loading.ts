@@ -59,7 +59,7 @@ interface LoadOptions extends FoundFiles {
 /**
  * Loads the log of an existing partition directory into `state`.
  *
- * Errors: `StorageError`; `SegmentOverflow` for a segment that must be split before loading is retried.
+ * @throws StorageError; `SegmentOverflow` for a segment that must be split before loading is retried.
  */
 export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   const { segments, epochs } = state;
@@ -246,7 +246,7 @@ function* recover(state: LogState, options: LoadOptions, damaged: Quarantine): S
 /**
  * Truncates an incomplete batch at the end of a cleanly closed log, because appends must not follow it. Such a batch remains if the files were truncated or copied incompletely.
  *
- * Errors: `CorruptDataError` if the end of the log is unreadable.
+ * @throws CorruptDataError if the end of the log is unreadable.
  */
 function* truncateIncompleteTail(state: LogState, { logStartOffset }: LoadOptions, damaged: Quarantine): Steps<void> {
   const { segments, environment } = state;

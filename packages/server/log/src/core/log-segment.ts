@@ -169,7 +169,8 @@ export class LogSegment {
   /**
    * Returns the batch that contains `offset`, or else the next one; null if all batches are before it.
    *
-   * Errors: `CorruptDataError` for invalid data and for an incomplete last batch; `StorageError`.
+   * @throws CorruptDataError for invalid data and for an incomplete last batch.
+   * @throws StorageError
    */
   findBatch(offset: number): BatchPlace | null {
     const scan = this.scanFrom(offset, shared);
@@ -186,7 +187,8 @@ export class LogSegment {
   /**
    * Returns a scan that starts at or before the batch that contains `offset`. If the offset index points to a wrong position, the indexes are rebuilt.
    *
-   * Errors: `CorruptDataError`, `StorageError`.
+   * @throws CorruptDataError
+   * @throws StorageError
    */
   scanFrom(offset: number, buffer?: Uint8Array): BatchScan {
     const scan = new BatchScan(this.log, this.offsetIndex.lookup(offset), this.size, buffer);
@@ -195,7 +197,12 @@ export class LogSegment {
     return new BatchScan(this.log, this.offsetIndex.lookup(offset), this.size, buffer);
   }
 
-  /** Returns the offset after the last batch, reading from the last index entry on. Errors: `CorruptDataError`, `StorageError`. */
+  /**
+   * Returns the offset after the last batch, reading from the last index entry on.
+   *
+   * @throws CorruptDataError
+   * @throws StorageError
+   */
   readNextOffset(): number {
     return this.readTail().nextOffset;
   }
@@ -204,7 +211,7 @@ export class LogSegment {
    * Returns the offset and the position after the last complete batch, and its leader epoch (-1 if it has none). Reads
    * from the last index entry on.
    *
-   * Errors: `CorruptDataError` for invalid data, `StorageError`.
+   * @throws CorruptDataError for invalid data, `StorageError`.
    */
   readTail(): { nextOffset: number; end: number; epoch: number } {
     const scan = this.scanFrom(this.offsetIndex.lastOffset);

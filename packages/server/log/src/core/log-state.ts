@@ -186,7 +186,11 @@ export class LogState {
     this.producers.onHighWatermark(this.highWatermark);
   }
 
-  /** Runs an operation that may access storage, and reports its failure. Errors: `StorageError`, also if the log is closed or offline. */
+  /**
+   * Runs an operation that may access storage, and reports its failure.
+   *
+   * @throws StorageError, also if the log is closed or offline.
+   */
   onStorage<Result>(run: () => Result): Result {
     const { environment, logDir } = this;
     if (this.isClosed || !environment.isOnline(logDir)) {

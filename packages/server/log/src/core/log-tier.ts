@@ -99,7 +99,11 @@ export class LogTier {
     }, 0);
   }
 
-  /** True if the local segments have a gap. Reads in the gap would skip records that remote storage has. Errors: `StorageError`. */
+  /**
+   * True if the local segments have a gap. Reads in the gap would skip records that remote storage has.
+   *
+   * @throws StorageError
+   */
   hasLocalGap(): boolean {
     return this.#state.onStorage(() => hasGapBetweenSegments(this.#state));
   }
@@ -107,7 +111,8 @@ export class LogTier {
   /**
    * Returns the exact size in bytes of the local batches that end in [from, to).
    *
-   * Errors: `StorageError`, `CorruptDataError`.
+   * @throws StorageError
+   * @throws CorruptDataError
    */
   sizeBetween(from: number, to: number): number {
     const { segments, writtenEndOffset } = this.#state;
@@ -124,7 +129,8 @@ export class LogTier {
   /**
    * Returns the checksum of the local batch with this offset; undefined if there is none in the current format.
    *
-   * Errors: `StorageError`, `CorruptDataError`.
+   * @throws StorageError
+   * @throws CorruptDataError
    */
   checksumAt(offset: number): number | undefined {
     return this.#state.onStorage(() => {
@@ -153,7 +159,11 @@ export class LogTier {
     return this.#state.segments.all().reduce((max, { maxTimestamp }) => Math.max(max, maxTimestamp.timestamp), -1);
   }
 
-  /** Returns the segment with this local offset, if it is closed and has no undecided transactions. Errors: `StorageError`. */
+  /**
+   * Returns the segment with this local offset, if it is closed and has no undecided transactions.
+   *
+   * @throws StorageError
+   */
   nextToCopy(offset = this.pendingOffset): ClosedSegment | undefined {
     const { segments, epochs, lastStableOffset } = this.#state;
     const segment = segments.floor(offset)!;
@@ -175,12 +185,20 @@ export class LogTier {
     }));
   }
 
-  /** Reads all batches of the segment that `nextToCopy` has just returned. Errors: see `inspectSegment`. */
+  /**
+   * Reads all batches of the segment that `nextToCopy` has just returned.
+   *
+   * @throws the same errors as `inspectSegment`.
+   */
   inspect({ startOffset }: ClosedSegment, onBatch: () => void): Steps<SegmentContent> {
     return inspectSegment(this.#state.segments.get(startOffset)!, onBatch);
   }
 
-  /** Opens the segment that `nextToCopy` has just returned. Errors: `StorageError`. */
+  /**
+   * Opens the segment that `nextToCopy` has just returned.
+   *
+   * @throws StorageError
+   */
   open({ startOffset, nextOffset }: ClosedSegment): OpenedSegment {
     const { segments, epochs } = this.#state;
     return this.#state.onStorage(() => {
@@ -197,7 +215,11 @@ export class LogTier {
     });
   }
 
-  /** Returns the aborted transactions that overlap [startOffset, upperBoundOffset) and whose markers are local. Errors: `StorageError`. */
+  /**
+   * Returns the aborted transactions that overlap [startOffset, upperBoundOffset) and whose markers are local.
+   *
+   * @throws StorageError
+   */
   collectAborted(startOffset: number, upperBoundOffset: number): AbortedTxn[] {
     const state = this.#state;
     return state.onStorage(() => collectAborted(state, state.segments.first!, startOffset, upperBoundOffset));

@@ -27,7 +27,11 @@ export function encodeMetaProperties(properties: MetaProperties, writtenAt: stri
   return Buffer.from(`#\n#${writtenAt}\n${formatProperties(values)}`);
 }
 
-/** Decodes `meta.properties`. Errors: `CorruptDataError` for a missing or invalid property. */
+/**
+ * Decodes `meta.properties`.
+ *
+ * @throws CorruptDataError for a missing or invalid property.
+ */
 export function decodeMetaProperties(bytes: Uint8Array, file: string): MetaProperties {
   const fail = (what: string): never => {
     throw new CorruptDataError(`Error loading ${file}: ${what}`, { file });

@@ -61,7 +61,7 @@ export class OffsetIndex {
     return slot + 1 < this.entries.count ? this.#offsetAt(slot + 1) : null;
   }
 
-  /** Errors: `CorruptDataError` if the offset is not greater than the last one. */
+  /** @throws CorruptDataError if the offset is not greater than the last one. */
   append(offset: number, position: number): void {
     const relative = offset - this.#baseOffset;
     if (this.entries.count > 0 && offset <= this.lastOffset) {

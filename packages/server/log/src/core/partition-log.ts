@@ -145,7 +145,7 @@ export class PartitionLog {
     this.state.lostEndOffset = offset;
   }
 
-  /** Errors: `StorageError`. */
+  /** @throws StorageError */
   acceptMissingRecords(): void {
     this.state.onStorage(() => acceptMissingRecords(this.state));
   }
@@ -174,7 +174,7 @@ export class PartitionLog {
   /**
    * Persists the topic ID if the log has none; returns false if the log has a different one.
    *
-   * Errors: `StorageError`.
+   * @throws StorageError
    */
   assignTopicId(topicId: Uuid): boolean {
     const { state } = this;
@@ -192,22 +192,30 @@ export class PartitionLog {
 
   /**
    * Appends a batch from a producer, a coordinator or the raft leader. An accepted batch is only staged: see `AppendResult`.
-   * Errors: `StorageError`.
+   *
    * Code path: produce, step 6 — fails if the log directory is offline; has the batch staged and schedules the writer.
+   *
+   * @throws StorageError
    */
   appendAsLeader(bytes: Uint8Array, options: AppendOptions): AppendResult {
     return this.#staging(() => stageAsLeader(this.state, bytes, options));
   }
 
-  /** Appends batches fetched from the leader. Errors: `StorageError`. */
+  /**
+   * Appends batches fetched from the leader.
+   *
+   * @throws StorageError
+   */
   appendAsFollower(bytes: Uint8Array, options: Pick<AppendOptions, 'leaderEpoch'>): AppendResult {
     return this.#staging(() => stageWithOffsets(this.state, bytes, options.leaderEpoch, 'replication'));
   }
 
   /**
    * Reads batches. The result is a view of bytes in memory, or a slice of a file that must be released.
-   * Errors: `StorageError`.
+   *
    * Code path: fetch, step 6 — fails if the log directory is offline.
+   *
+   * @throws StorageError
    */
   read(options: ReadOptions): ReadResult {
     return this.state.onStorage(() => planRead(this.state, options));
@@ -237,7 +245,11 @@ export class PartitionLog {
     return errorCode;
   }
 
-  /** For a future log: moves its start to that of the current log, so that deleted records do not reappear. Errors: `StorageError`. */
+  /**
+   * For a future log: moves its start to that of the current log, so that deleted records do not reappear.
+   *
+   * @throws StorageError
+   */
   followStart(log: PartitionLog): void {
     const { logStartOffset, localStartOffset, highWatermark } = log;
     if (localStartOffset > this.stagedEndOffset) this.startAfter(historyOf(log.state));
@@ -245,34 +257,52 @@ export class PartitionLog {
     this.maybeIncrementLogStartOffset(Math.min(logStartOffset, this.highWatermark));
   }
 
-  /** Returns true if `truncateTo` may be called now. Returns false while committed records are still being quarantined. Errors: `StorageError`. */
+  /**
+   * Returns true if `truncateTo` may be called now. Returns false while committed records are still being quarantined.
+   *
+   * @throws StorageError
+   */
   prepareTruncation(offset: number): boolean {
     return this.state.onStorage(() => prepareTruncation(this.state, offset));
   }
 
-  /** Removes everything from `offset` on; returns whether any records were removed. Errors: `StorageError`. */
+  /**
+   * Removes everything from `offset` on; returns whether any records were removed.
+   *
+   * @throws StorageError
+   */
   truncateTo(offset: number): boolean {
     const hasCut = this.state.onStorage(() => truncateTo(this.state, offset));
     this.#onFuture((future) => future.truncateTo(Math.min(offset, this.stagedEndOffset)));
     return hasCut;
   }
 
-  /** Removes everything; the log continues, empty, at `offset`. Errors: `StorageError`. */
+  /**
+   * Removes everything; the log continues, empty, at `offset`.
+   *
+   * @throws StorageError
+   */
   truncateFullyAndStartAt(offset: number): void {
     this.startAfter(noHistory(offset));
   }
 
   /**
-   * Removes everything; the log continues, locally empty, after records that are in remote storage. Errors: `StorageError`.
+   * Removes everything; the log continues, locally empty, after records that are in remote storage.
    *
    * The log must have been emptied and flushed before this call. Otherwise a power loss could leave the new segment together with the old leader epochs.
+   *
+   * @throws StorageError
    */
   startAfter(history: LogHistory): void {
     this.state.onStorage(() => startAfter(this.state, history));
     this.#onFuture((future) => future.startAfter(history));
   }
 
-  /** Starts a new segment unless the active one is empty. Errors: `StorageError`. */
+  /**
+   * Starts a new segment unless the active one is empty.
+   *
+   * @throws StorageError
+   */
   roll(): void {
     this.state.onStorage(() => roll(this.state));
   }
@@ -280,7 +310,8 @@ export class PartitionLog {
   /**
    * Deletes segments according to retention, and returns how many were deleted.
    * `confirmedOffset` applies only to a tiered log: the object store has just confirmed its copies up to this offset, and local retention stops there.
-   * Errors: `StorageError`.
+   *
+   * @throws StorageError
    */
   deleteOldSegments(confirmedOffset = 0): number {
     const count = this.state.onStorage(() => deleteOldSegments(this.state, confirmedOffset));
@@ -292,7 +323,9 @@ export class PartitionLog {
    * Returns the first record with at least this timestamp, or the result for a special timestamp; null if there is none.
    *
    * Skips batches before `fromOffset`. A record in a batch that takes too long to search is not located exactly: see `TimestampAndOffset.within`.
-   * Errors: `StorageError`, `CorruptDataError`.
+   *
+   * @throws StorageError
+   * @throws CorruptDataError
    */
   offsetForTimestamp(timestamp: number, fromOffset = 0): TimestampAndOffset | null {
     return this.state.onStorage(() => offsetForTimestamp(this.state, timestamp, fromOffset));
@@ -309,7 +342,8 @@ export class PartitionLog {
 
   /**
    * Starts a leader epoch of this replica after all batches accepted so far, even if no record will be written in the epoch. Returns the epoch's start offset.
-   * Errors: `StorageError`.
+   *
+   * @throws StorageError
    */
   startLeaderEpoch(epoch: number): number {
     const { state } = this;
@@ -363,7 +397,11 @@ export class PartitionLog {
     producers.removeExpired(environment.clock.nowMs(), environment.settings.producerIdExpirationMs);
   }
 
-  /** Writes pending index entries for tools that read the files; returns whether there were any. Errors: `StorageError`. */
+  /**
+   * Writes pending index entries for tools that read the files; returns whether there were any.
+   *
+   * @throws StorageError
+   */
   exposeIndexes(): boolean {
     return this.state.onStorage(() => this.state.segments.active.exposeIndexes());
   }
@@ -376,7 +414,7 @@ export class PartitionLog {
   /**
    * Writes indexes and producer snapshot, so that the next start is fast. Must be followed by a flush and `abandon`, as in `closePartitionLog`.
    *
-   * Errors: `StorageError`.
+   * @throws StorageError
    */
   complete(): void {
     const { state } = this;

@@ -17,7 +17,11 @@ import { unlessCorrupt } from './unless-corrupt.ts';
 /** How many bytes before the snapshot are read. That is enough for the in-flight batches of a dozen producers with Kafka's default batch size. */
 const RECALLED_BYTES = 1 << 20;
 
-/** Restores earlier batches of the producers that were loaded from a snapshot at `endOffset`. Errors: `StorageError`. */
+/**
+ * Restores earlier batches of the producers that were loaded from a snapshot at `endOffset`.
+ *
+ * @throws StorageError
+ */
 export function recallBatches(segments: LogSegments, producers: ProducerState, endOffset: number): void {
   if (producers.producers.size === 0) return;
   const found = new Map<number, BatchMetadata[]>();
@@ -48,7 +52,7 @@ function scansOfEnd(segments: LogSegments, endOffset: number): BatchScan[] {
 /**
  * Returns a scan that starts about `bytes` before the batch that ends at `offset`, and the actual distance in bytes.
  *
- * Errors: `CorruptDataError` if the indexes must be rebuilt and cannot be, `StorageError`.
+ * @throws CorruptDataError if the indexes must be rebuilt and cannot be, `StorageError`.
  */
 function scanEnd(segment: LogSegment, offset: number, bytes: number): { scan: BatchScan; bytes: number } {
   const { end } = segment.scanFrom(offset - 1);
@@ -63,7 +67,12 @@ function isFollowedBy(batches: readonly BatchMetadata[], next: BatchMetadata): b
   return last === undefined || incrementSequence(last.lastSequence, 1) === firstSequence(next);
 }
 
-/** Collects each producer's batches that precede the batches in its known state. Errors: `CorruptDataError`, `StorageError`. */
+/**
+ * Collects each producer's batches that precede the batches in its known state.
+ *
+ * @throws CorruptDataError
+ * @throws StorageError
+ */
 function collect(scan: BatchScan, { producers }: ProducerState, found: Map<number, BatchMetadata[]>): void {
   while (scan.next()) {
     const { header } = scan;

@@ -34,7 +34,11 @@ export function encodeSnapshot(producers: Iterable<ProducerStateEntry>): Uint8Ar
   return bytes;
 }
 
-/** Decodes a snapshot. Errors: `CorruptDataError`. */
+/**
+ * Decodes a snapshot.
+ *
+ * @throws CorruptDataError
+ */
 export function decodeSnapshot(bytes: Uint8Array, file: string): ProducerStateEntry[] {
   if (bytes.length < ENTRIES_POSITION) throw new CorruptDataError('Snapshot is shorter than its header', { file });
   const version = readInt16(bytes, 0);

@@ -29,8 +29,10 @@ const noTransactions: readonly AbortedTxn[] = [];
 
 /**
  * Reads from the batch that contains the start offset up to `maxBytes` or the upper bound.
- * Errors: `StorageError`. Damage found by the search is logged and returned as CORRUPT_MESSAGE.
+ *
  * Code path: fetch, step 7 — finds the batch in the tail cache, or by index and header scan; applies the upper bound; adds aborted transactions.
+ *
+ * @throws StorageError. Damage found by the search is logged and returned as CORRUPT_MESSAGE.
  */
 export function planRead(state: LogState, options: ReadOptions): ReadResult {
   try {

@@ -12,7 +12,11 @@ export interface SegmentContent {
   readonly isDense: boolean;
 }
 
-/** Validates all batches of a segment, which may be deleted meanwhile. Errors: `StorageError`, and whatever `onBatch` throws to cancel. */
+/**
+ * Validates all batches of a segment, which may be deleted meanwhile.
+ *
+ * @throws StorageError, and whatever `onBatch` throws to cancel.
+ */
 export function* inspectSegment({ log, size, baseOffset }: LogSegment, onBatch: () => void): Steps<SegmentContent> {
   let [nextOffset, isDense] = [baseOffset, true];
   log.retain();

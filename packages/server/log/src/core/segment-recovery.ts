@@ -47,7 +47,7 @@ export interface RecoveredSegment {
 /**
  * Recovers a segment.
  *
- * Errors: `CorruptDataError` if offsets decrease, so that nothing in the segment can be trusted; `SegmentOverflow`, before anything is truncated.
+ * @throws CorruptDataError if offsets decrease, so that nothing in the segment can be trusted; `SegmentOverflow`, before anything is truncated.
  */
 export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): Steps<RecoveredSegment> {
   segment.resetIndexes();
@@ -138,7 +138,7 @@ class OffsetOrder {
     return this.#gap !== null && baseOffset >= this.#gap.offset ? this.#gap : null;
   }
 
-  /** Errors: `CorruptDataError` if offsets decrease. */
+  /** @throws CorruptDataError if offsets decrease. */
   check({ lastOffset }: RecordBatch, position: number): void {
     if (lastOffset > this.#lastOffset) return;
     throw new CorruptDataError(`Offset ${lastOffset} is out of order after ${this.#lastOffset}`, {

@@ -30,7 +30,11 @@ export class SegmentOverflow extends Error {
 
 export type SplitTarget = Omit<CleanedSegmentOptions, 'baseOffset'>;
 
-/** Writes the new segments as `.cleaned` files, not synced. Errors: `StorageError`, after deleting the files. */
+/**
+ * Writes the new segments as `.cleaned` files, not synced.
+ *
+ * @throws StorageError, after deleting the files.
+ */
 export function* splitSegment(segment: LogSegment, target: SplitTarget): Steps<readonly CleanedSegmentWriter[]> {
   const split = new Split(segment, target);
   try {
@@ -49,7 +53,12 @@ export function* splitSegment(segment: LogSegment, target: SplitTarget): Steps<r
   return split.writers;
 }
 
-/** True if the last offset of a segment is out of range for its indexes. Errors: `CorruptDataError`, `StorageError`. */
+/**
+ * True if the last offset of a segment is out of range for its indexes.
+ *
+ * @throws CorruptDataError
+ * @throws StorageError
+ */
 export function hasOverflow(segment: LogSegment): boolean {
   const nextOffset = segment.readNextOffset();
   return nextOffset > segment.baseOffset && !segment.offsetIndex.canAppendOffset(nextOffset - 1);

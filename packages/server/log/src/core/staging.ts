@@ -46,8 +46,10 @@ interface Accepted {
 
 /**
  * Validates the batch of a producer or coordinator, assigns its offsets and stages it.
- * Errors: `StorageError` if a new segment is needed and cannot be created.
+ *
  * Code path: produce, step 7 — validates, assigns offsets, checks producer state, rolls the segment; changes nothing unless everything is accepted.
+ *
+ * @throws StorageError if a new segment is needed and cannot be created.
  */
 export function stageAsLeader(state: LogState, bytes: Uint8Array, options: AppendOptions): AppendResult {
   const origin = options.origin ?? 'client';
@@ -105,7 +107,11 @@ function validate(
   return outcome.ok ? assignOffsets(outcome, rules) : outcome;
 }
 
-/** Checks and stages batches that already have offsets, from the leader or the raft leader. Errors: as `stageAsLeader`. */
+/**
+ * Checks and stages batches that already have offsets, from the leader or the raft leader.
+ *
+ * @throws the same errors as `stageAsLeader`.
+ */
 export function stageWithOffsets(
   state: LogState,
   bytes: Uint8Array,

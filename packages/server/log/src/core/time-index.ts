@@ -50,7 +50,7 @@ export class TimeIndex {
   /**
    * Adds an entry if the timestamp is greater than the last one.
    *
-   * Errors: `CorruptDataError` if the offset or the timestamp is less than the last one.
+   * @throws CorruptDataError if the offset or the timestamp is less than the last one.
    */
   maybeAppend(timestamp: number, offset: number): void {
     const last = this.lastEntry;

@@ -69,7 +69,11 @@ export class TransactionIndex {
     this.entries.truncate(this.entries.lastSlotWhere((slot) => this.#lastOffset(slot) < offset) + 1);
   }
 
-  /** The file must exist. Errors: `CorruptDataError` if an entry is incomplete, or cannot belong to a segment with this base offset. */
+  /**
+   * The file must exist.
+   *
+   * @throws CorruptDataError if an entry is incomplete, or cannot belong to a segment with this base offset.
+   */
   check(baseOffset: number): void {
     const { count, file } = this.entries;
     const slots = Math.ceil(file.size() / ENTRY_SIZE);

@@ -13,8 +13,10 @@ import type { StagedBatch } from './staged-batches.ts';
 
 /**
  * Writes the staged batches to the active segment in one call, and adds them to the indexes.
- * Errors: `StorageError`. The log is then no longer usable in this process.
+ *
  * Code path: produce, step 9 — writes to the active segment with one gathered write; updates leader epochs and indexes.
+ *
+ * @throws StorageError. The log is then no longer usable in this process.
  */
 export function writeStaged(state: LogState): void {
   const { staged } = state;
@@ -63,7 +65,11 @@ export interface FlushPlan {
   readonly truncationCount: number;
 }
 
-/** Writes everything that is only in memory, and returns what to sync; null if the log is durable. Errors: `StorageError`. */
+/**
+ * Writes everything that is only in memory, and returns what to sync; null if the log is durable.
+ *
+ * @throws StorageError
+ */
 export function planFlush(state: LogState): FlushPlan | null {
   writeStaged(state);
   const end = state.writtenEnd();

@@ -98,7 +98,7 @@ export class BackgroundWriter {
   }
 }
 
-/** Errors: `StorageError`, also if only an index cannot be written. */
+/** @throws StorageError, also if only an index cannot be written. */
 async function completeWrite(state: LogState, write: BackgroundWrite): Promise<void> {
   let hasSucceeded = false;
   try {

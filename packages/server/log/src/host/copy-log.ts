@@ -21,7 +21,7 @@ export interface LogCopy {
 /**
  * Copies the next bytes: up to `maxBytes`, but at least one batch. Returns the number of bytes copied; 0 if the future log is currently complete. Each call waits for the future log's disk only once, so a larger `maxBytes` is faster on a disk whose writes take long.
  *
- * Errors: rejects with `StateError` if the log is damaged, with `StorageError`.
+ * @throws StateError if the log is damaged, with `StorageError`.
  */
 export async function copyNext(host: LogHost, copy: LogCopy, maxBytes: number): Promise<number> {
   let copied = 0;
@@ -40,7 +40,11 @@ export async function copyNext(host: LogHost, copy: LogCopy, maxBytes: number): 
   return copied;
 }
 
-/** Waits until the pending writes of a log's directory have completed, so that the copy does not run ahead of its disk. Errors: rejects with `StorageError`. */
+/**
+ * Waits until the pending writes of a log's directory have completed, so that the copy does not run ahead of its disk.
+ *
+ * @throws StorageError
+ */
 async function whenWritten(host: LogHost, { logDir }: PartitionLog): Promise<void> {
   await host.storage.whenWritten?.(logDir)?.catch((error: StorageError) => {
     host.onStorageError(logDir, error);
@@ -50,7 +54,8 @@ async function whenWritten(host: LogHost, { logDir }: PartitionLog): Promise<voi
 
 /**
  * Copies up to `maxBytes` synchronously. Use it only for the last bytes of the log, which were written recently.
- * Errors: as `copyNext`.
+ *
+ * @throws the same errors as `copyNext`.
  */
 export function copyRemaining(host: LogHost, copy: LogCopy, maxBytes: number): void {
   const { records } = readNext(host, copy, maxBytes);

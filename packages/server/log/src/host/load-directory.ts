@@ -38,7 +38,12 @@ interface PartitionDirectory extends TopicPartition {
   readonly state: DirectoryState;
 }
 
-/** Loads the logs of a directory. Errors: rejects with `StorageError`, `CorruptDataError`. */
+/**
+ * Loads the logs of a directory.
+ *
+ * @throws StorageError
+ * @throws CorruptDataError
+ */
 export async function loadDirectory(
   host: LogHost,
   directory: LogDirectory,

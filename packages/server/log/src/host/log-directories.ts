@@ -72,7 +72,11 @@ export class LogDirectories {
     return path === undefined || this.#cordoned.has(path) ? undefined : this.find(path);
   }
 
-  /** Returns the log directory with the fewest logs; a cordoned one only if there is no other. Errors: `StorageError`. */
+  /**
+   * Returns the log directory with the fewest logs; a cordoned one only if there is no other.
+   *
+   * @throws StorageError
+   */
   emptiest(countIn: (path: string) => number): LogDirectory {
     const online = this.online();
     const open = online.filter(({ path }) => !this.#cordoned.has(path));

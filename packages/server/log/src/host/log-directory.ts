@@ -85,7 +85,7 @@ export class LogDirectory {
   /**
    * Locks the directory, creating it if necessary, and reads its ID and clean shutdown marker.
    *
-   * Errors: `StateError` if another process uses the directory, `StorageError`, `CorruptDataError`.
+   * @throws StateError if another process uses the directory, `StorageError`, `CorruptDataError`.
    */
   open(): void {
     this.#storage.makeDirectory(this.path);
@@ -119,7 +119,11 @@ export class LogDirectory {
     );
   }
 
-  /** Records the time at which the directory was opened. The next start compares that time with the machine's last restart to determine `mayHaveLostPower`. Errors: rejects with `StorageError`. */
+  /**
+   * Records the time at which the directory was opened. The next start compares that time with the machine's last restart to determine `mayHaveLostPower`.
+   *
+   * @throws StorageError
+   */
   async markOpened(nowMs: number): Promise<void> {
     await this.#storage.replaceFileDurably(`${this.path}/${OPENED_FILE}`, new TextEncoder().encode(`${nowMs}\n`));
   }
@@ -129,7 +133,11 @@ export class LogDirectory {
     this.#storage.delete(`${this.path}/${CLEAN_SHUTDOWN_FILE}`);
   }
 
-  /** Marks the directory as cleanly shut down. Errors: rejects with `StorageError`. */
+  /**
+   * Marks the directory as cleanly shut down.
+   *
+   * @throws StorageError
+   */
   async markClean(brokerEpoch: number, logs: readonly PartitionLog[]): Promise<void> {
     const summaries = new Map(logs.map(({ name, state }) => [name, summarize(state)]));
     await this.#storage.replaceFileDurably(`${this.path}/${SUMMARIES_FILE}`, encodeSummaries(brokerEpoch, summaries));
@@ -166,7 +174,11 @@ export class LogDirectory {
     this.closedOffsets = offsetsOf && ((log) => (names.has(log) ? NOT_CHECKPOINTED : offsetsOf(log)));
   }
 
-  /** Writes all three checkpoints. Errors: rejects with `StorageError`. */
+  /**
+   * Writes all three checkpoints.
+   *
+   * @throws StorageError
+   */
   async writeCheckpoints(): Promise<void> {
     await Promise.all([this.recoveryPoints.write(), this.logStartOffsets.write(), this.highWatermarks.write()]);
   }

@@ -94,7 +94,11 @@ export class LogHost implements LogEnvironment {
     this.#flusher.flush(log, onFlushed);
   }
 
-  /** Resolves once everything appended to a log so far is durable. Errors: rejects with `StorageError`. */
+  /**
+   * Resolves once everything appended to a log so far is durable.
+   *
+   * @throws StorageError
+   */
   flushed(log: PartitionLog): Promise<void> {
     return new Promise((resolve, reject) => {
       this.flush(log, (error) => (error === null ? resolve() : reject(error)));

@@ -77,8 +77,7 @@ export class LogManager implements MaintenanceOwner {
   /**
    * Locks the log directories and loads all logs. A directory that fails goes offline.
    *
-   * Errors: rejects with `StateError` if a directory is in use, or if two logs of the same name belong to different topics, one of which was deleted; with
-   * `StorageError` if all directories have failed.
+   * @throws StateError if a directory is in use, or if two logs of the same name belong to different topics, one of which was deleted; with `StorageError` if all directories have failed.
    */
   static async open(options: LogManagerOptions): Promise<LogManager> {
     const manager = new LogManager(options);
@@ -142,7 +141,11 @@ export class LogManager implements MaintenanceOwner {
     return this.logs().filter((log) => log.logDir === logDir);
   }
 
-  /** Returns the log of a partition, creating it if necessary. Errors: `StorageError`. */
+  /**
+   * Returns the log of a partition, creating it if necessary.
+   *
+   * @throws StorageError
+   */
   getOrCreate(topicPartition: TopicPartition, options: CreateLogOptions = {}): PartitionLog {
     const name = logDirectoryName(topicPartition);
     const known = this.#current.get(name);
@@ -169,7 +172,11 @@ export class LogManager implements MaintenanceOwner {
     }
   }
 
-  /** Removes a partition's log and schedules the deletion of its directory. Returns whether there was one. Errors: `StorageError`. */
+  /**
+   * Removes a partition's log and schedules the deletion of its directory. Returns whether there was one.
+   *
+   * @throws StorageError
+   */
   delete(topicPartition: TopicPartition): boolean {
     const name = logDirectoryName(topicPartition);
     const log = this.#current.get(name);
@@ -181,7 +188,11 @@ export class LogManager implements MaintenanceOwner {
     return true;
   }
 
-  /** Takes a log that does not belong on this broker out of service, without deleting it. Errors: `StorageError`. */
+  /**
+   * Takes a log that does not belong on this broker out of service, without deleting it.
+   *
+   * @throws StorageError
+   */
   setAsideStray(log: PartitionLog): void {
     // Unregister the partition only if it is registered with this log object. During loading, the partition may be registered with its valid log from another directory.
     if (this.getFuture(log.topicPartition) === log) this.moves.forget(log);
@@ -190,7 +201,11 @@ export class LogManager implements MaintenanceOwner {
     this.#partitionDirectories.quarantine(log, 'the metadata has no such replica on this broker');
   }
 
-  /** Returns the directories with quarantined records in the online log directories. Errors: `StorageError`. */
+  /**
+   * Returns the directories with quarantined records in the online log directories.
+   *
+   * @throws StorageError
+   */
   quarantined(): string[] {
     return [...this.host.quarantined].filter(
       (path) => this.isOnline(parentOf(path)) && this.storage.status(path) !== null,
@@ -214,7 +229,11 @@ export class LogManager implements MaintenanceOwner {
     return this.directories.get(logDir)?.id ?? null;
   }
 
-  /** Returns the total and usable bytes of a log directory's volume. Errors: `StorageError`. */
+  /**
+   * Returns the total and usable bytes of a log directory's volume.
+   *
+   * @throws StorageError
+   */
   space(logDir: string): { readonly totalBytes: number; readonly usableBytes: number } {
     return this.storage.space(logDir);
   }

@@ -61,7 +61,8 @@ export class LogMoves {
   /**
    * Starts a copy in another log directory. Compaction of the log is paused until the copy replaces it or is deleted.
    *
-   * Errors: `StateError`; `StorageError`, including while any log directory is offline, because it may contain another copy.
+   * @throws StateError
+   * @throws StorageError, including while any log directory is offline, because it may contain another copy.
    */
   begin(topicPartition: TopicPartition, directory: Uuid | string): PartitionLog {
     const { directories, partitionDirectories, current, future, cleaner } = this.#deps;
@@ -86,13 +87,18 @@ export class LogMoves {
   /**
    * Copies the next bytes, at least one batch. Returns their number; 0 if the copy is currently complete.
    *
-   * Errors: rejects with `StateError`, including for a damaged log, and with `StorageError`.
+   * @throws StateError, including for a damaged log, and with `StorageError`.
    */
   copy(topicPartition: TopicPartition, maxBytes: number): Promise<number> {
     return copyNext(this.#deps.host, this.#copyOf(topicPartition), maxBytes);
   }
 
-  /** Makes the copied records durable and updates the checkpoints. Errors: rejects with `StateError`, `StorageError`. */
+  /**
+   * Makes the copied records durable and updates the checkpoints.
+   *
+   * @throws StateError
+   * @throws StorageError
+   */
   async settle(topicPartition: TopicPartition): Promise<void> {
     const { host, partitionDirectories, cleaner } = this.#deps;
     const { log, future } = this.#copyOf(topicPartition);
@@ -106,7 +112,8 @@ export class LogMoves {
    *
    * During the pause, appends continue but are not acknowledged. The caller must end the pause by calling `maybeReplace` or `delete`. The pause is needed because a copy on a disk with slow syncs would never catch up with a busy log.
    *
-   * Errors: rejects with `StateError`, `StorageError`.
+   * @throws StateError
+   * @throws StorageError
    */
   async catchUp(topicPartition: TopicPartition): Promise<void> {
     const { host } = this.#deps;
@@ -128,7 +135,10 @@ export class LogMoves {
   /**
    * Copies the last few bytes, replaces the log with its copy, and deletes the old log. Returns the copy, or null if the copy is still incomplete and copying must continue.
    *
-   * Call `settle` first. If a crash during the replacement leaves two logs, the next start keeps the more recent log. Errors: `StateError`, `StorageError`.
+   * Call `settle` first. If a crash during the replacement leaves two logs, the next start keeps the more recent log.
+   *
+   * @throws StateError
+   * @throws StorageError
    */
   maybeReplace(topicPartition: TopicPartition): PartitionLog | null {
     const { host } = this.#deps;
@@ -158,7 +168,11 @@ export class LogMoves {
     cleaner()?.resumeCleaning(topicPartition);
   }
 
-  /** Cancels a move and deletes the copy. Returns whether there was one. Errors: `StorageError`. */
+  /**
+   * Cancels a move and deletes the copy. Returns whether there was one.
+   *
+   * @throws StorageError
+   */
   delete(topicPartition: TopicPartition): boolean {
     const { future, partitionDirectories, cleaner } = this.#deps;
     const copy = future.get(logDirectoryName(topicPartition));
@@ -169,7 +183,11 @@ export class LogMoves {
     return true;
   }
 
-  /** Resolves interrupted moves after loading; `duplicates` are logs whose partition also has one in another log directory. Errors: `StateError`. */
+  /**
+   * Resolves interrupted moves after loading; `duplicates` are logs whose partition also has one in another log directory.
+   *
+   * @throws StateError
+   */
   async resolveLoaded(duplicates: readonly PartitionLog[], isAssigned: IsAssigned): Promise<void> {
     for (const log of duplicates) await this.#resolveDuplicate(log, isAssigned);
     for (const future of [...this.#deps.future.values()]) await this.#resolveFuture(future, isAssigned);
@@ -258,7 +276,11 @@ export class LogMoves {
     throw new StateError(`No current and future log for ${name}`);
   }
 
-  /** Makes a copy the partition's log. Errors: `StorageError` if the copy's log directory fails. If the old log's directory fails, that directory only goes offline. */
+  /**
+   * Makes a copy the partition's log.
+   *
+   * @throws StorageError if the copy's log directory fails. If the old log's directory fails, that directory only goes offline.
+   */
   #replace(log: PartitionLog | undefined, future: PartitionLog, isRedundant: boolean): void {
     const { partitionDirectories, current, cleaner } = this.#deps;
     const { name, topicPartition } = future;

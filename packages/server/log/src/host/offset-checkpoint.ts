@@ -18,12 +18,21 @@ export class OffsetCheckpoint {
     this.#current = current;
   }
 
-  /** Reads the file; the keys are `<topic>-<partition>`. Returns an empty map if it is missing. Errors: `CorruptDataError`, `StorageError`. */
+  /**
+   * Reads the file; the keys are `<topic>-<partition>`. Returns an empty map if it is missing.
+   *
+   * @throws CorruptDataError
+   * @throws StorageError
+   */
   read(): Map<string, PartitionOffset> {
     return decodeOffsets(this.#storage.readFile(this.path), this.path);
   }
 
-  /** Resolves once the file contains the current entries or later ones. Errors: rejects with `StorageError`. */
+  /**
+   * Resolves once the file contains the current entries or later ones.
+   *
+   * @throws StorageError
+   */
   write(): Promise<void> {
     this.#isWanted = true;
     if (!this.#isWriting) this.#writing = this.#run();

@@ -42,7 +42,7 @@ export interface OpenLogOptions {
 /**
  * Opens the log in a directory named `<topic>-<partition>`. Recovery does not block the event loop.
  *
- * Errors: rejects with `StorageError`, or with `CorruptDataError` for unreadable files.
+ * @throws StorageError, or with `CorruptDataError` for unreadable files.
  */
 export async function openPartitionLog(
   host: LogHost,
@@ -67,7 +67,7 @@ export async function openPartitionLog(
 /**
  * Like `openPartitionLog`, but synchronous: for directories that are new or were closed cleanly.
  *
- * Errors: also throws `SegmentOverflow` if a segment must be split, which takes too long for a synchronous call.
+ * @throws also throws `SegmentOverflow` if a segment must be split, which takes too long for a synchronous call.
  */
 export function openPartitionLogNow(host: LogHost, directory: string, options: OpenLogOptions = {}): PartitionLog {
   const { log, steps } = prepare(host, directory, options);
@@ -75,7 +75,11 @@ export function openPartitionLogNow(host: LogHost, directory: string, options: O
   return log;
 }
 
-/** Writes the pending data of a log, makes it durable and closes it. Errors: rejects with `StorageError`. */
+/**
+ * Writes the pending data of a log, makes it durable and closes it.
+ *
+ * @throws StorageError
+ */
 export async function closePartitionLog(host: LogHost, log: PartitionLog): Promise<void> {
   if (log.state.isClosed) return;
   log.complete();

@@ -35,7 +35,11 @@ export class PartitionDirectories {
     this.#stale = new StaleCheckpoints(deps.host);
   }
 
-  /** Creates a log in a partition directory of this name. Errors: `StorageError`, including if an offline log directory may contain the log. */
+  /**
+   * Creates a log in a partition directory of this name.
+   *
+   * @throws StorageError, including if an offline log directory may contain the log.
+   */
   create(topicPartition: TopicPartition, name: string, options: CreateLogOptions): PartitionLog {
     const { host, directories, countIn, options: settings } = this.#deps;
     const offline = directories.firstOffline();
@@ -65,7 +69,11 @@ export class PartitionDirectories {
     return transientDirectoryName(topicPartition, kind, this.#deps.host.random);
   }
 
-  /** Renames a partition directory within its log directory. Errors: `StorageError`. */
+  /**
+   * Renames a partition directory within its log directory.
+   *
+   * @throws StorageError
+   */
   rename(log: PartitionLog, name: string): void {
     const { logDir, directory } = log;
     const { host } = this.#deps;
@@ -79,7 +87,11 @@ export class PartitionDirectories {
     assert(baseName(log.directory) === name, 'log was not relocated');
   }
 
-  /** Closes a log and schedules the deletion of its directory. Errors: `StorageError`. */
+  /**
+   * Closes a log and schedules the deletion of its directory.
+   *
+   * @throws StorageError
+   */
   delete(log: PartitionLog): void {
     const { host } = this.#deps;
     if (!host.isOnline(log.logDir)) return;
@@ -89,7 +101,11 @@ export class PartitionDirectories {
     this.removeLater(log.directory, log.logDir);
   }
 
-  /** Closes a log and renames its directory, so that it is neither served nor deleted. Errors: `StorageError`. */
+  /**
+   * Closes a log and renames its directory, so that it is neither served nor deleted.
+   *
+   * @throws StorageError
+   */
   quarantine(log: PartitionLog, reason: string): void {
     this.rename(log, this.transientName(log.topicPartition, 'stray'));
     log.abandon();
@@ -136,7 +152,7 @@ export class PartitionDirectories {
   /**
    * Runs an operation on a log directory, which goes offline if it fails.
    *
-   * Errors: `StorageError`; while logs are being loaded, returns undefined instead.
+   * @throws StorageError; while logs are being loaded, returns undefined instead.
    */
   onDirectory<Result>({ path }: LogDirectory, run: () => Result): Result | undefined {
     try {

@@ -20,19 +20,31 @@ import { runSteps } from './run-steps.ts';
 /** One of the new segments. */
 type SplitPart = Omit<CleanedSegment, 'replaces'>;
 
-/** Writes the parts of a segment as durable `.cleaned` files. Errors: rejects with `StorageError`. */
+/**
+ * Writes the parts of a segment as durable `.cleaned` files.
+ *
+ * @throws StorageError
+ */
 export async function writeSplit(segment: LogSegment, target: SplitTarget): Promise<readonly SplitPart[]> {
   const writers = await runSteps(splitSegment(segment, target));
   await syncAll(segment, writers);
   return writers.map(({ baseOffset, size, hasTxnIndex }) => ({ baseOffset, size, hasTxnIndex }));
 }
 
-/** Deletes parts that were not committed. Errors: `StorageError`. */
+/**
+ * Deletes parts that were not committed.
+ *
+ * @throws StorageError
+ */
 export function discardSplit({ storage, directory }: SplitTarget, parts: readonly SplitPart[]): void {
   for (const { baseOffset } of parts) deleteSegmentFiles(storage, directory, baseOffset, CLEANED_SUFFIX);
 }
 
-/** Splits a segment so that its parts replace it when the log is loaded again. Errors: rejects with `StorageError`. */
+/**
+ * Splits a segment so that its parts replace it when the log is loaded again.
+ *
+ * @throws StorageError
+ */
 export async function splitBeforeLoading(segment: LogSegment, target: SplitTarget): Promise<void> {
   const writers = await runSteps(splitSegment(segment, target));
   segment.closeFiles();

@@ -22,7 +22,11 @@ export class StaleCheckpoints {
     this.#track(log, rewritten);
   }
 
-  /** Marks a new log if the checkpoints may still describe its predecessor. Errors: `StorageError`. */
+  /**
+   * Marks a new log if the checkpoints may still describe its predecessor.
+   *
+   * @throws StorageError
+   */
   onCreated(log: PartitionLog): void {
     const rewritten = this.#pending.get(keyOf(log));
     if (rewritten === undefined) return;

@@ -3,7 +3,7 @@
  */
 import { CorruptDataError } from '@skarab/base';
 
-/** Errors: `CorruptDataError` beyond ±2^53. */
+/** @throws CorruptDataError beyond ±2^53. */
 export function toNumber(value: bigint): number {
   const result = Number(value);
   if (!Number.isSafeInteger(result)) throw new CorruptDataError(`64-bit value ${value} is out of range`);

@@ -66,7 +66,8 @@ export class MetadataStateMachine {
 
   /**
    * Replays a batch. Returns the delta from the previous tip to the new tip, or null if a transaction record splits the batch into several deltas.
-   * Errors: `CorruptDataError` for records that contradict the current state.
+   *
+   * @throws CorruptDataError for records that contradict the current state.
    */
   apply(batch: MetadataBatch): MetadataDelta | null {
     let isOneDelta = this.#transactionStartOffset === -1;

@@ -18,7 +18,12 @@ const BOOTSTRAP_FILE = 'bootstrap.checkpoint';
 
 const REMEDY = 'delete it if the cluster has started before: only the first start needs it';
 
-/** Reads `bootstrap.checkpoint`. If the file is missing, returns bootstrap metadata with the newest stable metadata version. Errors: `CorruptDataError`, `StateError`. */
+/**
+ * Reads `bootstrap.checkpoint`. If the file is missing, returns bootstrap metadata with the newest stable metadata version.
+ *
+ * @throws CorruptDataError
+ * @throws StateError
+ */
 export function readBootstrap(storage: Storage, logDir: string): BootstrapMetadata {
   const path = `${logDir}/${BOOTSTRAP_FILE}`;
   if (storage.status(path) === null) return defaultBootstrap();
@@ -32,7 +37,11 @@ function* recordsOf(file: StorageFile): Generator<MetadataRecord> {
   }
 }
 
-/** Writes the file atomically. Errors: rejects with `StorageError`. */
+/**
+ * Writes the file atomically.
+ *
+ * @throws StorageError
+ */
 export async function writeBootstrap(
   storage: Storage,
   logDir: string,

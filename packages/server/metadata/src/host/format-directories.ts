@@ -44,7 +44,8 @@ const SALT_BYTES = 32;
 
 /**
  * Formats all unformatted directories and prints the same output as JVM Kafka's storage tool.
- * Errors: rejects with a `KafkaError` that has Kafka's message; directories that were already formatted remain so.
+ *
+ * @throws KafkaError that has Kafka's message; directories that were already formatted remain so.
  */
 export async function formatDirectories(
   environment: FormatEnvironment,
@@ -120,7 +121,11 @@ interface DirectoryInspection {
   readonly empty: readonly string[];
 }
 
-/** Finds the formatted directories and checks that they belong to this node. Errors: `StateError`. */
+/**
+ * Finds the formatted directories and checks that they belong to this node.
+ *
+ * @throws StateError
+ */
 function examine(
   storage: Storage,
   directories: readonly string[],

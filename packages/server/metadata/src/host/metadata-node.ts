@@ -282,7 +282,10 @@ export class MetadataNode implements RaftListener {
 
   /**
    * Loads the log and joins the quorum. Resolves once everything committed is applied and the leader is known. A controller node registers itself through `activeController`, which defaults to the node's own controller.
-   * Errors: `CorruptDataError`, `StateError`, `StorageError`.
+   *
+   * @throws CorruptDataError
+   * @throws StateError
+   * @throws StorageError
    */
   async start(activeController: Pick<ControllerApi, 'registerController'> = this.#controller): Promise<void> {
     if (this.#options.isController !== false) this.#registrar.start(activeController);
@@ -290,7 +293,11 @@ export class MetadataNode implements RaftListener {
     if (this.#fault !== null) throw this.#fault;
   }
 
-  /** Stops the node. Pending records are committed first if a quorum is possible. Errors: rejects with `StorageError`, in which case the node has stopped nevertheless. */
+  /**
+   * Stops the node. Pending records are committed first if a quorum is possible.
+   *
+   * @throws StorageError, in which case the node has stopped nevertheless.
+   */
   async close(isQuorumPossible?: () => Promise<boolean>): Promise<void> {
     this.#registrar.stop();
     await this.#snapshots.stop();

@@ -35,12 +35,20 @@ export class RecordWriter {
     return this.#longWrite;
   }
 
-  /** Writes one batch; returns the offset of its last record. Errors: `StateError` when the log has failed or this node doesn't lead `epoch`. */
+  /**
+   * Writes one batch; returns the offset of its last record.
+   *
+   * @throws StateError when the log has failed or this node doesn't lead `epoch`.
+   */
   append(epoch: number, records: readonly MetadataRecord[]): number {
     return this.#append(epoch, records, records.map(encodeMetadataRecord));
   }
 
-  /** Like `append`, but thousands of records take several event-loop turns to encode. Errors: as `append`, thrown or rejected. */
+  /**
+   * Like `append`, but thousands of records take several event-loop turns to encode.
+   *
+   * @throws the same errors as `append`, thrown or rejected.
+   */
   appendAtomically(epoch: number, records: readonly MetadataRecord[]): number | Promise<number> {
     if (records.length <= MAX_RECORDS_PER_TURN) return this.append(epoch, records);
     return this.#hold(this.#encodeAndAppend(epoch, records));
@@ -74,7 +82,11 @@ export class RecordWriter {
     }).lastOffset;
   }
 
-  /** Writes records that need not be in one batch, and returns the offset of the last record. Errors: as `append`, thrown or rejected. If the leadership is lost during the write, some records may be missing, and the next active controller decides about them again. */
+  /**
+   * Writes records that need not be in one batch, and returns the offset of the last record.
+   *
+   * @throws the same errors as `append`, thrown or rejected. If the leadership is lost during the write, some records may be missing, and the next active controller decides about them again.
+   */
   appendAll(epoch: number, records: readonly MetadataRecord[]): number | Promise<number> {
     if (records.length <= MAX_RECORDS_PER_TURN) return this.append(epoch, records);
     return this.#hold(this.#appendInTurns(epoch, records));

@@ -17,7 +17,11 @@ export interface CommittedBatch {
   readonly values: readonly Uint8Array[];
 }
 
-/** Extracts the values of a batch. Errors: `CorruptDataError` for a wrong CRC, or a record with a key or without a value. */
+/**
+ * Extracts the values of a batch.
+ *
+ * @throws CorruptDataError for a wrong CRC, or a record with a key or without a value.
+ */
 export function committedBatch(batch: RecordBatch): CommittedBatch {
   batch.ensureValid();
   return {

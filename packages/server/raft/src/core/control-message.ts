@@ -84,7 +84,11 @@ export interface LocatedControlMessage {
   readonly message: ControlMessage;
 }
 
-/** Decodes the messages of a control batch, and skips message types that were added in later Kafka versions. Errors: `CorruptDataError`. */
+/**
+ * Decodes the messages of a control batch, and skips message types that were added in later Kafka versions.
+ *
+ * @throws CorruptDataError
+ */
 export function* controlMessages(batch: RecordBatch): Generator<LocatedControlMessage> {
   for (const { offset, key, value } of batch.records()) {
     const message = decodeControlMessage(parseControlRecordType(key), value ?? new Uint8Array(0));

@@ -37,7 +37,11 @@ export function encodeElectionState(state: ElectionState, kraftVersion: number, 
   return JSON.stringify({ leaderId, leaderEpoch: state.epoch, votedId, votedDirectoryId, data_version: 1 });
 }
 
-/** Decodes the file's content. Errors: `CorruptDataError`. */
+/**
+ * Decodes the file's content.
+ *
+ * @throws CorruptDataError
+ */
 export function decodeElectionState(text: string, file = QUORUM_STATE_FILE): ElectionState {
   const fields = parseObject(text, file);
   const version = integer(fields, 'data_version', file);

@@ -13,7 +13,11 @@ export class CommitWaiters {
   #highWatermark = -1;
   #error: Error | null = null;
 
-  /** Resolves with the high watermark once it has reached `offset`. Errors: rejects when the log fails. */
+  /**
+   * Resolves with the high watermark once it has reached `offset`.
+   *
+   * @throws Error when the log fails.
+   */
   wait(offset: number): Promise<number> {
     return new Promise((resolve, reject) => {
       if (this.#error !== null) reject(this.#error);

@@ -49,7 +49,11 @@ export class EffectExecutor {
     this.election = new ElectionFile(targets.options.storage, targets.options.directory);
   }
 
-  /** Executes an effect; returns a promise if it waits for the disk. Errors: throws or rejects with `StorageError`. */
+  /**
+   * Executes an effect; returns a promise if it waits for the disk.
+   *
+   * @throws StorageError
+   */
   execute(effect: RaftEffect): Promise<void> | null {
     const { history } = this.#targets;
     switch (effect.kind) {

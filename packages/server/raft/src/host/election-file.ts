@@ -20,7 +20,12 @@ export class ElectionFile {
     this.#path = `${directory}/${QUORUM_STATE_FILE}`;
   }
 
-  /** Reads the election state; returns null if the node has none. A corrupt file is an error, because the node could otherwise vote twice in an epoch. If `canForget` is true, a corrupt file is ignored instead. That is safe for the only voter and for nodes that never vote. Errors: `CorruptDataError`, `StorageError`. */
+  /**
+   * Reads the election state; returns null if the node has none. A corrupt file is an error, because the node could otherwise vote twice in an epoch. If `canForget` is true, a corrupt file is ignored instead. That is safe for the only voter and for nodes that never vote.
+   *
+   * @throws CorruptDataError
+   * @throws StorageError
+   */
   read(canForget: boolean, logger: Logger): ElectionState | null {
     const bytes = this.#storage.readFile(this.#path);
     if (bytes === null) return null;
@@ -37,7 +42,11 @@ export class ElectionFile {
     }
   }
 
-  /** Resolves once the state is durable. Errors: rejects with `StorageError`. */
+  /**
+   * Resolves once the state is durable.
+   *
+   * @throws StorageError
+   */
   store(state: ElectionState, kraftVersion: number, voterIds: readonly number[]): Promise<void> {
     const text = encodeElectionState(state, kraftVersion, voterIds);
     return this.#storage.replaceFileDurably(this.#path, Buffer.from(text));

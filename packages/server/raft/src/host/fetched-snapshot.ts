@@ -23,7 +23,11 @@ export class FetchedSnapshot {
     this.#writer.append(bytes);
   }
 
-  /** Resolves once the snapshot is durable and has its final name. Errors: rejects with `StorageError`. */
+  /**
+   * Resolves once the snapshot is durable and has its final name.
+   *
+   * @throws StorageError
+   */
   async finish(): Promise<void> {
     const writer = this.#writer;
     this.#writer = null;

@@ -14,7 +14,11 @@ export class LeaderNotifier {
   /** A change that the listener has not been notified of. */
   #pending: { readonly leader: LeaderAndEpoch; readonly epochStartOffset: number } | null = null;
   readonly #known = Promise.withResolvers<void>();
-  /** Resolves once the listener has been notified of a leader. Errors: rejects when the node stops first. */
+  /**
+   * Resolves once the listener has been notified of a leader.
+   *
+   * @throws Error when the node stops first.
+   */
   readonly known: Promise<void> = this.#known.promise;
 
   constructor(nodeId: number, listener: RaftListener, delivery: LogDelivery) {

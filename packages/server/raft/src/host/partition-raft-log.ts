@@ -26,7 +26,12 @@ export function raftLogDirectory(logDir: string): string {
   return `${logDir}/${CLUSTER_METADATA_TOPIC}-0`;
 }
 
-/** Opens or creates the metadata log below `logDir` and checks all of it. Errors: rejects with `StorageError`, `CorruptDataError`. */
+/**
+ * Opens or creates the metadata log below `logDir` and checks all of it.
+ *
+ * @throws StorageError
+ * @throws CorruptDataError
+ */
 export async function openRaftLog(host: LogHost, logDir: string, options: RaftLogOptions = {}): Promise<RaftLog> {
   const config = {
     ...defaultLogConfig,

@@ -52,7 +52,11 @@ export class Progress {
     return this.#isCatchingUp;
   }
 
-  /** Waits for the first high watermark, then delivers everything before it in chunks. Errors: rejects when the node stops. */
+  /**
+   * Waits for the first high watermark, then delivers everything before it in chunks.
+   *
+   * @throws Error when the node stops.
+   */
   async catchUp(): Promise<void> {
     await this.waiters.wait(0);
     await this.#finish(this.#chunks());

@@ -206,8 +206,10 @@ export class RaftNode {
   /**
    * Appends one batch as the leader of `epoch`. The batch is flushed and committed later; `handleHighWatermark` reports it.
    * `prepare` is called with the batch's position before anything is written. If it throws, nothing is written.
-   * Errors: `StateError` when this node does not lead `epoch`, the log has failed, or the batch is too large.
+   *
    * Code path: metadata-record, step 2 — appends to the log of the leader, which is synced in the background.
+   *
+   * @throws StateError when this node does not lead `epoch`, the log has failed, or the batch is too large.
    */
   append(epoch: number, values: readonly Uint8Array[], prepare?: (batch: AppendedBatch) => void): AppendedBatch {
     this.#checkLeads(epoch);
@@ -263,8 +265,9 @@ export class RaftNode {
   }
 
   /**
-   * Starts a snapshot of everything before `id.offset`; returns null if it already exists or the log starts after it. Errors: `StateError` when
-   * `id.offset` exceeds the high watermark.
+   * Starts a snapshot of everything before `id.offset`; returns null if it already exists or the log starts after it.
+   *
+   * @throws StateError when `id.offset` exceeds the high watermark.
    */
   createSnapshot(id: OffsetAndEpoch, lastContainedLogTimestampMs: number): SnapshotBuilder | null {
     const { log, clock } = this.#options;
@@ -340,7 +343,11 @@ export class RaftNode {
     return done;
   }
 
-  /** Called before an effect is executed. Errors: `StateError` if the effect would remove committed records. */
+  /**
+   * Called before an effect is executed.
+   *
+   * @throws StateError if the effect would remove committed records.
+   */
   #protectCommitted(effect: RaftEffect): void {
     switch (effect.kind) {
       case 'truncate':

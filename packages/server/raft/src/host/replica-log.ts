@@ -56,7 +56,11 @@ export class ReplicaLog implements LogView {
     return this.#snapshots.has(id) ? this.#snapshots.sizeOf(id) : null;
   }
 
-  /** Loads voters and `kraft.version` from the newest snapshot and the control batches after it. Errors: `CorruptDataError`. */
+  /**
+   * Loads voters and `kraft.version` from the newest snapshot and the control batches after it.
+   *
+   * @throws CorruptDataError
+   */
   async load(nextTurn: () => Promise<void>): Promise<void> {
     const log = this.#log;
     this.#truncateToSnapshot();
@@ -80,7 +84,9 @@ export class ReplicaLog implements LogView {
 
   /**
    * Appends whole batches from the leader of `epoch`, and stops before the first batch of a later epoch. The batches must have valid checksums and continue the log.
-   * Returns whether any batch was appended. Errors: `CorruptDataError`; nothing is appended then.
+   * Returns whether any batch was appended.
+   *
+   * @throws CorruptDataError; nothing is appended then.
    */
   appendFetched(records: Uint8Array, epoch: number): boolean {
     let size = 0;
@@ -105,7 +111,11 @@ export class ReplicaLog implements LogView {
     this.#history.truncateFrom(offset);
   }
 
-  /** Replaces the log and all snapshots with a snapshot from the leader. Errors: `CorruptDataError`; nothing has changed then. */
+  /**
+   * Replaces the log and all snapshots with a snapshot from the leader.
+   *
+   * @throws CorruptDataError; nothing has changed then.
+   */
   replaceBySnapshot(id: OffsetAndEpoch): void {
     this.#snapshots.check(id);
     this.#log.truncateFullyAndStartAt(id.offset);

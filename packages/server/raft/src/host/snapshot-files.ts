@@ -45,7 +45,11 @@ export class SnapshotFiles {
     this.#random = random;
   }
 
-  /** Lists the finished snapshots, and deletes unfinished snapshots and those that end before the log starts. Errors: `CorruptDataError` if the snapshot that must precede the log is missing. */
+  /**
+   * Lists the finished snapshots, and deletes unfinished snapshots and those that end before the log starts.
+   *
+   * @throws CorruptDataError if the snapshot that must precede the log is missing.
+   */
   recover(logStartOffset: number): void {
     this.#ids = [];
     const obsolete: string[] = [];
@@ -96,7 +100,11 @@ export class SnapshotFiles {
     return chunk.subarray(0, size);
   }
 
-  /** Returns the append time of the last log record that the snapshot covers, in milliseconds. Errors: `CorruptDataError`. */
+  /**
+   * Returns the append time of the last log record that the snapshot covers, in milliseconds.
+   *
+   * @throws CorruptDataError
+   */
   timestampOf(id: OffsetAndEpoch): number {
     for (const { message } of this.controlMessages(id)) {
       if (message.type === 'SnapshotHeader') return message.lastContainedLogTimestampMs;
@@ -106,17 +114,29 @@ export class SnapshotFiles {
     throw corruptFile(path, new CorruptDataError('missing snapshot header'));
   }
 
-  /** Returns the batches of a snapshot, read in chunks, in the same form in which the log's batches are delivered. Errors: `CorruptDataError`. */
+  /**
+   * Returns the batches of a snapshot, read in chunks, in the same form in which the log's batches are delivered.
+   *
+   * @throws CorruptDataError
+   */
   batches(id: OffsetAndEpoch): Generator<CommittedBatch> {
     return withFileContext(this.#path(id), this.#read(id).map(committedBatch));
   }
 
-  /** Returns the control records of a snapshot. Errors: `CorruptDataError`. */
+  /**
+   * Returns the control records of a snapshot.
+   *
+   * @throws CorruptDataError
+   */
   controlMessages(id: OffsetAndEpoch): Generator<LocatedControlMessage> {
     return withFileContext(this.#path(id), this.#read(id).flatMap(messagesOf));
   }
 
-  /** Reads a whole snapshot to validate it. Errors: `CorruptDataError`. */
+  /**
+   * Reads a whole snapshot to validate it.
+   *
+   * @throws CorruptDataError
+   */
   check(id: OffsetAndEpoch): void {
     this.#read(id).forEach(() => {});
   }
@@ -203,7 +223,11 @@ export function corruptFile(file: string, cause: CorruptDataError, remedy = REFO
   return new CorruptDataError(message, { file, position: cause.position, cause });
 }
 
-/** Reads the batches of a file in chunks. Errors: `CorruptDataError`. */
+/**
+ * Reads the batches of a file in chunks.
+ *
+ * @throws CorruptDataError
+ */
 export function* readBatches(file: StorageFile): Generator<RecordBatch> {
   const size = file.size();
   let position = 0;

@@ -29,7 +29,11 @@ interface BatchWindow {
   readonly isAtBound: boolean;
 }
 
-/** Scans `bytes`, which are the segment's bytes from the position of `cursor` on. Errors: `CorruptDataError`. */
+/**
+ * Scans `bytes`, which are the segment's bytes from the position of `cursor` on.
+ *
+ * @throws CorruptDataError
+ */
 export function scanWindow(bytes: Uint8Array, cursor: Cursor, wanted: WantedBatches): BatchWindow {
   let [start, end, offset] = [0, 0, cursor.offset];
   let [hasTransactions, isAtBound] = [false, false];

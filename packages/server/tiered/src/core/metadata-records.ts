@@ -75,7 +75,7 @@ export function encodeSegmentEvent(segment: RemoteSegment, brokerId: number, now
 /**
  * Decodes the value of a metadata record, which announces a new segment or updates a segment. Returns undefined for the other record types, which JVM Kafka defines but never writes.
  *
- * Errors: `KafkaError` if the value cannot be decoded.
+ * @throws KafkaError if the value cannot be decoded.
  */
 export function decodeSegmentEvent(value: Uint8Array): SegmentEvent | undefined {
   const reader = new Reader(value);

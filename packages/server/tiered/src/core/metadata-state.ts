@@ -61,7 +61,11 @@ export class MetadataState {
     return this.#tables.get(keyOf(at)) ?? new SegmentTable(at);
   }
 
-  /** Applies the value of a metadata record, and returns the partition whose segment the record describes. Errors: `KafkaError` if the value cannot be decoded. */
+  /**
+   * Applies the value of a metadata record, and returns the partition whose segment the record describes.
+   *
+   * @throws KafkaError if the value cannot be decoded.
+   */
   apply(value: Uint8Array): TopicIdPartition | undefined {
     const event = decodeSegmentEvent(value);
     return event && this.applyEvent(event);

@@ -37,7 +37,11 @@ export class LocalRetention {
     return log.tier.dueOffset > log.localStartOffset && remote !== undefined;
   }
 
-  /** Deletes the local segments that are due, up to the first segment that has a faulty remote copy. Errors: `StateError` if a copy is faulty; errors of the store and the disk. */
+  /**
+   * Deletes the local segments that are due, up to the first segment that has a faulty remote copy.
+   *
+   * @throws StateError if a copy is faulty; errors of the store and the disk.
+   */
   step(partition: RetainedPartition, signal: AbortSignal): Promise<void> {
     return this.#limit.run(async () => {
       if (signal.aborted || !this.isNeeded(partition)) return;

@@ -73,7 +73,11 @@ export class LogRepair {
     return replica.isAwaitingHistory || lacksEpochs(replica, remote) || beginsWithGap(replica, remote);
   }
 
-  /** Runs the next repair step. Errors: `StateError` while the step is not yet known to be safe, and errors of the store. */
+  /**
+   * Runs the next repair step.
+   *
+   * @throws StateError while the step is not yet known to be safe, and errors of the store.
+   */
   step(partition: RepairedPartition, signal: AbortSignal): Promise<void> {
     const { log } = partition.replica;
     if (!this.#waitingSinceMs.has(log)) this.#waitingSinceMs.set(log, this.#environment.clock.monotonicMs());
@@ -86,7 +90,11 @@ export class LogRepair {
     });
   }
 
-  /** Returns the leader epochs and the producer state of a log as of the end of a segment. Errors: `KafkaError`. */
+  /**
+   * Returns the leader epochs and the producer state of a log as of the end of a segment.
+   *
+   * @throws KafkaError
+   */
   async historyAfter(segment: RemoteSegment, logStartOffset: number): Promise<LogHistory> {
     const { store, counts } = this.#environment;
     counts.add(segment.topic, 'restoreRequests');
@@ -152,7 +160,11 @@ export class LogRepair {
     );
   }
 
-  /** Returns whether the log's records differ from those of the rebuilt segments. Comparing leader epochs is not enough, because a controller that was restored from a backup assigns the same epochs again. Errors: `StateError` if the segments do not adjoin the log; errors of the store. */
+  /**
+   * Returns whether the log's records differ from those of the rebuilt segments. Comparing leader epochs is not enough, because a controller that was restored from a backup assigns the same epochs again.
+   *
+   * @throws StateError if the segments do not adjoin the log; errors of the store.
+   */
   async #hasDiverged(log: PartitionLog, table: SegmentTable): Promise<boolean> {
     const lastOffset = log.logEndOffset - 1;
     const all = table.containing(lastOffset);
@@ -209,7 +221,7 @@ export class LogRepair {
     return decodeEpochs(bytes, `the epochs of segment ${segment.id}`);
   }
 
-  /** Errors: `StateError` if the store has a complete segment that begins below `offset` and is not in the metadata. */
+  /** @throws StateError if the store has a complete segment that begins below `offset` and is not in the metadata. */
   async #requireAllListed(partition: RepairedPartition, offset: number, signal: AbortSignal): Promise<void> {
     for await (const object of this.#environment.store.list(signal, partition.at))
       if (object.isManifest && object.segment !== undefined && object.segment.startOffset < offset)
@@ -257,7 +269,7 @@ export class LogRepair {
     return last;
   }
 
-  /** Errors: `StateError` if the segment of a manifest has records from `offset` on, and is not in the metadata. */
+  /** @throws StateError if the segment of a manifest has records from `offset` on, and is not in the metadata. */
   async #requireListed(
     partition: RepairedPartition,
     manifest: SegmentObject,

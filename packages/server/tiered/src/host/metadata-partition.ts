@@ -81,7 +81,11 @@ export class MetadataPartition {
     if (this.isReady) onChanged();
   }
 
-  /** Applies fetched batches, and yields to the event loop in between. Errors: `CorruptDataError`. */
+  /**
+   * Applies fetched batches, and yields to the event loop in between.
+   *
+   * @throws CorruptDataError
+   */
   async apply(bytes: Uint8Array): Promise<void> {
     const { onChanged, clock } = this.#options;
     const [state, wasReady, slice] = [this.#state, this.isReady, new TimeSlice(clock)];
@@ -104,7 +108,11 @@ export class MetadataPartition {
     if (Math.abs(state.nextOffset - this.#snapshotOffset) >= RECORDS_PER_SNAPSHOT) void this.save();
   }
 
-  /** Resolves once the record at `offset` has been applied. Errors: rejects with the reason of `signal`. */
+  /**
+   * Resolves once the record at `offset` has been applied.
+   *
+   * @throws Error with the reason of `signal`.
+   */
   async whenApplied(offset: number, signal: AbortSignal): Promise<void> {
     if (this.isReady && offset < this.#state.nextOffset) return;
     signal.throwIfAborted();

@@ -82,7 +82,7 @@ export class MetadataTopic {
   /**
    * Appends records with the current states of segments of one partition. Resolves once those records have been read back and applied.
    *
-   * Errors: `KafkaError`, or the reason of `signal`. The records may still take effect after an error.
+   * @throws KafkaError, or the reason of `signal`. The records may still take effect after an error.
    */
   async append(segments: readonly RemoteSegment[], signal: AbortSignal): Promise<void> {
     const { config, appendTimeoutMs, clock } = this.#options;
@@ -164,7 +164,11 @@ export class MetadataTopic {
     this.#followed.delete(brokerId);
   }
 
-  /** Reads the partitions from their leader. Errors: the first partition error, after all other partitions have been processed. */
+  /**
+   * Reads the partitions from their leader.
+   *
+   * @throws the first partition error, after all other partitions have been processed.
+   */
   async #read(brokerId: number, partitions: readonly MetadataPartition[]): Promise<void> {
     const errorCodes = await this.#findBounds(
       brokerId,
@@ -222,7 +226,11 @@ export class MetadataTopic {
   }
 }
 
-/** Returns the result. Errors: `ApiError` if it is missing or has an error code. */
+/**
+ * Returns the result.
+ *
+ * @throws ApiError if it is missing or has an error code.
+ */
 function checked<Result extends { readonly errorCode: ErrorCode }>(result: Result | undefined): Result {
   if (result?.errorCode === ErrorCode.NONE) return result;
   const errorCode = result?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;

@@ -51,7 +51,7 @@ interface StoredTopic extends InspectedTopic {
 
 const CONCURRENCY = 32;
 
-/** Errors: `ObjectStoreError`, and those of `cluster`. */
+/** @throws ObjectStoreError, and those of `cluster`. */
 export async function planRebuild(options: RebuildOptions): Promise<TopicPlan[]> {
   const { cluster, createsTopics } = options;
   const stored = await listTopics(options);

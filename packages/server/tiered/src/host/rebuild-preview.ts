@@ -19,7 +19,11 @@ export interface RebuildPreview {
   readonly notes: readonly string[];
 }
 
-/** `log` is undefined if the partition does not exist or does not respond. Errors: `ObjectStoreError`. */
+/**
+ * `log` is undefined if the partition does not exist or does not respond.
+ *
+ * @throws ObjectStoreError
+ */
 export async function previewRebuild(
   table: SegmentTable,
   log: LogOffsets | undefined,

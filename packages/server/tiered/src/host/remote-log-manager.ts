@@ -102,7 +102,11 @@ export class RemoteLogManager {
     );
   }
 
-  /** Returns the first remote record with at least this timestamp, or null. Errors: `KafkaError`, or the reason of `signal`. */
+  /**
+   * Returns the first remote record with at least this timestamp, or null.
+   *
+   * @throws KafkaError, or the reason of `signal`.
+   */
   async search(replica: TieredReplica, timestamp: number, signal: AbortSignal): Promise<TimestampAndOffset | null> {
     if (this.#searches.waitingCount >= this.#environment.config().get('remote.log.reader.max.pending.tasks'))
       throw new StateError('Too many searches in remote storage are pending');
@@ -114,7 +118,11 @@ export class RemoteLogManager {
       });
   }
 
-  /** Returns the largest timestamp of the records that are in remote storage only; -1 if there is none. Errors: as `search`. */
+  /**
+   * Returns the largest timestamp of the records that are in remote storage only; -1 if there is none.
+   *
+   * @throws the same errors as `search`.
+   */
   async maxTimestamp(replica: TieredReplica, signal: AbortSignal): Promise<number> {
     return this.#searches.run(async () => this.#reader.maxTimestamp(this.#tiersOf(replica), signal));
   }
@@ -122,7 +130,8 @@ export class RemoteLogManager {
   /**
    * Returns the segments after which a follower could start its log, best first. After such a segment, the follower need not fetch any record below `offset` from its leader.
    * The segments may belong to any epoch history, so the caller must check them against the leader's epochs.
-   * Errors: `StateError`.
+   *
+   * @throws StateError
    */
   startingPoints(replica: TieredReplica, offset: number): RemoteSegment[] {
     const { table } = this.#tiersOf(replica).remote;
@@ -132,7 +141,11 @@ export class RemoteLogManager {
     );
   }
 
-  /** Returns the leader epochs and the producer state of a log as of the end of a segment. Errors: `KafkaError`. */
+  /**
+   * Returns the leader epochs and the producer state of a log as of the end of a segment.
+   *
+   * @throws KafkaError
+   */
   historyAfter(segment: RemoteSegment, logStartOffset: number): Promise<LogHistory> {
     return this.#searches.run(() => this.#repair.historyAfter(segment, logStartOffset));
   }
@@ -154,7 +167,7 @@ export class RemoteLogManager {
     return partition?.replica === replica ? partition : undefined;
   }
 
-  /** Errors: `StateError` until the metadata has been read. */
+  /** @throws StateError until the metadata has been read. */
   #tiersOf(replica: TieredReplica): BothTiers {
     const remote = this.#find(replica)?.remote;
     if (remote === undefined) throw new StateError('The metadata of remote segments has not been read yet');

@@ -61,7 +61,11 @@ export class RemoteReader {
     this.#clock = clock;
   }
 
-  /** Reads at least one batch from `startOffset` on. The batches are read into `memory`, unless the first batch is too large for it. Errors: `KafkaError`. */
+  /**
+   * Reads at least one batch from `startOffset` on. The batches are read into `memory`, unless the first batch is too large for it.
+   *
+   * @throws KafkaError
+   */
   async read(tiers: BothTiers, startOffset: number, memory: Uint8Array, isCommitted: boolean): Promise<RemoteRecords> {
     const { log, remote } = tiers;
     // `read_committed` stops at the last stable offset for remote records too. A lagging follower may still lack the abort markers for records that the leader copied long ago.
@@ -89,7 +93,7 @@ export class RemoteReader {
   /**
    * Returns the first record below the local start offset with at least this timestamp, or null. Segments whose metadata rules out a match are skipped.
    *
-   * Errors: `KafkaError`, or the reason of `signal`.
+   * @throws KafkaError, or the reason of `signal`.
    */
   async search({ log, remote }: BothTiers, timestamp: number, signal: AbortSignal): Promise<TimestampAndOffset | null> {
     const slice = new TimeSlice(this.#clock);
@@ -104,7 +108,11 @@ export class RemoteReader {
     return null;
   }
 
-  /** Returns the largest timestamp of the records below the local start offset; -1 if there is none. Errors: as `search`. */
+  /**
+   * Returns the largest timestamp of the records below the local start offset; -1 if there is none.
+   *
+   * @throws the same errors as `search`.
+   */
   async maxTimestamp({ log, remote }: BothTiers, signal: AbortSignal): Promise<number> {
     const slice = new TimeSlice(this.#clock);
     const partial: Piece[] = [];
@@ -129,14 +137,22 @@ export class RemoteReader {
     return largest;
   }
 
-  /** Returns the exact size in bytes of the batches of a segment that end in [from, to). Errors: `KafkaError`. */
+  /**
+   * Returns the exact size in bytes of the batches of a segment that end in [from, to).
+   *
+   * @throws KafkaError
+   */
   async sizeBetween(segment: RemoteSegment, from: number, to: number): Promise<number> {
     const positionOf = async (offset: number): Promise<number> =>
       offset <= segment.startOffset ? 0 : ((await this.#batchesAt(segment, offset))?.position ?? segment.size);
     return (await positionOf(to)) - (await positionOf(from));
   }
 
-  /** Returns the checksum of the batch that contains `offset`, or of the next batch if none contains it. Errors: `KafkaError`. */
+  /**
+   * Returns the checksum of the batch that contains `offset`, or of the next batch if none contains it.
+   *
+   * @throws KafkaError
+   */
   async checksumAt(segment: RemoteSegment, offset: number): Promise<number | undefined> {
     const [batch] = iterateBatches((await this.#batchesAt(segment, offset))?.records ?? EMPTY_BYTES);
     return batch?.crc;
@@ -233,7 +249,11 @@ export class RemoteReader {
     }
   }
 
-  /** Returns the position of a batch at or before `offset`. Errors: `CorruptDataError`, and those of the store. */
+  /**
+   * Returns the position of a batch at or before `offset`.
+   *
+   * @throws CorruptDataError, and those of the store.
+   */
   async #cursorAt(segment: RemoteSegment, offset: number): Promise<Cursor> {
     const { id, startOffset, size } = segment;
     const known = offset === startOffset ? { position: 0, offset } : this.#cursors.get(`${id} ${offset}`);
@@ -276,7 +296,7 @@ export class RemoteReader {
   }
 }
 
-/** Errors: `StateError`. */
+/** @throws StateError */
 function pieceAt(remote: RemoteLog, offset: number): Piece {
   const piece = remote.pieceAt(offset);
   if (piece === undefined) throw new StateError(`No remote segment has the offset ${offset}`);

@@ -54,7 +54,11 @@ export class SegmentTransfers {
     this.deletions.resize(config.get('remote.log.manager.expiration.thread.pool.size'));
   }
 
-  /** Copies the segment that `nextToCopy` of the log has just returned. Errors: those of the disk, the store and the metadata topic. */
+  /**
+   * Copies the segment that `nextToCopy` of the log has just returned.
+   *
+   * @throws the errors of the disk, the store and the metadata topic.
+   */
   async copy(attempt: CopyAttempt, replica: TieredReplica, signal: AbortSignal): Promise<void> {
     const { counts, config } = this.#environment;
     const [{ segment }, { log }] = [attempt, replica];
@@ -113,7 +117,11 @@ export class SegmentTransfers {
     void repeat(this.#environment, signal, { failure, fields: { topic, partition }, run });
   }
 
-  /** Deletes segments of one partition. A few failed deletions do not prevent the others. Errors: the first failure. */
+  /**
+   * Deletes segments of one partition. A few failed deletions do not prevent the others.
+   *
+   * @throws the first failure.
+   */
   async delete(segments: readonly RemoteSegment[], signal: AbortSignal): Promise<void> {
     const unmarked = segments.filter(({ state }) => state !== SegmentState.DELETE_STARTED);
     await this.#mark(unmarked, SegmentState.DELETE_STARTED, signal);
@@ -128,7 +136,11 @@ export class SegmentTransfers {
     if (errors.length > 0) throw errors[0];
   }
 
-  /** Deletes the objects of a segment without a change of its metadata. Errors: those of the store. */
+  /**
+   * Deletes the objects of a segment without a change of its metadata.
+   *
+   * @throws the errors of the store.
+   */
   #deleteObjects(segment: RemoteSegment, signal: AbortSignal): Promise<void> {
     const { store, counts } = this.#environment;
     return this.deletions.run(async () => {
@@ -157,7 +169,11 @@ export class SegmentTransfers {
     if (marked.length > 0) await this.#metadata.append(marked, signal);
   }
 
-  /** Verifies that the configured store is the store that holds the existing segments. An empty mount point or a wrong prefix also accepts uploads. But copies made there vanish once the mistake is corrected, and by then their local segments are already deleted. Errors: `StateError` if the store has none of the expected segments. */
+  /**
+   * Verifies that the configured store is the store that holds the existing segments. An empty mount point or a wrong prefix also accepts uploads. But copies made there vanish once the mistake is corrected, and by then their local segments are already deleted.
+   *
+   * @throws StateError if the store has none of the expected segments.
+   */
   async #requireOwnStore(at: TopicIdPartition, signal: AbortSignal): Promise<void> {
     const { store } = this.#environment;
     const keys: string[] = [];
@@ -189,7 +205,11 @@ export class SegmentTransfers {
       .slice(0, MAX_PROBED_SEGMENTS);
   }
 
-  /** Verifies that the local segment is intact, because other replicas may still have records that this replica has lost. The check runs before the upload. Otherwise each retry of a damaged segment would upload it again and add records to the metadata topic. Errors: `StateError`, and those of `requireUnchanged`. */
+  /**
+   * Verifies that the local segment is intact, because other replicas may still have records that this replica has lost. The check runs before the upload. Otherwise each retry of a damaged segment would upload it again and add records to the metadata topic.
+   *
+   * @throws StateError, and those of `requireUnchanged`.
+   */
   async #requireIntact(segment: RemoteSegment, replica: TieredReplica, requireUnchanged: () => void): Promise<void> {
     const { cluster, logger } = this.#environment;
     const { topic, partition, startOffset } = segment;

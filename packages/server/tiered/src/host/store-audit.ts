@@ -73,7 +73,11 @@ export interface StoreAudit {
 export const OBJECTS_PER_SEGMENT = 3;
 const CONCURRENT_CHECKS = 32;
 
-/** Changes nothing. Errors: `ObjectStoreError`, and those of `cluster`. */
+/**
+ * Changes nothing.
+ *
+ * @throws ObjectStoreError, and those of `cluster`.
+ */
 export async function auditStore({ store, cluster, onListed, onChecked, signal }: AuditOptions): Promise<StoreAudit> {
   const metadata = new MetadataHistory(cluster);
   const { state } = metadata;

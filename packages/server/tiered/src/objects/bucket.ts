@@ -20,7 +20,11 @@ export class Bucket {
     return this.#closing.signal;
   }
 
-  /** Reads at most `size` bytes, and returns how many there were. Errors: `DamagedSegmentError` if the object is missing. */
+  /**
+   * Reads at most `size` bytes, and returns how many there were.
+   *
+   * @throws DamagedSegmentError if the object is missing.
+   */
   async read(key: string, position: number, size: number, receive: (piece: Uint8Array) => void): Promise<number> {
     if (this.signal.aborted) throw new ObjectStoreError('UNAVAILABLE', 'The store is closed');
     this.#stats.readRequests++;
@@ -30,14 +34,18 @@ export class Bucket {
     return count;
   }
 
-  /** Fills `targets` with one request. Errors: `DamagedSegmentError` if the object is missing or too short. */
+  /**
+   * Fills `targets` with one request.
+   *
+   * @throws DamagedSegmentError if the object is missing or too short.
+   */
   async readInto(key: string, position: number, targets: readonly Uint8Array[]): Promise<void> {
     const size = targets.reduce((sum, target) => sum + target.length, 0);
     const count = await this.read(key, position, size, pieceWriter(targets));
     if (count < size) throw this.damaged(key, `it has fewer than ${position + size} bytes`);
   }
 
-  /** Errors: `DamagedSegmentError` if the object is missing, or has fewer than `size` bytes. */
+  /** @throws DamagedSegmentError if the object is missing, or has fewer than `size` bytes. */
   async requireSize(key: string, size: number, signal: AbortSignal): Promise<void> {
     const found = await this.#counted(this.#store.describe(key, signal));
     if (found === undefined) throw this.#error(`The object ${key} is missing`);

@@ -9,7 +9,11 @@ import type { StoreSettings } from './settings/read-properties.ts';
 /** The lifetime that is reported to the SDK for credentials from a file. The SDK refreshes credentials five minutes before they expire, so with this lifetime it rereads the file after ten seconds. */
 const CREDENTIALS_LIFETIME_MS = 310_000;
 
-/** Does not contact the store. Errors: `ConfigError` if its SDK is not installed. */
+/**
+ * Does not contact the store.
+ *
+ * @throws ConfigError if its SDK is not installed.
+ */
 export async function openObjectStore(
   { provider, timeoutMs }: StoreSettings,
   clock: Clock,

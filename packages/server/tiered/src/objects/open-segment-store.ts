@@ -28,8 +28,9 @@ export interface SegmentStoreContext {
 }
 
 /**
- * Opens the segment store, and logs the warnings in `settings.notes`. Does not contact the store. Errors: `ConfigError` for a key file or a cache directory that cannot be used.
+ * Opens the segment store, and logs the warnings in `settings.notes`. Does not contact the store.
  *
+ * @throws ConfigError for a key file or a cache directory that cannot be used.
  * @example
  * const store = await openSegmentStore(parseStoreSettings(new Map([['url', 's3://bucket/prefix']])), context);
  * await store.check(signal);

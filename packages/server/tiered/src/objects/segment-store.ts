@@ -66,7 +66,12 @@ export interface StoreStats {
   readonly caches: Readonly<Record<'memory' | 'disk' | 'indexes' | 'manifests', CacheStats>>;
 }
 
-/** Every request to the store has a deadline, so every call ends. Errors: `ObjectStoreError`, `DamagedSegmentError`. */
+/**
+ * Every request to the store has a deadline, so every call ends.
+ *
+ * @throws ObjectStoreError
+ * @throws DamagedSegmentError
+ */
 export interface SegmentStore {
   readonly stats: Readonly<StoreStats>;
   /** The setting `request.timeout.ms`. */
@@ -96,7 +101,8 @@ export interface SegmentStore {
   limitIndexCache(size: number): void;
   /**
    * Checks the store by writing, reading, listing and deleting a small object. The object's key ends with `name`, or is random if `name` is absent.
-   * Errors: `ObjectStoreError`, with one sentence that says what is wrong.
+   *
+   * @throws ObjectStoreError, with one sentence that says what is wrong.
    */
   check(signal: AbortSignal, name?: string): Promise<void>;
   /** Yields the objects of a partition, in any order. Without a partition, yields all objects below the prefix, except the test objects that `check` writes. */

@@ -21,7 +21,11 @@ export class TopicFollower implements AsyncDisposable {
     this.#apply = apply;
   }
 
-  /** Applies all new records, up to the topic's current end. A topic that is missing, or that ACLs forbid reading, counts as empty. Errors: those of Kafka. */
+  /**
+   * Applies all new records, up to the topic's current end. A topic that is missing, or that ACLs forbid reading, counts as empty.
+   *
+   * @throws the errors of Kafka.
+   */
   async catchUp(admin: Admin): Promise<void> {
     try {
       this.#cursor ??= await this.#open(admin);

@@ -36,7 +36,11 @@ function integer(size: 2 | 4 | 8, value: number): Buffer {
 const string = (text: string): Buffer => Buffer.concat([integer(2, Buffer.byteLength(text)), Buffer.from(text)]);
 const VERSION = 0;
 
-/** Reads big-endian integers and length-prefixed strings in sequence. Errors: RangeError if the bytes end too early. */
+/**
+ * Reads big-endian integers and length-prefixed strings in sequence.
+ *
+ * @throws RangeError if the bytes end too early.
+ */
 class Fields {
   readonly #bytes: Buffer;
   #position = 0;

@@ -3,7 +3,11 @@ import { DataError, type SourceOffsetChange, stringifyJson } from '@skarab/conne
 
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 
-/** Checks that each source partition has the keys `fields` and a valid offset. `isZero` is for the checkpoint and heartbeat connectors, whose offset is always 0. Errors: DataError. */
+/**
+ * Checks that each source partition has the keys `fields` and a valid offset. `isZero` is for the checkpoint and heartbeat connectors, whose offset is always 0.
+ *
+ * @throws DataError
+ */
 export function checkOffsets(changes: readonly SourceOffsetChange[], fields: readonly string[], isZero: boolean): true {
   for (const { sourcePartition, sourceOffset } of changes) {
     // Allow deleting any offset without validation, so that one with a malformed key can be removed.

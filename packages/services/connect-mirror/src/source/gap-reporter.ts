@@ -42,7 +42,11 @@ export class GapReporter {
     );
   }
 
-  /** Reports one gap. Errors: PermanentError afterwards, if `gap.policy=fail`. */
+  /**
+   * Reports one gap.
+   *
+   * @throws PermanentError afterwards, if `gap.policy=fail`.
+   */
   async report(gap: Gap): Promise<void> {
     const { settings, logger, clock } = this.#context;
     const { topic, partition, reason, firstOffset, lastOffset } = gap;

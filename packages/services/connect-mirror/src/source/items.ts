@@ -17,7 +17,11 @@ export interface Scheduling {
   readonly slice: TimeSlice;
 }
 
-/** Yields the records of a fetch response one by one. Errors: CorruptDataError. */
+/**
+ * Yields the records of a fetch response one by one.
+ *
+ * @throws CorruptDataError
+ */
 export function* toRecords(fetched: FetchedBatches, partition: MirroredPartition): Generator<MirroredItem> {
   for (const batch of fetched.batches)
     for (const { offset, timestamp, key, value, headers, sizeInBytes } of batch.records()) {
@@ -33,7 +37,11 @@ export function* toRecords(fetched: FetchedBatches, partition: MirroredPartition
     }
 }
 
-/** Returns the batches of a fetch response, each either unchanged or merged with its neighbors. Errors: CorruptDataError. */
+/**
+ * Returns the batches of a fetch response, each either unchanged or merged with its neighbors.
+ *
+ * @throws CorruptDataError
+ */
 export async function toBatches(
   fetched: FetchedBatches,
   partition: MirroredPartition,

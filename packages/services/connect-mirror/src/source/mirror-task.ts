@@ -45,7 +45,11 @@ export class MirrorTask implements SourceTask {
   readonly #runs: RunWriter | undefined;
   readonly #slice: TimeSlice;
 
-  /** Creates the clients. Errors: ConfigError. */
+  /**
+   * Creates the clients.
+   *
+   * @throws ConfigError
+   */
   constructor(context: Context) {
     const { settings, properties, signal, clock } = context;
     const [policy, classify] = [createReplicationPolicy(settings), createTopicClassifier(settings)];

@@ -152,7 +152,11 @@ class TopicSync {
     this.#context.logger.info({ count: missing.length }, 'synced ACLs');
   }
 
-  /** Rejects a topic that would be replicated into itself, because it would grow until the disk is full. Errors: Error. */
+  /**
+   * Rejects a topic that would be replicated into itself, because it would grow until the disk is full.
+   *
+   * @throws Error
+   */
   async #rejectSelfReplication(
     topics: readonly TopicDescription[],
     copies: readonly TopicDescription[],

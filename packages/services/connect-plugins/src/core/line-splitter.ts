@@ -26,7 +26,11 @@ export class LineSplitter {
     this.position = position;
   }
 
-  /** Returns the lines that `chunk` completes. Errors: `PermanentError` if a line is longer than 64 MiB. */
+  /**
+   * Returns the lines that `chunk` completes.
+   *
+   * @throws PermanentError if a line is longer than 64 MiB.
+   */
   split(chunk: Buffer): Line[] {
     const lines: Line[] = [];
     let start = 0;

@@ -37,7 +37,12 @@ export class AccessTokens {
     this.#request = request;
   }
 
-  /** Returns a valid token, and fetches a new one if needed. Errors: `RetriableError` if the token endpoint is unavailable or busy; `Error` if it rejects the client. */
+  /**
+   * Returns a valid token, and fetches a new one if needed.
+   *
+   * @throws RetriableError if the token endpoint is unavailable or busy.
+   * @throws Error if it rejects the client.
+   */
   async current(signal?: AbortSignal): Promise<Pick<Token, 'type' | 'text'>> {
     if (this.#token === undefined || this.#clock.monotonicMs() >= this.#token.renewAtMs)
       this.#token = await this.#fetch(signal);

@@ -37,7 +37,11 @@ export function tlsSettings(prefix: string): Readonly<Record<`${string}ssl.${str
   return Object.fromEntries(Object.entries(SETTINGS).map(([name, declared]) => [prefix + name, declared]));
 }
 
-/** Loads the keystore and truststore that the `tlsSettings(prefix)` values name. Errors: `ConfigError`. */
+/**
+ * Loads the keystore and truststore that the `tlsSettings(prefix)` values name.
+ *
+ * @throws ConfigError
+ */
 export async function loadTls(prefix: string, values: Readonly<Record<string, unknown>>): Promise<TlsFiles> {
   if (Object.keys(SETTINGS).every((name) => name.endsWith('.type') || values[prefix + name] === null)) return {};
   const { clientTlsContext, StoreFiles } = await import('@skarab/security');

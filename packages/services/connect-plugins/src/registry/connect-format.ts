@@ -45,7 +45,11 @@ export class SchemaExpansionGuard {
   readonly #path = new Set<unknown>();
   #nodeCount = 0;
 
-  /** Runs `expand` for one node of the registry schema, and checks for recursion and size. Errors: `DataError`. */
+  /**
+   * Runs `expand` for one node of the registry schema, and checks for recursion and size.
+   *
+   * @throws DataError
+   */
   within<Result>(node: unknown, expand: () => Result): Result {
     if (this.#path.has(node)) throw new DataError('The schema contains itself, which the converter does not support');
     if (++this.#nodeCount > MAX_NODES || this.#path.size >= MAX_NESTING)

@@ -97,7 +97,11 @@ function guarded<Result>(work: () => Result | Promise<Result>): Result | Promise
   }
 }
 
-/** Creates the converter. Callers must handle null values themselves. Errors: `ConfigError` if a keystore or truststore cannot be read. */
+/**
+ * Creates the converter. Callers must handle null values themselves.
+ *
+ * @throws ConfigError if a keystore or truststore cannot be read.
+ */
 export async function openConverter(
   context: RegistryContext,
   isKey: boolean,

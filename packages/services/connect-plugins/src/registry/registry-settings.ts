@@ -163,7 +163,11 @@ function checkSupported(properties: Properties): void {
   }
 }
 
-/** Validates the rules that involve several settings. Errors: `ConfigError`. */
+/**
+ * Validates the rules that involve several settings.
+ *
+ * @throws ConfigError
+ */
 export function checkSettings({ settings, properties }: RegistryContext): void {
   checkSupported(properties);
   const urls = settings['schema.registry.url'];

@@ -16,7 +16,11 @@ export class SubjectVersions {
     this.#isKey = isKey;
   }
 
-  /** Returns `data` with a versioned schema. `bytes` is the serialized record, which starts with the magic byte and the schema ID. Errors: `RegistryError` if the registry is unavailable. */
+  /**
+   * Returns `data` with a versioned schema. `bytes` is the serialized record, which starts with the magic byte and the schema ID.
+   *
+   * @throws RegistryError if the registry is unavailable.
+   */
   added(topic: string, bytes: Uint8Array, data: Data): Data | Promise<Data> {
     const { schema, value } = data;
     if (schema === undefined || schema.version !== undefined) return data;

@@ -58,7 +58,11 @@ export interface Layout {
   build(struct: Fields, record: ConnectRecord): Fields;
 }
 
-/** Creates the schema and builder for a list of output fields. Errors: `DataError` if two fields have the same name. `build` throws one if a required field is null. */
+/**
+ * Creates the schema and builder for a list of output fields.
+ *
+ * @throws DataError if two fields have the same name. `build` throws one if a required field is null.
+ */
 export function createLayout(columns: readonly Column[], details: SchemaDetails): Layout {
   const names = new Set<string>();
   for (const { name } of columns) {
@@ -75,7 +79,11 @@ export function createLayout(columns: readonly Column[], details: SchemaDetails)
   };
 }
 
-/** Returns `value` after checking it. Errors: `DataError` if it is null and the field is required. */
+/**
+ * Returns `value` after checking it.
+ *
+ * @throws DataError if it is null and the field is required.
+ */
 export function checked({ name, schema }: Field, value: unknown): unknown {
   if (value !== null || schema.optional) return value;
   throw new DataError(
@@ -83,7 +91,11 @@ export function checked({ name, schema }: Field, value: unknown): unknown {
   );
 }
 
-/** Returns a function that rebuilds structs. `plan` is called once per input schema, and its result is cached. Errors: `DataError` if a value is null or not a struct. */
+/**
+ * Returns a function that rebuilds structs. `plan` is called once per input schema, and its result is cached.
+ *
+ * @throws DataError if a value is null or not a struct.
+ */
 export function rebuilder(
   purpose: string,
   plan: (schema: StructSchema) => Layout,

@@ -16,7 +16,11 @@ export interface TlsOptions {
   readonly keyPassword?: string | null;
 }
 
-/** Returns the TLS options to try, in order. `false` stands for a plaintext connection. Errors: those of reading the files. */
+/**
+ * Returns the TLS options to try, in order. `false` stands for a plaintext connection.
+ *
+ * @throws the errors of reading the files.
+ */
 export function tlsAttempts(tls: TlsOptions): (ConnectionOptions | false)[] {
   if (tls.mode === 'disable') return [false];
   const verifies = tls.mode.startsWith('verify');

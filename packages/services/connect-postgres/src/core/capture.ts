@@ -11,7 +11,11 @@ export interface CaptureConfig {
   readonly logger: Logger;
 }
 
-/** Compiles the filters and column rules. Errors: `ConfigError`. */
+/**
+ * Compiles the filters and column rules.
+ *
+ * @throws ConfigError
+ */
 export function createCaptureConfig({
   settings,
   properties,

@@ -124,7 +124,11 @@ export class ChangeStream {
     if (this.#start.endsTransactions) out.push({ transaction: 'commit' });
   }
 
-  /** Processes one replication message, and appends the resulting records and offsets to `out`. Errors: `DataError`. */
+  /**
+   * Processes one replication message, and appends the resulting records and offsets to `out`.
+   *
+   * @throws DataError
+   */
   accept(message: Message, out: SourceItem[]): void {
     switch (message.kind) {
       case 'INSERT':

@@ -95,7 +95,11 @@ const RULES: readonly (readonly [name: RegExp, create: (...parts: string[]) => E
   [/^(?:column|datatype)\.propagate\.source\.type$/, () => describe],
 ];
 
-/** Compiles the column rules into a function that returns the rule for a column. `tableId` is `schema.table`. Errors: `ConfigError`. */
+/**
+ * Compiles the column rules into a function that returns the rule for a column. `tableId` is `schema.table`.
+ *
+ * @throws ConfigError
+ */
 export function columnRules(properties: Properties): (tableId: string, column: ColumnInfo) => ColumnEffect | undefined {
   const names = Object.keys(properties);
   const misspelled = names.find(

@@ -48,7 +48,11 @@ function readInteger(offset: SourceKey, name: string): bigint | undefined {
   throw new PermanentError(`The field ${name} of the offset must be a whole number that is not negative`);
 }
 
-/** Parses a stored source offset. Errors: `PermanentError` if it is malformed. */
+/**
+ * Parses a stored source offset.
+ *
+ * @throws PermanentError if it is malformed.
+ */
 export function readOffset(offset: SourceKey): StoredOffset {
   const commit = readInteger(offset, 'lsn_commit');
   const lsn = commit ?? readInteger(offset, 'lsn_proc') ?? readInteger(offset, 'lsn');

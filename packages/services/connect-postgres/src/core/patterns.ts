@@ -4,7 +4,11 @@ import { JavaPattern } from '@skarab/connector';
 /** Matches one pattern of a list. A comma is a separator unless it is escaped or inside braces or brackets. */
 const ONE_PATTERN = /(?:\\.|\{\d*,\d*\}|\[[^\]]*\]|[^,])+/gs;
 
-/** Compiles a list of patterns. Each matches whole names, ignoring case. Errors: `SyntaxError`. */
+/**
+ * Compiles a list of patterns. Each matches whole names, ignoring case.
+ *
+ * @throws SyntaxError
+ */
 export function compilePatterns(list: string | null | undefined): JavaPattern[] {
   const texts = (list?.match(ONE_PATTERN) ?? []).map((text) => text.trim());
   return texts.filter((text) => text !== '').map((text) => new JavaPattern(text, { ignoreCase: true }));

@@ -132,7 +132,11 @@ class Reader {
   }
 }
 
-/** Decodes the content of a CopyData message from the server. The result shares no memory with `bytes`. Errors: `RangeError` if it is malformed. */
+/**
+ * Decodes the content of a CopyData message from the server. The result shares no memory with `bytes`.
+ *
+ * @throws RangeError if it is malformed.
+ */
 export function decodeMessage(bytes: Buffer): Message {
   const lsn = bytes.readBigInt64BE(1);
   if (bytes[0] === 0x6b) return { kind: 'keepalive', lsn, wantsReply: bytes[17] === 1 };

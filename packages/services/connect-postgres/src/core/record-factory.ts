@@ -115,7 +115,11 @@ export class RecordFactory {
     };
   }
 
-  /** Creates the record for a snapshot read (`r`) or an insert (`c`). Errors: `DataError`. */
+  /**
+   * Creates the record for a snapshot read (`r`) or an insert (`c`).
+   *
+   * @throws DataError
+   */
   createRowRecord(op: 'r' | 'c', table: Table, tuple: Tuple, source: Row): DraftRecord {
     const key = keyOf(table, tuple);
     const after = table.value.decode(tuple);
@@ -132,7 +136,11 @@ export class RecordFactory {
     );
   }
 
-  /** Returns the records of an insert, an update or a delete. Errors: `DataError`. */
+  /**
+   * Returns the records of an insert, an update or a delete.
+   *
+   * @throws DataError
+   */
   createChangeRecords(table: Table, change: RowChange, source: Row): DraftRecord[] {
     const { before: old, isBeforeComplete } = change;
     if (change.kind === 'INSERT')

@@ -31,7 +31,11 @@ export class RowDecoder {
   /** An object with all fields set to null. Copying it is faster in V8 than adding properties one by one. */
   readonly #template: Row;
 
-  /** Prepares a decoder for the key or the value. Key columns are never masked, and their conversion errors are never tolerated. Errors: `PermanentError` if two fields get the same name. */
+  /**
+   * Prepares a decoder for the key or the value. Key columns are never masked, and their conversion errors are never tolerated.
+   *
+   * @throws PermanentError if two fields get the same name.
+   */
   constructor(table: TableInfo, indexes: readonly number[], part: 'key' | 'value', capture: CaptureConfig) {
     this.#columns = indexes.flatMap((index) => columnDecoder(table, index, part, capture) ?? []);
     this.fields = this.#columns.map(({ name, schema }) => ({ name, schema }));
@@ -43,7 +47,11 @@ export class RowDecoder {
       );
   }
 
-  /** Decodes a tuple, or returns undefined if a required field would be null. If `isComplete` is false, a null means that the column was omitted. Errors: `DataError`. */
+  /**
+   * Decodes a tuple, or returns undefined if a required field would be null. If `isComplete` is false, a null means that the column was omitted.
+   *
+   * @throws DataError
+   */
   decode(tuple: Tuple, isComplete = true): Row | undefined {
     const row = { ...this.#template };
     for (const column of this.#columns) {

@@ -54,7 +54,11 @@ export class SnapshotQueue {
   #incremental: readonly SnapshotRequest[] = [];
   #incrementalText = '';
 
-  /** Restores the queue from a stored source offset. Errors: `PermanentError` if that is malformed. */
+  /**
+   * Restores the queue from a stored source offset.
+   *
+   * @throws PermanentError if that is malformed.
+   */
   constructor(offset: SourceKey = {}) {
     this.blocking = listIn<SnapshotRequest>(offset, 'blocking_snapshot_tables') ?? [];
     this.#replace((listIn<Record<string, string | null>>(offset, COLLECTIONS) ?? []).map(fromDebezium));

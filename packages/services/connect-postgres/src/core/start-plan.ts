@@ -43,7 +43,11 @@ export function snapshotPolicy(settings: SourceSettings, offset: StoredOffset | 
   };
 }
 
-/** Decides whether to use, create or replace the slot, and whether to take a snapshot. `walEnd` is the current end of the WAL. Errors: `PermanentError` if changes were lost, or if the slot belongs to another database or plugin. */
+/**
+ * Decides whether to use, create or replace the slot, and whether to take a snapshot. `walEnd` is the current end of the WAL.
+ *
+ * @throws PermanentError if changes were lost, or if the slot belongs to another database or plugin.
+ */
 export function planStart(
   settings: SourceSettings,
   offset: StoredOffset | undefined,

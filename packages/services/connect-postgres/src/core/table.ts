@@ -25,7 +25,11 @@ export class Table {
   readonly #lenient = new Map<boolean, Table>();
   #hasWarned = false;
 
-  /** Builds the schemas and decoders. Errors: `PermanentError` if two columns map to the same field name. */
+  /**
+   * Builds the schemas and decoders.
+   *
+   * @throws PermanentError if two columns map to the same field name.
+   */
   constructor(info: TableInfo, capture: CaptureConfig, keyOf?: Table) {
     const { settings, filters } = capture;
     this.info = info;
@@ -66,7 +70,11 @@ export class Table {
     });
   }
 
-  /** Checks that the old row of a delete has all key columns. If the settings tolerate a missing one, it warns once and the key field is null. Errors: `DataError` otherwise. */
+  /**
+   * Checks that the old row of a delete has all key columns. If the settings tolerate a missing one, it warns once and the key field is null.
+   *
+   * @throws DataError otherwise.
+   */
   checkOldKey(old: Tuple): void {
     if (this.#hasWarned || this.key.indexes.every((index) => old[index] !== null)) return;
     const problem =

@@ -28,7 +28,11 @@ export class Tables {
     return this.#targets.get(shape);
   }
 
-  /** Creates or alters the table for a change if needed, and returns its target. Returns undefined for a delete or truncate whose table has not been auto-created yet. Errors: `DataError`, and those of `Connection`. */
+  /**
+   * Creates or alters the table for a change if needed, and returns its target. Returns undefined for a delete or truncate whose table has not been auto-created yet.
+   *
+   * @throws DataError, and those of `Connection`.
+   */
   async prepare({ shape, kind }: Change): Promise<Target | undefined> {
     let columns = await this.#fetchColumns(shape);
     if (columns === undefined && kind !== 'write' && this.#options.createsTables) return undefined;

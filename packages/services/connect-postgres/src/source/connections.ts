@@ -31,7 +31,11 @@ function buildConnectionOptions(settings: SourceSettings, purpose: Purpose): Con
   };
 }
 
-/** Opens a session, which ends when `signal` is aborted. Errors: those of `Connection`. */
+/**
+ * Opens a session, which ends when `signal` is aborted.
+ *
+ * @throws the errors of `Connection`.
+ */
 export async function openSession(
   { settings, clock }: SourceContext,
   purpose: Purpose,

@@ -15,7 +15,11 @@ export class KafkaSignals {
   readonly #consumer;
   readonly #taken = new Wakeup();
 
-  /** Starts the consumer. Errors: `ConfigError` for an invalid consumer property. */
+  /**
+   * Starts the consumer.
+   *
+   * @throws ConfigError for an invalid consumer property.
+   */
   constructor(dependencies: TaskDependencies, onSignal: () => void, onError: (error: Error) => void) {
     const { settings, properties, kafka } = dependencies.context;
     this.#dependencies = dependencies;

@@ -7,7 +7,11 @@ import { splitEntries } from '../core/patterns.ts';
 import type { SourceSettings } from '../core/settings.ts';
 import type { ListedTable } from './catalog.ts';
 
-/** Creates or updates the publication. Call it before creating the slot, because pgoutput looks the publication up as of each change. Errors: `PermanentError`, and those of `Connection`. */
+/**
+ * Creates or updates the publication. Call it before creating the slot, because pgoutput looks the publication up as of each change.
+ *
+ * @throws PermanentError, and those of `Connection`.
+ */
 export async function preparePublication(
   connection: Connection,
   settings: SourceSettings,

@@ -51,7 +51,11 @@ export class ReplicationStream {
     });
   }
 
-  /** Streams the transactions that commit from `lsn` on. `onChange` is called when there are messages, and on a failure. Errors: those of `Connection`. */
+  /**
+   * Streams the transactions that commit from `lsn` on. `onChange` is called when there are messages, and on a failure.
+   *
+   * @throws the errors of `Connection`.
+   */
   static async start(
     connection: Connection,
     context: SourceContext,

@@ -64,7 +64,11 @@ export async function readSlot(connection: Connection, name: string): Promise<Sl
   );
 }
 
-/** Waits until no connection is using the slot, and returns it. A previous task's connection can outlive that task. Errors: `RetriableError` if the wait times out. */
+/**
+ * Waits until no connection is using the slot, and returns it. A previous task's connection can outlive that task.
+ *
+ * @throws RetriableError if the wait times out.
+ */
 export async function readIdleSlot(
   connection: Connection,
   { settings, clock, logger, signal }: SourceContext,

@@ -23,7 +23,13 @@ import { Wakeup } from './wakeup.ts';
 const MAX_BATCH_LENGTH = 256;
 const DROP_TIMEOUT_MS = 10_000;
 
-/** Starts the source task. Errors: `PermanentError` if changes were lost; `RetriableError` if the database is unavailable; `DatabaseError` if it rejects a request. */
+/**
+ * Starts the source task.
+ *
+ * @throws PermanentError if changes were lost.
+ * @throws RetriableError if the database is unavailable.
+ * @throws DatabaseError if it rejects a request.
+ */
 export async function startTask(context: TaskDependencies['context']): Promise<SourceTask> {
   const { settings } = context;
   const capture = createCaptureConfig(context);

@@ -20,14 +20,22 @@ export function fieldOf(schema: Schema | undefined, name: string): Schema | unde
   return schema?.type === 'struct' ? schema.fields.find((field) => field.name === name)?.schema : undefined;
 }
 
-/** Returns the schema of a field. Errors: `DataError` if there is none. */
+/**
+ * Returns the schema of a field.
+ *
+ * @throws DataError if there is none.
+ */
 export function requireField(schema: Schema, name: string): Schema {
   const found = fieldOf(schema, name);
   if (found === undefined) throw new DataError(`${name} is not a valid field name`);
   return found;
 }
 
-/** Returns the value of a field, or its default instead of null. Errors: `DataError` if there is no such field. */
+/**
+ * Returns the value of a field, or its default instead of null.
+ *
+ * @throws DataError if there is no such field.
+ */
 export function fieldValue(struct: Struct, schema: Schema, name: string): unknown {
   return struct[name] ?? requireField(schema, name).defaultValue ?? null;
 }

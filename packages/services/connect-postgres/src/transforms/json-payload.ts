@@ -73,7 +73,11 @@ function valueFor(node: unknown, schema: Schema, options: ExpansionOptions): unk
   );
 }
 
-/** Converts a JSON object or array to a Connect value, with an inferred schema called `name`. Errors: `SyntaxError` or `TypeError` if no schema can be inferred. */
+/**
+ * Converts a JSON object or array to a Connect value, with an inferred schema called `name`.
+ *
+ * @throws SyntaxError or `TypeError` if no schema can be inferred.
+ */
 export function expandJson(text: string, name: string, options: ExpansionOptions): Data & { readonly schema: Schema } {
   const node = /^[{[]/.test(text) ? parse(text) : undefined;
   const schema = node === undefined ? undefined : schemaFor(node, name, options);

@@ -78,7 +78,11 @@ export class PartitionFiles {
     return (this.closed[0] ?? this.#open)?.fromOffset;
   }
 
-  /** Adds a record to its file. Errors: `DataError`; the record's offset still counts as consumed. */
+  /**
+   * Adds a record to its file.
+   *
+   * @throws DataError; the record's offset still counts as consumed.
+   */
   add(record: SinkRecord, nowMs: number): void {
     const { offset } = record.origin;
     if (offset < this.#nextOffset) this.#resetOffsetRange();

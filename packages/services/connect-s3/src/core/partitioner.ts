@@ -23,7 +23,11 @@ export class Partitioner {
   readonly #fields: readonly string[];
   readonly #zoneOffsetAt: (timeMs: number) => number;
 
-  /** Creates the partitioner. Errors: `ConfigError` for an invalid `path.format`. */
+  /**
+   * Creates the partitioner.
+   *
+   * @throws ConfigError for an invalid `path.format`.
+   */
   constructor(settings: S3Settings) {
     this.#settings = settings;
     this.#zoneOffsetAt = zoneOffsets(settings.timezone);
@@ -33,7 +37,11 @@ export class Partitioner {
     this.usesWallClock = this.#periodOf !== undefined && this.#extractor === 'Wallclock';
   }
 
-  /** Returns the directory for a record. Errors: `DataError` if the record lacks the field or timestamp that the partitioner needs. */
+  /**
+   * Returns the directory for a record.
+   *
+   * @throws DataError if the record lacks the field or timestamp that the partitioner needs.
+   */
   locate(record: SinkRecord, nowMs: number): RecordLocation {
     const { 'directory.delim': delimiter, 's3.schema.partition.affix.type': affix } = this.#settings;
     if (record.value === null)

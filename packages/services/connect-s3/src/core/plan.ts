@@ -47,7 +47,11 @@ export function encodePlan(plan: Plan | undefined): Buffer {
   return Buffer.from(JSON.stringify({ version: 1, plan }));
 }
 
-/** Parses a stored plan, or returns undefined after a reset. Errors: `SyntaxError` if it is malformed or has an unknown version. */
+/**
+ * Parses a stored plan, or returns undefined after a reset.
+ *
+ * @throws SyntaxError if it is malformed or has an unknown version.
+ */
 export function decodePlan(bytes: Uint8Array): Plan | undefined {
   const { version, plan } = JSON.parse(Buffer.from(bytes).toString()) as { version?: number; plan?: Plan };
   if (version !== 1) throw new SyntaxError(`the version ${version} is unknown`);

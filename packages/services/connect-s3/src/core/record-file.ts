@@ -26,7 +26,11 @@ export interface EncodedPart {
 const FILE_OVERHEAD = 1024;
 const HEADERS = schemaOf.array(schemaOf.struct({ key: schemaOf.string(), value: schemaOf.string({ optional: true }) }));
 
-/** Encodes a record's value, and its key and headers if those are stored. A tombstone has no value part. Errors: `DataError`. */
+/**
+ * Encodes a record's value, and its key and headers if those are stored. A tombstone has no value part.
+ *
+ * @throws DataError
+ */
 export function encodeParts(record: SinkRecord, formats: Formats): EncodedPart[] {
   const parts: EncodedPart[] = [];
   const add = (infix: string, format: Format, data: Data): number =>

@@ -4,7 +4,11 @@ import type { Data, Schema } from '@skarab/connector';
 export interface Format<Row = unknown> {
   /** The file extension, such as `.json.gz`. */
   readonly extension: string;
-  /** Encodes a value without adding it to a file. All parts of a record are encoded first, so a failure leaves no file with only some of them. Errors: `DataError`. */
+  /**
+   * Encodes a value without adding it to a file. All parts of a record are encoded first, so a failure leaves no file with only some of them.
+   *
+   * @throws DataError
+   */
   encode(data: Data): Row;
   /** Starts a file for values of one schema. `encode` must already have accepted a value with this schema. */
   open(schema: Schema | undefined): FileWriter<Row>;

@@ -9,7 +9,11 @@ type Leaf = Omit<SchemaElement, 'name'>;
 /** The Parquet schema elements and value converter for one field, including its nested fields. */
 interface Node {
   readonly elements: SchemaElement[];
-  /** Validates a Connect value and converts it for the Parquet writer. Errors: `DataError`. */
+  /**
+   * Validates a Connect value and converts it for the Parquet writer.
+   *
+   * @throws DataError
+   */
   readonly convert: (value: unknown) => unknown;
 }
 
@@ -17,7 +21,11 @@ interface Node {
 export interface Table {
   readonly elements: SchemaElement[];
   readonly names: string[];
-  /** Converts a record value to one value per column. Errors: `DataError`. */
+  /**
+   * Converts a record value to one value per column.
+   *
+   * @throws DataError
+   */
   readonly rowOf: (value: unknown) => unknown[];
 }
 
@@ -43,7 +51,11 @@ const LOGICAL: Readonly<Record<string, Leaf>> = {
   [`int64 ${LogicalType.timestamp}`]: { type: 'INT64', converted_type: 'TIMESTAMP_MILLIS' },
 };
 
-/** Maps a value schema to Parquet columns: one per field for a struct, and otherwise a single column named `value`. Errors: `DataError` for a struct without fields. */
+/**
+ * Maps a value schema to Parquet columns: one per field for a struct, and otherwise a single column named `value`.
+ *
+ * @throws DataError for a struct without fields.
+ */
 export function mapSchema(schema: Schema): Table {
   const isStruct = schema.type === 'struct';
   const fields = isStruct ? schema.fields : [{ name: 'value', schema }];

@@ -41,7 +41,11 @@ export function reasonForbidden(name: string, { overridePolicy, overrideAllowlis
   return `The '${overridePolicy}' policy does not allow '${name}' to be overridden in the connector configuration.`;
 }
 
-/** Returns the properties for a connector's producer, consumer or admin client. As on the JVM, only the admin client inherits the worker's own credentials. Errors: ConfigError for a forbidden override or use of credentials. */
+/**
+ * Returns the properties for a connector's producer, consumer or admin client. As on the JVM, only the admin client inherits the worker's own credentials.
+ *
+ * @throws ConfigError for a forbidden override or use of credentials.
+ */
 export function clientProperties(
   kind: ClientKind,
   config: Properties,

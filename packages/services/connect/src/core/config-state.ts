@@ -71,7 +71,11 @@ export class ConfigState {
     return this.#fencedCounts.get(name) ?? 0;
   }
 
-  /** Applies the record at `offset`. Errors: CorruptDataError, whose message does not quote the record. */
+  /**
+   * Applies the record at `offset`.
+   *
+   * @throws CorruptDataError, whose message does not quote the record.
+   */
   apply(key: string, value: string | null, offset: number): ConfigCommand | undefined {
     const fields = value === null ? undefined : parseFields(value);
     this.offset = offset + 1;
@@ -154,7 +158,11 @@ function areEqual(a: Properties, b: Properties): boolean {
   return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name]);
 }
 
-/** Parses a record value as a JSON object. Errors: CorruptDataError. The parser's own error is not used, because it could quote a password. */
+/**
+ * Parses a record value as a JSON object.
+ *
+ * @throws CorruptDataError. The parser's own error is not used, because it could quote a password.
+ */
 export function parseFields(text: string): Fields {
   try {
     const fields: unknown = JSON.parse(text);
@@ -163,7 +171,11 @@ export function parseFields(text: string): Fields {
   throw new CorruptDataError('the value is not a JSON object');
 }
 
-/** Returns the `properties` of a connector or task record. Errors: CorruptDataError. */
+/**
+ * Returns the `properties` of a connector or task record.
+ *
+ * @throws CorruptDataError
+ */
 export function requireProperties({ properties }: Fields): Properties {
   if (typeof properties !== 'object' || properties === null) throw new CorruptDataError('the value has no properties');
   return stringProperties(properties);

@@ -226,7 +226,11 @@ export function pluginUses(config: Properties, worker: WorkerProfile): PluginUse
   return [...converters, ...stages('transforms'), ...stages('predicates')];
 }
 
-/** Returns the alias of the predicate that a transform refers to. Errors: ConfigError if `predicates` does not list it. */
+/**
+ * Returns the alias of the predicate that a transform refers to.
+ *
+ * @throws ConfigError if `predicates` does not list it.
+ */
 export function requirePredicateAlias(alias: string, config: Properties): string | undefined {
   const name = `transforms.${alias}.predicate`;
   const predicate = config[name]?.trim();

@@ -55,7 +55,8 @@ export class LiteralSecrets {
 
   /**
    * Replaces each `[hidden]` in `given` with the connector's stored value for that setting.
-   * Errors: ConnectError 400 if there is no stored secret, or if the request changes the plugin or an address, which could send the secret elsewhere.
+   *
+   * @throws ConnectError 400 if there is no stored secret, or if the request changes the plugin or an address, which could send the secret elsewhere.
    */
   restoreSecrets(given: Properties, stored: Properties | undefined): Properties {
     const [kept, isSecret] = [new Set(stored && this.namesIn(stored)), this.secretPredicate(given)];

@@ -48,7 +48,11 @@ export function encodeOffsetFile(records: readonly StringRecord[]): Buffer {
   ]);
 }
 
-/** Parses an offsets file. An empty file has no offsets. Errors: CorruptDataError. */
+/**
+ * Parses an offsets file. An empty file has no offsets.
+ *
+ * @throws CorruptDataError
+ */
 export function decodeOffsetFile(file: Buffer): StringRecord[] {
   if (file.length === 0) return [];
   let position = 0;

@@ -71,7 +71,11 @@ export class PluginCatalogue {
     return short.length === 1 ? short[0] : undefined;
   }
 
-  /** Like `find`, but throws if there is no match. `setting` is the setting to blame. Errors: ConfigError, which lists the available plugins. */
+  /**
+   * Like `find`, but throws if there is no match. `setting` is the setting to blame.
+   *
+   * @throws ConfigError, which lists the available plugins.
+   */
   require(setting: string, name: string, types: readonly PluginType[]): CatalogueEntry {
     const entry = this.find(name, types);
     if (entry !== undefined) return entry;
@@ -85,7 +89,11 @@ export class PluginCatalogue {
   }
 }
 
-/** Returns a plugin's code. Errors: ConfigError if it cannot be loaded in this thread. */
+/**
+ * Returns a plugin's code.
+ *
+ * @throws ConfigError if it cannot be loaded in this thread.
+ */
 export function requirePluginCode<Kind extends Plugin>({ plugin, className }: CatalogueEntry): Kind {
   if (plugin !== undefined) return plugin as Kind;
   const text = `${className} was passed as an option of the worker, and so it cannot work with plugins from plugin.path`;

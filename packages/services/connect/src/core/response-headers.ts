@@ -5,7 +5,11 @@ const RULE = /^(set|add)(Date)?\s+([!#$%&'*+.^`|~\w-]+)\s*:\s*([\t -~]+)$/i;
 /** Headers that may not be configured, because the server uses them to frame responses. */
 const RESERVED = /^(connection|content-(length|encoding)|keep-alive|proxy-connection|te|transfer-encoding|upgrade)$/;
 
-/** Returns a function that computes the configured headers for a response. The value of a date header is an offset in milliseconds from the response time. Errors: ConfigError. */
+/**
+ * Returns a function that computes the configured headers for a response. The value of a date header is an offset in milliseconds from the response time.
+ *
+ * @throws ConfigError
+ */
 export function responseHeaders(text: string): (nowMs: number) => Record<string, string[]> {
   const entries = (text.match(/(?:"[^"]*"|[^,])+/g) ?? []).flatMap(
     (entry) =>

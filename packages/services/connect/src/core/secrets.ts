@@ -12,7 +12,11 @@ export const ENCRYPTED = '${skarab-encrypted:';
 export const MIN_SECRET_LENGTH = 4;
 const PLAIN_WORD = /^[a-z]{1,10}$/;
 
-/** Resolves config provider placeholders, and records the resolved values in `secrets`. Errors: ConfigError if a provider fails, or if a value could not be decrypted. */
+/**
+ * Resolves config provider placeholders, and records the resolved values in `secrets`.
+ *
+ * @throws ConfigError if a provider fails, or if a value could not be decrypted.
+ */
 export function resolvePlaceholders(
   properties: Properties,
   providers: ReadonlyMap<string, ConfigProvider>,

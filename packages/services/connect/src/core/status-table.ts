@@ -73,7 +73,11 @@ export class StatusTable {
       if (entry.status.generation > generation) entry.status = { ...entry.last, generation: -1 };
   }
 
-  /** Applies a status topic record, and returns the connector or task that it describes, if any. Errors: CorruptDataError. */
+  /**
+   * Applies a status topic record, and returns the connector or task that it describes, if any.
+   *
+   * @throws CorruptDataError
+   */
   apply(key: string, value: string | null): Job | undefined {
     const [, kind, name = ''] = KEY.exec(key) ?? [];
     if (kind === 'topic') this.#applyTopic(name, value !== null);

@@ -80,7 +80,11 @@ export class OffsetTable {
     return [...this.#connectors.values()].flatMap((offsets) => [...offsets]);
   }
 
-  /** Applies an offset record. Errors: SyntaxError or TypeError if the key has another format. */
+  /**
+   * Applies an offset record.
+   *
+   * @throws SyntaxError or TypeError if the key has another format.
+   */
   apply(key: string, value: string | null): void {
     const [connector] = JSON.parse(key) as [string];
     const offsets = getOrInsert(this.#connectors, connector, () => new Map());

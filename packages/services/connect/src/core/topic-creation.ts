@@ -13,7 +13,11 @@ const PATTERNS = setting.list('Patterns of topic names.', { default: '', check: 
 export const createsTopics = (config: Properties): boolean =>
   Object.keys(config).some((name) => name.startsWith(PREFIX));
 
-/** Returns a function that gives a new topic the settings of the first topic creation group that matches its name. Errors: ConfigError. */
+/**
+ * Returns a function that gives a new topic the settings of the first topic creation group that matches its name.
+ *
+ * @throws ConfigError
+ */
 export function topicCreation(config: Properties): (name: string) => NewTopic {
   const defaults = withoutPrefix(config, `${PREFIX}default.`);
   const groupOf = (alias: string) => {

@@ -41,7 +41,11 @@ export interface ValidationContext {
   readonly worker: WorkerProfile;
   readonly plugins: PluginCatalogue;
   readonly report: ValidationReport;
-  /** Creates and discards a converter, transform or predicate, to surface its configuration errors. Errors: those of the plugin. */
+  /**
+   * Creates and discards a converter, transform or predicate, to surface its configuration errors.
+   *
+   * @throws the errors of the plugin.
+   */
   instantiate(plugin: Plugin, use: PluginUse): void;
   /** Returns the errors that a Kafka client would raise for the overrides in `given`, applied on top of `inherited`. */
   clientErrors(kind: ClientKind, prefix: string, given: Properties, inherited: Properties): ConfigError[];

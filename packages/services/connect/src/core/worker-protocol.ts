@@ -42,7 +42,11 @@ export function encodeMetadata({ version, url, offset, assignment }: WorkerMetad
   return writer.toBytes();
 }
 
-/** Decodes a worker's JoinGroup metadata. Errors: ProtocolError. */
+/**
+ * Decodes a worker's JoinGroup metadata.
+ *
+ * @throws ProtocolError
+ */
 export function decodeMetadata(bytes: Uint8Array): WorkerMetadata {
   const reader = new Reader(bytes);
   const [version, url, offset] = [reader.int16(), reader.string(false), Number(reader.int64())];
@@ -65,7 +69,11 @@ export function encodeAssignment(assignment: Assignment): Uint8Array {
   return writer.toBytes();
 }
 
-/** Decodes a SyncGroup assignment. Errors: ProtocolError. */
+/**
+ * Decodes a SyncGroup assignment.
+ *
+ * @throws ProtocolError
+ */
 export function decodeAssignment(bytes: Uint8Array): Assignment {
   const reader = new Reader(bytes);
   return {

@@ -274,7 +274,11 @@ export class Herder {
   }
 }
 
-/** Throws if validation found any errors. Errors: ConnectError 400. */
+/**
+ * Throws if validation found any errors.
+ *
+ * @throws ConnectError 400.
+ */
 export function throwIfInvalid(errors: readonly string[]): void {
   if (errors.length === 0) return;
   const lines = [

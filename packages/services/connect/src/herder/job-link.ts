@@ -147,7 +147,12 @@ function unlessAborted<Result>(read: Promise<Result>, signal: AbortSignal): Prom
   return promise;
 }
 
-/** Retries `work` with backoff while its errors are retriable. Errors: any non-retriable error; AbortError once the job must stop. */
+/**
+ * Retries `work` with backoff while its errors are retriable.
+ *
+ * @throws any non-retriable error.
+ * @throws AbortError once the job must stop.
+ */
 async function retryWhileRetriable<Result>(
   { clock, logger }: WorkerDependencies,
   { spec, signal }: LinkedRun,

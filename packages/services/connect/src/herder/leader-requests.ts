@@ -35,7 +35,11 @@ export class LeaderRequests {
     await stores.configLog.readToEnd();
   }
 
-  /** Verifies and serves a request from another worker. `mustBeSigned` requires a signature even if the group does not use the `sessioned` protocol. Errors: ConnectError. */
+  /**
+   * Verifies and serves a request from another worker. `mustBeSigned` requires a signature even if the group does not use the `sessioned` protocol.
+   *
+   * @throws ConnectError
+   */
   async receive(request: WorkerRequest, mustBeSigned: boolean): Promise<void> {
     const { membership, stores, settings, hosts } = this.#dependencies;
     if (hosts.isStandalone) throw new ConnectError(403, 'A standalone worker takes no requests from other workers.');

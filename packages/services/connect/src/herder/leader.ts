@@ -31,13 +31,22 @@ export class Leader {
     this.#dependencies = dependencies;
   }
 
-  /** Checks that this worker is the leader. Errors: WrongWorkerError otherwise. */
+  /**
+   * Checks that this worker is the leader.
+   *
+   * @throws WrongWorkerError otherwise.
+   */
   check(): void {
     const { isLeader, leaderUrl } = this.#dependencies.membership;
     if (!isLeader || this.#isClosed) throw new WrongWorkerError(this.#isClosed ? undefined : leaderUrl);
   }
 
-  /** Runs `decide` exclusively, after reading the config topic to its end. Errors: WrongWorkerError; those of `decide` and of Kafka. */
+  /**
+   * Runs `decide` exclusively, after reading the config topic to its end.
+   *
+   * @throws WrongWorkerError
+   * @throws the errors of `decide` and of Kafka.
+   */
   async change<Result>(decide: (append: Append) => Promise<Result>): Promise<Result> {
     this.check();
     return this.#changes.run(async () => {
@@ -59,7 +68,11 @@ export class Leader {
     }
   }
 
-  /** Returns a connector's state. Errors: ConnectError 404 if it does not exist. */
+  /**
+   * Returns a connector's state.
+   *
+   * @throws ConnectError 404 if it does not exist.
+   */
   existing(name: string, message = `Connector ${name} not found`): ConnectorState {
     const connector = this.#dependencies.stores.config.get(name);
     if (connector === undefined) throw new ConnectError(404, message);
@@ -117,7 +130,11 @@ export class Leader {
     await this.#closeProducer();
   }
 
-  /** Fences the transactional producers of the tasks 0 to `count - 1`. Errors: ConnectError, with the status 400 if a retry would not help, such as for missing ACLs. */
+  /**
+   * Fences the transactional producers of the tasks 0 to `count - 1`.
+   *
+   * @throws ConnectError, with the status 400 if a retry would not help, such as for missing ACLs.
+   */
   async #fenceProducers(connector: string, config: Properties, count: number): Promise<void> {
     const { hosts, settings } = this.#dependencies;
     const spec = hosts.createJobSpec(connectorJob(connector), config);

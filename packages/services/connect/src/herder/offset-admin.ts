@@ -183,7 +183,11 @@ function unlessMissing(error: unknown): void {
   if (codeOf(error) !== 'GROUP_ID_NOT_FOUND') throw error;
 }
 
-/** Parses and validates an offset change for a sink connector. Errors: ConnectError 400. */
+/**
+ * Parses and validates an offset change for a sink connector.
+ *
+ * @throws ConnectError 400.
+ */
 function parseSinkChange({ partition: given, offset }: ConnectorOffset): SinkOffsetChange {
   const badRequest = (message: string): never => {
     throw new ConnectError(400, message);

@@ -28,12 +28,20 @@ export function sign(body: Uint8Array, algorithm: string, key: SessionKey | unde
   return key && { algorithm, value: hmac(algorithm, key, body).toString('base64') };
 }
 
-/** Checks that a request has a signature. Errors: ConnectError 400. */
+/**
+ * Checks that a request has a signature.
+ *
+ * @throws ConnectError 400.
+ */
 export function requireSignature(signature: WorkerRequest['signature']): asserts signature {
   if (signature === undefined) throw new ConnectError(400, 'Internal request missing required signature');
 }
 
-/** Verifies a request's signature against the session key and the accepted algorithms. Errors: ConnectError. */
+/**
+ * Verifies a request's signature against the session key and the accepted algorithms.
+ *
+ * @throws ConnectError
+ */
 export function checkSignature(
   { body, signature }: WorkerRequest,
   accepted: readonly string[],

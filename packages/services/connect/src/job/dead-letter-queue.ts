@@ -34,7 +34,11 @@ export class DeadLetterQueue {
     scope.addMetric('counter', name, 'Records for the dead letter queue', () => this.#count);
   }
 
-  /** Opens the DLQ, and creates its topic if it is missing. Returns undefined if the connector has no DLQ. Errors: AdminError. */
+  /**
+   * Opens the DLQ, and creates its topic if it is missing. Returns undefined if the connector has no DLQ.
+   *
+   * @throws AdminError
+   */
   static async open(scope: JobScope, settings: SettingsOf<typeof sinkConfig>): Promise<DeadLetterQueue | undefined> {
     const name = settings['errors.deadletterqueue.topic.name'];
     if (name === '') return undefined;
@@ -69,7 +73,11 @@ export class DeadLetterQueue {
     return this.#producer.drained();
   }
 
-  /** Resolves when Kafka has acknowledged all DLQ records so far. Errors: Error if one could not be written. */
+  /**
+   * Resolves when Kafka has acknowledged all DLQ records so far.
+   *
+   * @throws Error if one could not be written.
+   */
   async flush(): Promise<void> {
     await this.#producer.flush();
     if (this.#failure !== undefined) throw this.#failure;

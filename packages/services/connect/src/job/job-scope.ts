@@ -121,7 +121,11 @@ export class JobScope {
     return !this.signal.aborted;
   }
 
-  /** Creates the context for a converter, transform or predicate. Errors: ConfigError. */
+  /**
+   * Creates the context for a converter, transform or predicate.
+   *
+   * @throws ConfigError
+   */
   pluginContext<Table extends PluginSettings>(
     plugin: PluginIdentity<Table>,
     properties: Properties,
@@ -129,7 +133,11 @@ export class JobScope {
     return { settings: readSettings(plugin.settings, properties), properties, logger: this.logger, clock: this.clock };
   }
 
-  /** Creates the context for a connector or task. Errors: ConfigError. */
+  /**
+   * Creates the context for a connector or task.
+   *
+   * @throws ConfigError
+   */
   connectorContext<Table extends PluginSettings>(plugin: PluginIdentity<Table>): ConnectorContext<Table> {
     return {
       ...this.pluginContext(plugin, this.spec.properties),
@@ -145,7 +153,11 @@ export class JobScope {
     };
   }
 
-  /** Returns a `Kafka` for one kind of client, configured from the worker's properties and the connector's overrides. Errors: ConfigError. */
+  /**
+   * Returns a `Kafka` for one kind of client, configured from the worker's properties and the connector's overrides.
+   *
+   * @throws ConfigError
+   */
   kafkaFor(kind: ClientKind, defaults: Properties): Kafka {
     return createKafka(this.#workerContext, clientProperties(kind, this.spec.config, this.spec.worker, defaults));
   }

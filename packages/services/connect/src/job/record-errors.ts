@@ -39,7 +39,12 @@ export class RecordErrors<Item> {
     count('retries', 'Retries of converters and transforms', () => this.#retries);
   }
 
-  /** Wraps `convert` with retries and error tolerance. The wrapper returns null for a skipped record. Errors: those of `handleFailure`; AbortError. */
+  /**
+   * Wraps `convert` with retries and error tolerance. The wrapper returns null for a skipped record.
+   *
+   * @throws the errors of `handleFailure`.
+   * @throws AbortError
+   */
   guard<Result>(
     stages: { readonly current: Stage },
     convert: (item: Item) => Eventually<Result | null>,
@@ -82,7 +87,11 @@ export class RecordErrors<Item> {
     return this.#settings['errors.tolerance'] === 'all';
   }
 
-  /** Logs and reports a failed record, and returns normally if `errors.tolerance` allows skipping it. Errors: KafkaError TOLERANCE, with `error` as its cause. */
+  /**
+   * Logs and reports a failed record, and returns normally if `errors.tolerance` allows skipping it.
+   *
+   * @throws KafkaError TOLERANCE, with `error` as its cause.
+   */
   handleFailure(item: Item, stage: Stage, error: unknown): void {
     // Never tolerate these errors. They would affect every record, as when a schema registry rejects the converter's credentials.
     if (error instanceof PermanentError || (error as Error | undefined)?.name === 'PatternLimitError') throw error;

@@ -54,7 +54,11 @@ export class RecordStages {
   #consumed: ConsumerRecord | undefined;
   readonly #headerOf = (name: string): Uint8Array | null | undefined => this.#consumed?.header(name);
 
-  /** Creates the converters and transforms. Errors: ConfigError. */
+  /**
+   * Creates the converters and transforms.
+   *
+   * @throws ConfigError
+   */
   constructor(scope: JobScope) {
     const { config, worker } = scope.spec;
     const converterFor = (role: 'key' | 'value') => {

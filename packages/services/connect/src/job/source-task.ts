@@ -171,7 +171,11 @@ class SourcePump {
     }
   }
 
-  /** Awaits a promise, and then throws if the job is stopping, which abandons the rest of the batch. Errors: AbortError. */
+  /**
+   * Awaits a promise, and then throws if the job is stopping, which abandons the rest of the batch.
+   *
+   * @throws AbortError
+   */
   async #unlessStopped<Result>(wait: Promise<Result>): Promise<Result> {
     const result = await wait;
     this.#scope.signal.throwIfAborted();

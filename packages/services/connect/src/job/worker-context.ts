@@ -16,7 +16,11 @@ export interface WorkerContext {
   readonly clients: ServiceEnvironment['clients'];
 }
 
-/** Creates a `Kafka` from client properties. Without `bootstrap.servers`, it uses the worker's cluster. Errors: ConfigError. */
+/**
+ * Creates a `Kafka` from client properties. Without `bootstrap.servers`, it uses the worker's cluster.
+ *
+ * @throws ConfigError
+ */
 export function createKafka({ kafka, clients, logger }: WorkerContext, properties: Properties): Kafka {
   const known = knownToClients(properties);
   if (kafka !== undefined && known['bootstrap.servers'] === undefined) return kafka.withSettings(known);

@@ -56,7 +56,11 @@ export class PluginHosts {
     return this.workerContext.plugins.find(config['connector.class'], CONNECTOR_TYPES);
   }
 
-  /** Builds a job's specification, and resolves its placeholders again, because their values may have changed. Errors: ConfigError if a config provider fails, or if a file or URL is not allowed. */
+  /**
+   * Builds a job's specification, and resolves its placeholders again, because their values may have changed.
+   *
+   * @throws ConfigError if a config provider fails, or if a file or URL is not allowed.
+   */
   createJobSpec(job: Job, stored: Properties, storedTask?: Properties): JobSpec {
     const secrets = new Map<string, string>();
     const config = resolvePlaceholders(stored, this.#providers, secrets);
@@ -82,7 +86,12 @@ export class PluginHosts {
       : new ThreadHost(spec, this.workerContext, modules, link);
   }
 
-  /** Makes a one-off plugin call, such as validation, in a temporary host. Errors: those of `ask`; ConnectError if it times out. */
+  /**
+   * Makes a one-off plugin call, such as validation, in a temporary host.
+   *
+   * @throws the errors of `ask`.
+   * @throws ConnectError if it times out.
+   */
   async callOnce<Result>(
     name: string,
     stored: Properties,

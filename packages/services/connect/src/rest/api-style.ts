@@ -13,7 +13,11 @@ import type { Herder } from '../herder/herder.ts';
 import { errorResponse } from './worker-routes.ts';
 
 export interface ApiDependencies {
-  /** Returns the worker. Errors: ConnectError 503 while it is starting. */
+  /**
+   * Returns the worker.
+   *
+   * @throws ConnectError 503 while it is starting.
+   */
   worker(): ConnectWorker;
   /** The scheme of the listener. */
   readonly scheme: string;

@@ -16,7 +16,11 @@ import { type ApiCall, type ApiDependencies, connectRoutes, parseConfigJson } fr
 const ONE = '/connectors/:connector';
 const ACCEPTED = { statuses: [202] };
 
-/** Rejects a configuration that has null values. Errors: ConnectError 400. */
+/**
+ * Rejects a configuration that has null values.
+ *
+ * @throws ConnectError 400.
+ */
 export function withoutNulls(config: Readonly<Record<string, string | null>>): Properties {
   const nulls = Object.values(config).filter((value) => value === null);
   throwIfInvalid(nulls.map(() => 'Null value can not be supplied as the configuration value.'));

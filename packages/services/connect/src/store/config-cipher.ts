@@ -44,7 +44,11 @@ export class ConfigCipher {
     return [key, JSON.stringify({ properties })];
   }
 
-  /** Decrypts a config topic record. A value that no key can decrypt stays encrypted, so only its own connector fails. Errors: CorruptDataError. */
+  /**
+   * Decrypts a config topic record. A value that no key can decrypt stays encrypted, so only its own connector fails.
+   *
+   * @throws CorruptDataError
+   */
   decrypt(key: string, value: string | null): string | null {
     this.#encrypted.delete(key);
     if (value === null) this.#warned.delete(key);

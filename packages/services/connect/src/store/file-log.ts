@@ -18,7 +18,11 @@ export class FileLog implements RecordLog {
     this.#table = table;
   }
 
-  /** Reads the file into `table`. Errors: StateError if it exists but cannot be read. */
+  /**
+   * Reads the file into `table`.
+   *
+   * @throws StateError if it exists but cannot be read.
+   */
   static async open(path: string, table: OffsetTable): Promise<FileLog> {
     try {
       checkOwnership(path);

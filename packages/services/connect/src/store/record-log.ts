@@ -54,7 +54,12 @@ export class KafkaLog implements RecordLog {
     this.#partitions = partitions;
   }
 
-  /** Creates the topic if it is missing, and begins to read it. Errors: AdminError; StateError if the topic is not compacted. */
+  /**
+   * Creates the topic if it is missing, and begins to read it.
+   *
+   * @throws AdminError
+   * @throws StateError if the topic is not compacted.
+   */
   static async open(
     topic: TopicSpec,
     { kafka, admin, clock, logger }: LogClients,
@@ -82,7 +87,8 @@ export class KafkaLog implements RecordLog {
 
   /**
    * Reads up to the high watermark by default, because a committed record may follow another task's open transaction. With `read_committed`, it reads only to the last stable offset.
-   * Errors: AdminError; a retriable ConnectError if there is no progress for 10 s.
+   *
+   * @throws AdminError; a retriable ConnectError if there is no progress for 10 s.
    */
   async readToEnd(isolationLevel: 'read_committed' | 'read_uncommitted' = 'read_uncommitted'): Promise<void> {
     const { topic } = this.log;

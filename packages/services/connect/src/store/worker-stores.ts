@@ -60,7 +60,12 @@ export class WorkerStores {
     return this.#options.cipher;
   }
 
-  /** Creates the topics that are missing, and reads the configurations and states. Errors: AdminError, StateError. */
+  /**
+   * Creates the topics that are missing, and reads the configurations and states.
+   *
+   * @throws AdminError
+   * @throws StateError
+   */
   async open(): Promise<void> {
     const { kafka, clock, logger, offsetFile } = this.#options;
     const [statusTable, table] = [new StatusTable(), new OffsetTable()];
@@ -107,7 +112,11 @@ export class WorkerStores {
     return !(configLog instanceof KafkaLog) || configLog.log.reaches(0, offset, this.#options.settings.syncTimeoutMs);
   }
 
-  /** Returns the offsets of a source connector, which the caller must close. Errors: ConfigError. */
+  /**
+   * Returns the offsets of a source connector, which the caller must close.
+   *
+   * @throws ConfigError
+   */
   offsetsOf(spec: JobSpec): ConnectorOffsets {
     const { job, config, worker } = spec;
     const shared = worker.cluster?.offsetTopic;

@@ -48,7 +48,11 @@ export interface ConnectorContext<Table extends PluginSettings> extends PluginCo
   readonly random: Random;
   /** The metrics of this connector or task. */
   readonly metrics: PluginMetrics;
-  /** Creates a Kafka client from Java-style client properties, for connectors whose external system is Kafka. Errors: `ConfigError`. */
+  /**
+   * Creates a Kafka client from Java-style client properties, for connectors whose external system is Kafka.
+   *
+   * @throws ConfigError
+   */
   kafka(properties: Properties): Kafka;
   /**
    * Returns the path to open for a file that a setting names, with its symbolic links resolved. Call it each time before you open the file.

@@ -24,7 +24,11 @@ type OffsetsOrNothing =
 export interface SinkTask {
   /** Called when partitions are assigned, before their first records. A task that stores offsets in the external system returns the offsets to resume from. */
   onAssigned?(partitions: readonly TopicPartition[]): OffsetsOrNothing;
-  /** Receives records, in order within each partition. The worker awaits the result, which provides backpressure. Errors: see `RetriableError`. */
+  /**
+   * Receives records, in order within each partition. The worker awaits the result, which provides backpressure.
+   *
+   * @throws the same errors as `RetriableError`.
+   */
   put(records: readonly SinkRecord[]): void | Promise<void>;
   /**
    * Makes records durable before the worker commits. Without this method, records count as durable when `put` has finished.

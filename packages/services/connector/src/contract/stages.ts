@@ -5,14 +5,22 @@ import type { PluginContext, PluginIdentity } from './plugin.ts';
 import type { SinkConnector } from './sink.ts';
 import type { SourceConnector } from './source.ts';
 
-/** Returns the record, a changed copy such as `{ ...record, topic }`, or null to drop it. Errors: `DataError`. */
+/**
+ * Returns the record, a changed copy such as `{ ...record, topic }`, or null to drop it.
+ *
+ * @throws DataError
+ */
 export type Transform = (record: ConnectRecord) => ConnectRecord | null;
 
 /** A single message transform (SMT). Create it with `defineTransform`. */
 export interface TransformPlugin<Table extends PluginSettings = PluginSettings> extends PluginIdentity<Table> {
   /** Identifies the kind of plugin. */
   readonly kind: 'transformation';
-  /** Creates the transform for one task. Validation calls it too, so it must not open anything. Errors: `ConfigError`. */
+  /**
+   * Creates the transform for one task. Validation calls it too, so it must not open anything.
+   *
+   * @throws ConfigError
+   */
   create(context: PluginContext<Table>): Transform;
 }
 
@@ -20,14 +28,23 @@ export interface TransformPlugin<Table extends PluginSettings = PluginSettings> 
 export interface PredicatePlugin<Table extends PluginSettings = PluginSettings> extends PluginIdentity<Table> {
   /** Identifies the kind of plugin. */
   readonly kind: 'predicate';
-  /** Creates the predicate for one task. Errors: `ConfigError`. */
+  /**
+   * Creates the predicate for one task.
+   *
+   * @throws ConfigError
+   */
   create(context: PluginContext<Table>): (record: ConnectRecord) => boolean;
 }
 
 /** The bytes of a key, a value or a header. A string is written as UTF-8. */
 export type Encoded = string | Uint8Array | null;
 
-/** Converts the keys or the values of one task. Its methods return a promise only if they must wait, such as for a registry. Errors: `DataError`, `RetriableError`. */
+/**
+ * Converts the keys or the values of one task. Its methods return a promise only if they must wait, such as for a registry.
+ *
+ * @throws DataError
+ * @throws RetriableError
+ */
 export interface Converter {
   /** Converts a value to bytes. */
   encode(topic: string, data: Data): Encoded | Promise<Encoded>;
@@ -41,7 +58,11 @@ export interface Converter {
   close?(): void | Promise<void>;
 }
 
-/** Converts the values of headers. Errors: `DataError`. */
+/**
+ * Converts the values of headers.
+ *
+ * @throws DataError
+ */
 export interface HeaderConverter {
   /** Converts a value to bytes. */
   encode(topic: string, data: Data): Encoded;
@@ -53,9 +74,17 @@ export interface HeaderConverter {
 export interface ConverterPlugin<Table extends PluginSettings = PluginSettings> extends PluginIdentity<Table> {
   /** Identifies the kind of plugin. */
   readonly kind: 'converter';
-  /** Creates the converter for `key.converter` or `value.converter`. It must not connect yet. Errors: `ConfigError`. */
+  /**
+   * Creates the converter for `key.converter` or `value.converter`. It must not connect yet.
+   *
+   * @throws ConfigError
+   */
   create?(context: PluginContext<Table>, isKey: boolean): Converter;
-  /** Creates the converter for `header.converter`. Errors: `ConfigError`. */
+  /**
+   * Creates the converter for `header.converter`.
+   *
+   * @throws ConfigError
+   */
   createForHeaders?(context: PluginContext<Table>): HeaderConverter;
 }
 

@@ -35,7 +35,11 @@ export class Decimal {
     });
   }
 
-  /** Parses a string such as `-12.50` or `1E+3`, and keeps its scale. Errors: `DataError`. */
+  /**
+   * Parses a string such as `-12.50` or `1E+3`, and keeps its scale.
+   *
+   * @throws DataError
+   */
   static parse(text: string): Decimal {
     const match = DECIMAL.exec(text);
     if (match === null) throw new DataError(`${text.slice(0, 100)} is not a decimal number`);
@@ -43,7 +47,11 @@ export class Decimal {
     return new Decimal(BigInt(`${sign}${whole}${fraction}`), fraction.length - Number(exponent));
   }
 
-  /** Reads the unscaled value from big-endian two's complement. Errors: `DataError` if there are no bytes. */
+  /**
+   * Reads the unscaled value from big-endian two's complement.
+   *
+   * @throws DataError if there are no bytes.
+   */
   static fromBytes(bytes: Uint8Array, scale: number): Decimal {
     if (bytes.length === 0) throw new DataError('Zero length BigInteger');
     const hex = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex');
@@ -60,7 +68,11 @@ export class Decimal {
     return Buffer.from(hex.padStart(2 * size, '0'), 'hex');
   }
 
-  /** Returns the same number with another scale. Errors: `DataError` if that would drop digits other than zeros. */
+  /**
+   * Returns the same number with another scale.
+   *
+   * @throws DataError if that would drop digits other than zeros.
+   */
   withScale(scale: number): Decimal {
     if (scale === this.scale) return this;
     const factor = 10n ** BigInt(checkedZeros(Math.abs(scale - this.scale)));
@@ -69,7 +81,11 @@ export class Decimal {
     return new Decimal(this.unscaled / factor, scale);
   }
 
-  /** Returns all digits without an exponent, such as `0.00000001`. Errors: `DataError` if that takes more than 200,000 zeros. */
+  /**
+   * Returns all digits without an exponent, such as `0.00000001`.
+   *
+   * @throws DataError if that takes more than 200,000 zeros.
+   */
   toPlainString(): string {
     const [sign, digits] = this.#parts();
     const zeros = checkedZeros(Math.abs(this.scale));

@@ -1,7 +1,11 @@
 /** JSON that keeps integers beyond 2^53, as bigints. */
 import { parseLongNumbers, rawJSON, toBigintOrDouble } from '@skarab/base/json';
 
-/** Like `JSON.parse`, but an integer beyond 2^53 becomes a bigint. Errors: `SyntaxError`. */
+/**
+ * Like `JSON.parse`, but an integer beyond 2^53 becomes a bigint.
+ *
+ * @throws SyntaxError
+ */
 export function parseJson(text: string): unknown {
   return parseLongNumbers(text, toBigintOrDouble);
 }

@@ -41,7 +41,11 @@ export interface PluginSetting<Value = unknown> {
   readonly group: string | undefined;
   /** All valid values, if there are only a few. */
   readonly choices: readonly string[] | undefined;
-  /** Parses and validates the value of the setting `name`, or its default if `text` is undefined. Errors: `ConfigError`. */
+  /**
+   * Parses and validates the value of the setting `name`, or its default if `text` is undefined.
+   *
+   * @throws ConfigError
+   */
   read(name: string, text: string | undefined): Value;
 }
 
@@ -171,7 +175,11 @@ export const setting = {
   timeZone: converted(parseTimeZone),
 };
 
-/** Returns the values of all settings of a table. Other properties are ignored. Errors: `ConfigError` for the first setting that is invalid or missing. */
+/**
+ * Returns the values of all settings of a table. Other properties are ignored.
+ *
+ * @throws ConfigError for the first setting that is invalid or missing.
+ */
 export function readSettings<Table extends PluginSettings>(table: Table, properties: Properties): SettingsOf<Table> {
   const values = Object.entries(table).map(([name, declared]) => [name, declared.read(name, properties[name])]);
   return Object.fromEntries(values) as SettingsOf<Table>;

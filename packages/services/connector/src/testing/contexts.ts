@@ -36,8 +36,9 @@ export interface KitOptions {
 export type MetricReaders = Map<string, () => number | Iterable<Sample>>;
 
 /**
- * Returns the context for a transform, a predicate or a converter. Errors: `ConfigError`.
+ * Returns the context for a transform, a predicate or a converter.
  *
+ * @throws ConfigError
  * @example
  * const transform = upperCase.create(pluginContext(upperCase, { field: 'name' }));
  */

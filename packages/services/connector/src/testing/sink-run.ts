@@ -34,7 +34,11 @@ export class SinkRun implements AsyncDisposable {
 
   private constructor() {}
 
-  /** Starts a task from a task configuration. Errors: `ConfigError`, and those of the connector's `start`. */
+  /**
+   * Starts a task from a task configuration.
+   *
+   * @throws ConfigError, and those of the connector's `start`.
+   */
   static async start<Table extends PluginSettings>(
     connector: SinkConnector<Table>,
     properties: Properties,
@@ -64,7 +68,11 @@ export class SinkRun implements AsyncDisposable {
     return wanted;
   }
 
-  /** Passes records to the task. Errors: those of the task. After an error, the next call reuses the same offsets, like a retry. */
+  /**
+   * Passes records to the task.
+   *
+   * @throws the errors of the task. After an error, the next call reuses the same offsets, like a retry.
+   */
   async put(records: readonly TestRecord[]): Promise<void> {
     const after = new Map<string, PartitionOffset>();
     const batch: SinkRecord[] = [];

@@ -45,7 +45,11 @@ export class SourceRun implements AsyncDisposable {
     this.#stored = byPartition(offsets);
   }
 
-  /** Starts a task from a task configuration. Errors: `ConfigError`, and those of the connector's `start`. */
+  /**
+   * Starts a task from a task configuration.
+   *
+   * @throws ConfigError, and those of the connector's `start`.
+   */
   static async start<Table extends PluginSettings>(
     connector: SourceConnector<Table>,
     properties: Properties,
@@ -69,7 +73,12 @@ export class SourceRun implements AsyncDisposable {
     return [...this.#stored.values()];
   }
 
-  /** Waits for the next item, which may also be a position or the end of a transaction. Errors: those of the task; `StateError` if its batches have ended. */
+  /**
+   * Waits for the next item, which may also be a position or the end of a transaction.
+   *
+   * @throws the errors of the task.
+   * @throws StateError if its batches have ended.
+   */
   async next(): Promise<SourceItem> {
     while (this.#rest.length === 0) {
       const batch = await this.#batches.next();
@@ -83,7 +92,11 @@ export class SourceRun implements AsyncDisposable {
     return item;
   }
 
-  /** Waits for the next `count` records. Errors: those of `next`. */
+  /**
+   * Waits for the next `count` records.
+   *
+   * @throws the errors of `next`.
+   */
   async take(count: number): Promise<SourceRecord[]> {
     const records: SourceRecord[] = [];
     while (records.length < count) {

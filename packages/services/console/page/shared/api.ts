@@ -52,7 +52,11 @@ export async function request<Result>(
   return text === '' ? (undefined as Result) : JSON.parse(text);
 }
 
-/** Yields the events of a streaming NDJSON response, up to the `end` event. Errors: RequestError, also if the response breaks off. */
+/**
+ * Yields the events of a streaming NDJSON response, up to the `end` event.
+ *
+ * @throws RequestError, also if the response breaks off.
+ */
 export async function* streamEvents<Progress extends { readonly type: 'progress' | 'end' }>(
   method: string,
   url: string,

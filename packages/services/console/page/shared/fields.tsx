@@ -83,7 +83,11 @@ export const parsePairs = (text = ''): [string, string | null][] =>
       return at < 0 ? [line.trim(), null] : [line.slice(0, at).trim(), line.slice(at + 1)];
     });
 
-/** Parses `name=value` lines into an object. Errors: Error if a line has no `=`. */
+/**
+ * Parses `name=value` lines into an object.
+ *
+ * @throws Error if a line has no `=`.
+ */
 export function parseSettings(text: string | undefined): Values {
   const pairs = parsePairs(text).map(([name, value]) => {
     if (value === null) throw new Error(`The line "${name}" has no value. Write it as name=value.`);

@@ -16,7 +16,11 @@ export function isConnectConfig(key: Buffer | null, value: Buffer | null): boole
   );
 }
 
-/** Replaces every string in the JSON with `[hidden]`, except the `NEVER_SECRET` settings. Errors: SyntaxError. */
+/**
+ * Replaces every string in the JSON with `[hidden]`, except the `NEVER_SECRET` settings.
+ *
+ * @throws SyntaxError
+ */
 export function redactConnectConfig(text: string): string {
   return JSON.stringify(JSON.parse(text), (name, value: unknown) =>
     typeof value === 'string' && !NEVER_SECRET.test(name) ? HIDDEN : value,

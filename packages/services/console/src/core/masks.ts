@@ -19,7 +19,11 @@ const escaped = (text: string): string => text.replace(/[.$]/g, '\\$&');
 export class Masks {
   readonly #rules: readonly { readonly topics: RegExp; readonly name: string }[];
 
-  /** Each rule has the form `TOPIC:NAME`. Errors: ConfigError. */
+  /**
+   * Each rule has the form `TOPIC:NAME`.
+   *
+   * @throws ConfigError
+   */
   constructor(rules: readonly string[]) {
     this.#rules = rules.map((rule) => {
       const [, topics, name] = RULE.exec(rule) ?? [];
@@ -67,7 +71,12 @@ export function maskTest(names: MaskedNames): (name: string) => boolean {
 export const mentionsMasked = (text: string, isMasked: (name: string) => boolean): boolean =>
   text.matchAll(NAME_IN_TEXT).some(([, name]) => isMasked(name!));
 
-/** Masks the matching fields of a JSON document at any depth, and also string values that have such a field embedded. Errors: SyntaxError, RangeError. */
+/**
+ * Masks the matching fields of a JSON document at any depth, and also string values that have such a field embedded.
+ *
+ * @throws SyntaxError
+ * @throws RangeError
+ */
 export const maskJson = (text: string, isMasked: (name: string) => boolean): string =>
   JSON.stringify(parseExactJson(text), (name, value: unknown) =>
     isMasked(name) || (typeof value === 'string' && mentionsMasked(value, isMasked)) ? MASK : value,

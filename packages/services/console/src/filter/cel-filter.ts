@@ -16,7 +16,12 @@ export class CelFilter {
   readonly #limit = new ConcurrencyLimit(THREADS_PER_SEARCH);
   #variables: readonly Variable[] = [];
 
-  /** Parses the expression in a worker thread, because even parsing can take long. Errors: ConsoleError 400; the signal's abort reason. */
+  /**
+   * Parses the expression in a worker thread, because even parsing can take long.
+   *
+   * @throws ConsoleError 400.
+   * @throws the signal's abort reason.
+   */
   static async compile(expression: string, threads: FilterThreads, signal: AbortSignal): Promise<CelFilter> {
     const filter = new CelFilter(expression, threads);
     const { error, variables } = await filter.#evaluate([], signal);
@@ -30,7 +35,12 @@ export class CelFilter {
     this.#threads = threads;
   }
 
-  /** Evaluates the filter for each record. Errors: ConsoleError 400 if it needs too much time or memory; the signal's abort reason. */
+  /**
+   * Evaluates the filter for each record.
+   *
+   * @throws ConsoleError 400 if it needs too much time or memory.
+   * @throws the signal's abort reason.
+   */
   async evaluateAll(records: readonly FilterRecord[], signal: AbortSignal): Promise<FilterResult[]> {
     const sizes = records.map((record) => sizeOf(record, this.#variables));
     const results: FilterResult[] = [];

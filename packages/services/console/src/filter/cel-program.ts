@@ -37,7 +37,7 @@ export class CelProgram {
   readonly variables: readonly Variable[];
   readonly #run: (inputs: Record<string, CelInput>) => unknown;
 
-  /** Errors: Error with a message for the user, if the expression is invalid or uses no record variable. */
+  /** @throws Error with a message for the user, if the expression is invalid or uses no record variable. */
   constructor(expression: string) {
     const all = Object.keys(VARIABLES) as Variable[];
     try {

@@ -47,9 +47,10 @@ export class FilterThreads {
   }
 
   /**
-   * Errors: ConsoleError 400 if the filter exceeds a limit; the signal's abort reason.
-   *
    * Code path: console-search, step 6 — passes a batch of records to a free thread, and terminates the thread if it takes too long or the search stops.
+   *
+   * @throws ConsoleError 400 if the filter exceeds a limit.
+   * @throws the signal's abort reason.
    */
   evaluate(expression: string, pack: (buffer: Buffer) => RecordBatch, signal: AbortSignal): Promise<FilterResponse> {
     return this.#limit.run(async () => {

@@ -26,7 +26,11 @@ export class AuditLog {
     this.#context = context;
   }
 
-  /** Checks that the audit file can be written. Errors: ConfigError. */
+  /**
+   * Checks that the audit file can be written.
+   *
+   * @throws ConfigError
+   */
   async open(): Promise<void> {
     await this.#append('').catch(({ message }: Error) => {
       throw new ConfigError('audit.log.file', this.#file!, `cannot be written: ${message}`);
@@ -38,7 +42,12 @@ export class AuditLog {
     return this.#write(action, outcome).catch(() => {});
   }
 
-  /** Runs a change between two entries: the attempt is recorded first, and the result afterwards. Errors: those of `make`; ConsoleError 503 if the attempt cannot be recorded. */
+  /**
+   * Runs a change between two entries: the attempt is recorded first, and the result afterwards.
+   *
+   * @throws the errors of `make`.
+   * @throws ConsoleError 503 if the attempt cannot be recorded.
+   */
   async around<Result>(change: AuditEvent, make: () => Promise<Result>): Promise<Result> {
     await this.#write(change, 'attempted').catch(() => {
       throw new ConsoleError(

@@ -65,7 +65,11 @@ export class ClusterView {
     );
   }
 
-  /** Requires an ACL on the cluster resource. It also guards Kafka Connect and the rebalancer, which have no Kafka ACLs of their own. Errors: ConsoleError 403. */
+  /**
+   * Requires an ACL on the cluster resource. It also guards Kafka Connect and the rebalancer, which have no Kafka ACLs of their own.
+   *
+   * @throws ConsoleError 403.
+   */
   async requirePermission(operation: 'DESCRIBE' | 'ALTER'): Promise<void> {
     if (!(await this.hasPermission(operation)))
       throw new ConsoleError(
@@ -98,7 +102,12 @@ export class ClusterView {
     });
   }
 
-  /** Describes a topic, including the user's authorized operations on it. Errors: ConsoleError 404; KafkaError. */
+  /**
+   * Describes a topic, including the user's authorized operations on it.
+   *
+   * @throws ConsoleError 404.
+   * @throws KafkaError
+   */
   topic(name: string): Promise<TopicDescription> {
     return this.admin.describeTopics(name, { includeAuthorizedOperations: true }).catch((error: { code?: string }) => {
       if (!error.code?.startsWith('UNKNOWN_TOPIC')) throw error;

@@ -35,7 +35,7 @@ export class Cluster {
   readonly #callers: CallerClients;
   readonly #views = new WeakMap<CallerClient, ClusterView>();
 
-  /** Errors: ConfigError if a masking rule is invalid, or `user.mechanism` does not suit the login method. */
+  /** @throws ConfigError if a masking rule is invalid, or `user.mechanism` does not suit the login method. */
   constructor(options: ClusterOptions, { login, isReadOnly, masks }: ConsoleSettings, context: ServiceContext) {
     const { name = 'kafka', kafka, registryUrl, connectUrl, rebalancerUrl } = options;
     const client =
@@ -68,7 +68,11 @@ export class Cluster {
     };
   }
 
-  /** Returns the cluster as this caller sees it, through the caller's own Kafka clients. Errors: HttpError 503 if too many users are logged in. */
+  /**
+   * Returns the cluster as this caller sees it, through the caller's own Kafka clients.
+   *
+   * @throws HttpError 503 if too many users are logged in.
+   */
   viewOf(caller: Caller): ClusterView {
     const client = this.#callers.of(this.options.userMechanism === 'NONE' ? ANONYMOUS_CALLER : caller);
     if (!this.#views.has(client)) this.#views.set(client, new ClusterView(client, this.#context.clock));

@@ -34,7 +34,11 @@ export class RestService {
     this.#headers = { accept: 'application/json', 'content-type': 'application/json', ...authorization };
   }
 
-  /** Sends a request, and resolves with the status, headers and parsed body. Errors: ConsoleError. */
+  /**
+   * Sends a request, and resolves with the status, headers and parsed body.
+   *
+   * @throws ConsoleError
+   */
   async call<Result>(method: string, path: string, body?: unknown, headers: Readonly<Record<string, string>> = {}) {
     const response = await this.#client
       .request(this.#url, {
@@ -66,7 +70,11 @@ export class RestService {
   }
 }
 
-/** Encodes a name as a URL path segment. Errors: ConsoleError 400 for `.` and `..`, which a server would resolve as relative paths. */
+/**
+ * Encodes a name as a URL path segment.
+ *
+ * @throws ConsoleError 400 for `.` and `..`, which a server would resolve as relative paths.
+ */
 export function segment(name: string): string {
   if (/^\.{1,2}$/.test(name)) throw new ConsoleError(400, `The name ${name} is not allowed.`);
   return encodeURIComponent(name);

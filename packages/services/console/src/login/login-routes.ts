@@ -40,7 +40,7 @@ async function audited<Result extends Login>(
   return login;
 }
 
-/** Errors: ConfigError if the settings of the login method are incomplete. */
+/** @throws ConfigError if the settings of the login method are incomplete. */
 export function loginRoutes(api: Api): Route[] {
   const { settings, sessions, clusters, context } = api.dependencies;
   const first = clusters.values().next().value!;

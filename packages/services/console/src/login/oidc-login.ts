@@ -29,7 +29,7 @@ export class OidcLogin {
   readonly #home: string;
   #configuration: Promise<Configuration> | undefined;
 
-  /** Errors: ConfigError if a required setting is missing, or the issuer URL is not https. */
+  /** @throws ConfigError if a required setting is missing, or the issuer URL is not https. */
   constructor(settings: Settings, clock: Clock) {
     const { oidcIssuer, oidcClientId, publicUrl } = settings;
     if (oidcIssuer === undefined || oidcClientId === undefined || publicUrl === undefined)
@@ -60,7 +60,11 @@ export class OidcLogin {
     };
   }
 
-  /** Completes a login from the provider's callback. `attempt` is the cookie value from `begin`. Errors: ConsoleError 401, 403, 502. */
+  /**
+   * Completes a login from the provider's callback. `attempt` is the cookie value from `begin`.
+   *
+   * @throws ConsoleError 401, 403, 502.
+   */
   async finish(query: URLSearchParams, attempt = ''): Promise<{ login: Login; location: string }> {
     const [pkceCodeVerifier = '', expectedState = '', view] = attempt.split('.');
     const again = `Open ${this.#home} to try again.`;
@@ -82,7 +86,11 @@ export class OidcLogin {
     return { login: this.#createLogin(user, claims, tokens), location };
   }
 
-  /** Returns the user's name, fetching the userinfo endpoint if the ID token lacks a needed claim. Errors: ConsoleError 401, 403. */
+  /**
+   * Returns the user's name, fetching the userinfo endpoint if the ID token lacks a needed claim.
+   *
+   * @throws ConsoleError 401, 403.
+   */
   async #resolveUser(claims: IDToken, accessToken: string): Promise<string> {
     if (!needsUserInfo(claims, this.#settings)) return authorizeUser(claims, this.#settings);
     const [oidc, configuration] = await Promise.all([library(), this.#discovered()]);

@@ -18,7 +18,7 @@ export class PasswordLogin {
   readonly #logins: PasswordAuthenticator;
   readonly #limit = new ConcurrencyLimit(8);
 
-  /** Errors: ConfigError if the first cluster has `user.mechanism=NONE`. */
+  /** @throws ConfigError if the first cluster has `user.mechanism=NONE`. */
   constructor(cluster: ClusterOptions, clock: Clock) {
     if (cluster.userMechanism === 'NONE')
       throw new ConfigError(
@@ -34,7 +34,13 @@ export class PasswordLogin {
     );
   }
 
-  /** Checks the password, and resolves with the new login. Errors: ConsoleError 401, 502; HttpError 429, 503; KafkaError. */
+  /**
+   * Checks the password, and resolves with the new login.
+   *
+   * @throws ConsoleError 401, 502.
+   * @throws HttpError 429, 503.
+   * @throws KafkaError
+   */
   async logIn(username: string, password: string, network: string): Promise<Login> {
     const isCorrect = await this.#logins.check(network, { username, password }).catch((error: unknown) => {
       if (!(error instanceof KafkaError && error.code === 'AUTHENTICATION')) throw error;

@@ -22,7 +22,12 @@ export class RecordCopier {
     this.#from = from;
   }
 
-  /** Checks that the target masks the same fields, and that it exists, since producing could auto-create it. Errors: ConsoleError 403, 404; KafkaError. */
+  /**
+   * Checks that the target masks the same fields, and that it exists, since producing could auto-create it.
+   *
+   * @throws ConsoleError 403, 404.
+   * @throws KafkaError
+   */
   async check(to: string): Promise<void> {
     if (this.#checked.has(to)) return;
     if (!this.#masks.allowsCopy(this.#from, to))
@@ -85,7 +90,12 @@ export class Redrive {
     return Array.from(this.#targets, ([topic, count]) => ({ topic, count }));
   }
 
-  /** Counts the unsent records by target topic, and changes nothing. `ranges` must cover the whole partitions. Errors: ConsoleError, KafkaError. */
+  /**
+   * Counts the unsent records by target topic, and changes nothing. `ranges` must cover the whole partitions.
+   *
+   * @throws ConsoleError
+   * @throws KafkaError
+   */
   async preview(scanner: LogScanner, ranges: readonly Range[]): Promise<void> {
     for (const range of await this.#unsent(ranges))
       for await (const { records, passed } of scanner.read(this.#topic, range)) {
@@ -94,7 +104,12 @@ export class Redrive {
       }
   }
 
-  /** Sends the unsent records. `confirmed` is the result of a preview, and is not needed if the user has named the target topic. Errors: ConsoleError, KafkaError. */
+  /**
+   * Sends the unsent records. `confirmed` is the result of a preview, and is not needed if the user has named the target topic.
+   *
+   * @throws ConsoleError
+   * @throws KafkaError
+   */
   async run(scanner: LogScanner, ranges: readonly Range[], confirmed: readonly RedriveTarget[]): Promise<void> {
     const [topic, limits] = [this.#topic, new Map(confirmed.map(({ topic, count }) => [topic, count]))];
     for (const range of await this.#unsent(ranges)) {

@@ -52,9 +52,12 @@ export class LogScanner implements AsyncDisposable {
   }
 
   /**
-   * Yields the records of a range in steps. Read only one range of a partition at a time. Errors: KafkaError; the signal's abort reason.
+   * Yields the records of a range in steps. Read only one range of a partition at a time.
    *
    * Code path: console-search, step 3 — fetches a range of a partition as the user, and yields its records in steps.
+   *
+   * @throws KafkaError
+   * @throws the signal's abort reason.
    */
   async *read(topic: string, { partition, from, to }: Range, stepLength = RECORDS_PER_STEP): AsyncGenerator<Step> {
     if (from >= to) return;

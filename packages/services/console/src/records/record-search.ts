@@ -43,7 +43,11 @@ export class RecordSearch {
     this.#needle = plan.text === undefined ? undefined : Buffer.from(plan.text);
   }
 
-  /** Runs the search until it is complete. Errors: those of the scanner and the CEL filter. */
+  /**
+   * Runs the search until it is complete.
+   *
+   * @throws the errors of the scanner and the CEL filter.
+   */
   async run(scanner: LogScanner): Promise<void> {
     const { ranges, direction } = this.#plan;
     const limit = new ConcurrencyLimit(PARTITIONS_AT_ONCE);

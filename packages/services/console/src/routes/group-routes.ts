@@ -143,7 +143,11 @@ function offsetsOf(positions: readonly Position[], members: readonly Member[]): 
   return [...rows.values()].sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition);
 }
 
-/** Finds the request's group in the group listing, which is the only source of its type. Errors: ConsoleError 404. */
+/**
+ * Finds the request's group in the group listing, which is the only source of its type.
+ *
+ * @throws ConsoleError 404.
+ */
 async function findGroup({ view, param }: RequestContext): Promise<GroupListing> {
   const found = (await view.groupList()).find(({ groupId }) => groupId === param('group'));
   if (found === undefined)

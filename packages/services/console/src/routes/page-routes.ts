@@ -19,7 +19,11 @@ const POLICY = [
 ].join('; ');
 const ACCEPTS_GZIP = /(^|,)\s*gzip\s*(?!\s*;\s*q=0(\.0*)?\s*(,|$))(;|,|$)/i;
 
-/** Serves a file from dist/page.json, which tools/build/page.ts generates. Errors: ConsoleError 404. */
+/**
+ * Serves a file from dist/page.json, which tools/build/page.ts generates.
+ *
+ * @throws ConsoleError 404.
+ */
 async function fileAt(path: string, request: HttpRequest): Promise<HttpResponse> {
   const files: Readonly<Record<string, string>> = (await import('../../dist/page.json', { with: { type: 'json' } }))
     .default;

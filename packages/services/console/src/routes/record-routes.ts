@@ -33,7 +33,12 @@ export const fetchOptions = (isCommitted: boolean, fetchMaxWaitMs = 5) =>
     fetchMaxBytes: 8 << 20,
   }) as const;
 
-/** Checks the user's permission on the topic, and returns the chosen partition, or all of them. Errors: ConsoleError 403, 404; KafkaError. */
+/**
+ * Checks the user's permission on the topic, and returns the chosen partition, or all of them.
+ *
+ * @throws ConsoleError 403, 404.
+ * @throws KafkaError
+ */
 export async function describeAuthorized(
   operation: 'READ' | 'WRITE',
   { view, param }: RequestContext,
@@ -125,7 +130,11 @@ async function buildSearchPlan(
   };
 }
 
-/** Fetches the record at the partition and offset in the request's path. Errors: ConsoleError 404. */
+/**
+ * Fetches the record at the partition and offset in the request's path.
+ *
+ * @throws ConsoleError 404.
+ */
 export async function fetchRecord(context: RequestContext): Promise<ConsumerRecord> {
   const { view, param, request } = context;
   const [partition, offset] = [Number(param('partition')), Number(param('offset'))];

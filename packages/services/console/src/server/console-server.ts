@@ -39,7 +39,10 @@ export interface ConsoleOptions extends ServiceOptions {
  * console.log(`Open ${server.url}`);
  */
 export class ConsoleServer extends Service {
-  /** Errors: ConfigError; TransportError LISTEN. */
+  /**
+   * @throws ConfigError
+   * @throws TransportError LISTEN.
+   */
   static start(options: ConsoleOptions): Promise<ConsoleServer> {
     const own = ['settings', 'cluster', 'furtherClusters'];
     return new ConsoleServer(consoleService, options, own, (context) => consoleLogic(options, context)).open();

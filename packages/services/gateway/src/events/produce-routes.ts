@@ -140,7 +140,11 @@ function toWrittenRecord({ partition, offset, timestamp }: WrittenRecord): Writt
   return { partition, offset, timestamp };
 }
 
-/** Builds the record of a single-record request from its query and body. Errors: HttpError 400. */
+/**
+ * Builds the record of a single-record request from its query and body.
+ *
+ * @throws HttpError 400.
+ */
 function buildRecord(request: HttpRequest, query: QueryOf<typeof WRITE_ONE.query>, value: Uint8Array): RecordToWrite {
   if (JSON_TYPE.test(request.headers['content-type'] ?? '')) recordJsonIn(value);
   const fields = [...request.query].filter(([name]) => name.startsWith(HEADER_PREFIX));

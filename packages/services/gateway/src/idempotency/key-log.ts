@@ -40,7 +40,11 @@ export class KeyLog {
   #count = 0;
   readonly #countByOwner = new Map<string | undefined, number>();
 
-  /** Creates the topic if it is missing. Errors: AdminError. */
+  /**
+   * Creates the topic if it is missing.
+   *
+   * @throws AdminError
+   */
   static async open(kafka: Kafka, clock: Clock, logger: Logger): Promise<KeyLog> {
     await using admin = kafka.admin();
     const topic = await prepareTopic(admin, {
@@ -114,7 +118,12 @@ export class KeyLog {
     this.#changeCount(stored, 1);
   }
 
-  /** Resolves when this node has read every result that was committed to the partition before the call. Errors: ClientError, StateError. */
+  /**
+   * Resolves when this node has read every result that was committed to the partition before the call.
+   *
+   * @throws ClientError
+   * @throws StateError
+   */
   catchUp(partition: number): Promise<void> {
     return this.#log.readToEnd(partition);
   }

@@ -105,7 +105,13 @@ export class KeySlot {
     this.#random = random;
   }
 
-  /** Queues a request for the slot's next transaction. Errors: SlotInterruption; HttpError 422 if the key was used for a different request; ClientError if no record was produced. */
+  /**
+   * Queues a request for the slot's next transaction.
+   *
+   * @throws SlotInterruption
+   * @throws HttpError 422 if the key was used for a different request.
+   * @throws ClientError if no record was produced.
+   */
   write(request: KeyedRequest): Promise<KeyedResponse> {
     if (this.#isClosed) return Promise.reject(stopping());
     const { promise, resolve, reject } = Promise.withResolvers<KeyedResponse>();

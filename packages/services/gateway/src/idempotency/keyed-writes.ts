@@ -65,7 +65,13 @@ export class KeyedWrites {
     context.metrics.gauge('gateway_idempotency_keys', 'Idempotency keys in memory', () => this.#log?.count ?? 0);
   }
 
-  /** Produces the records, or returns the earlier result for the same key. Errors: HttpError, ClientError, AdminError. */
+  /**
+   * Produces the records, or returns the earlier result for the same key.
+   *
+   * @throws HttpError
+   * @throws ClientError
+   * @throws AdminError
+   */
   async write({ caller, idempotencyKey, topic, records, request }: KeyedWrite): Promise<KeyedResponse> {
     if (idempotencyKey === '' || idempotencyKey.length > MAX_KEY_LENGTH)
       throw new HttpError(400, `Idempotency-Key must have 1 to ${MAX_KEY_LENGTH} characters`);

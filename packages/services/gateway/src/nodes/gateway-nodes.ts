@@ -21,12 +21,22 @@ export class GatewayNodes {
     this.#handlers.set(kind, handle);
   }
 
-  /** Resolves when other nodes can reach this node. Errors: AdminError. */
+  /**
+   * Resolves when other nodes can reach this node.
+   *
+   * @throws AdminError
+   */
   async open(): Promise<void> {
     await this.#link.get();
   }
 
-  /** Sends a request to a node and returns its response. Errors: the other node's HttpError, or 504 if it does not respond in time; ClientError, AdminError. */
+  /**
+   * Sends a request to a node and returns its response.
+   *
+   * @throws the other node's HttpError, or 504 if it does not respond in time.
+   * @throws ClientError
+   * @throws AdminError
+   */
   async send(nodeId: string, kind: string, request: unknown, timeoutMs: number = TIMEOUT_MS): Promise<unknown> {
     const link = await this.#link.get();
     return link.send(nodeId, kind, request, timeoutMs);

@@ -48,7 +48,11 @@ export class NodeLink {
   readonly #idPrefix: string;
   #requestCount = 0;
 
-  /** Resolves when this node is ready to receive requests. Errors: AdminError. */
+  /**
+   * Resolves when this node is ready to receive requests.
+   *
+   * @throws AdminError
+   */
   static async open(options: NodeLinkOptions): Promise<NodeLink> {
     await using admin = options.kafka.admin();
     return new NodeLink(options, await prepareTopic(admin, TOPIC));
@@ -66,7 +70,12 @@ export class NodeLink {
     return this.#log.isUsable;
   }
 
-  /** Sends a request to a node, and resolves with its response. Errors: the other node's HttpError, or 504 if it does not respond, as after a crash; ClientError. */
+  /**
+   * Sends a request to a node, and resolves with its response.
+   *
+   * @throws the other node's HttpError, or 504 if it does not respond, as after a crash.
+   * @throws ClientError
+   */
   async send(nodeId: string, kind: string, request: unknown, timeoutMs: number): Promise<unknown> {
     const id = `${this.#idPrefix}-${this.#requestCount++}`;
     const { promise, resolve } = Promise.withResolvers<Response>();

@@ -32,7 +32,11 @@ const KEY = maybe(v.string());
 const HTTP_PREFIX = 'ce-';
 const KAFKA_PREFIX = 'ce_';
 
-/** Returns the records for the CloudEvents in a request, or undefined if the request is not a CloudEvent. Errors: HttpError 400, 413, 422. */
+/**
+ * Returns the records for the CloudEvents in a request, or undefined if the request is not a CloudEvent.
+ *
+ * @throws HttpError 400, 413, 422.
+ */
 export async function cloudEventsIn(
   headers: IncomingHttpHeaders,
   body: Uint8Array,
@@ -68,7 +72,7 @@ function binary(headers: IncomingHttpHeaders, body: Uint8Array): RecordToWrite {
   };
 }
 
-/** Errors: HttpError 400 if a required attribute is missing, or the version is not 1.0. */
+/** @throws HttpError 400 if a required attribute is missing, or the version is not 1.0. */
 function checkAttributes(attributes: Readonly<Record<string, unknown>>): void {
   const missing = REQUIRED.find((name) => typeof attributes[name] !== 'string' || attributes[name] === '');
   if (missing !== undefined) throw new HttpError(400, `the CloudEvent has no ${missing}`);

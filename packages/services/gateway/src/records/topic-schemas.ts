@@ -58,9 +58,10 @@ export class TopicSchemas {
 
   /**
    * Serializes the JSON in the records with the topic's schemas. Returns the same array if the topic has no schemas. It awaits `checkPermission` before it contacts the registry or uses a schema.
-   * Errors: HttpError 422 for a key or value that does not match its schema, 503 if it is unknown whether the topic has a schema.
    *
    * Code path: gateway-request, step 6 — serializes JSON with the topic's schemas, if the gateway has a registry and the topic has schemas.
+   *
+   * @throws HttpError 422 for a key or value that does not match its schema, 503 if it is unknown whether the topic has a schema.
    */
   async encode(
     topic: string,
@@ -166,7 +167,13 @@ function hasPrefix(bytes: Uint8Array): boolean {
   return bytes.length >= PREFIX_SIZE && bytes[0] === 0 && bytes.subarray(1, PREFIX_SIZE).some((byte) => byte !== 0);
 }
 
-/** Serializes a key or value. Tombstones and bytes that already name a schema pass unchanged. Errors: any error of `write`; TypeError, HttpError. */
+/**
+ * Serializes a key or value. Tombstones and bytes that already name a schema pass unchanged.
+ *
+ * @throws any error of `write`.
+ * @throws TypeError
+ * @throws HttpError
+ */
 function encodeField(record: RecordToWrite, part: Part, write: JsonWriter): Field {
   const field = record[part];
   if (field == null) return field;

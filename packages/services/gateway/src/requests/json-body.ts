@@ -19,7 +19,11 @@ const MAX_RECORDS = 10_000;
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
 const [OPEN_OBJECT, OPEN_LIST, CLOSE_OBJECT, CLOSE_LIST, QUOTE, BACKSLASH] = Buffer.from('{[}]"\\');
 
-/** Parses a body. Integers keep all their digits, as in `parseExactJson`. Errors: HttpError 400 for invalid JSON, 413 for a record that is too large or for too many records. */
+/**
+ * Parses a body. Integers keep all their digits, as in `parseExactJson`.
+ *
+ * @throws HttpError 400 for invalid JSON, 413 for a record that is too large or for too many records.
+ */
 export async function jsonIn(body: Uint8Array, clock: Pick<Clock, 'soon'>): Promise<unknown> {
   return body.length <= SHORT_BYTES ? recordJsonIn(body) : finishInTurns(parseInSteps(body), clock).catch(refuse);
 }

@@ -10,7 +10,11 @@ const MAX_VALUES = 250_000;
 const COMMA = 0x2c;
 const [OPEN_OBJECT, OPEN_LIST, CLOSE_OBJECT, CLOSE_LIST, QUOTE, BACKSLASH] = [0x7b, 0x5b, 0x7d, 0x5d, 0x22, 0x5c];
 
-/** Checks a JSON string against the limits, and returns it unchanged. Errors: HttpError 400 if it is nested too deeply, 413 for too many values. */
+/**
+ * Checks a JSON string against the limits, and returns it unchanged.
+ *
+ * @throws HttpError 400 if it is nested too deeply, 413 for too many values.
+ */
 export function withinJsonLimits(text: string): string {
   // Most documents have too few brackets to reach a limit, and counting them is ten times faster than the full scan.
   if (text.length <= MAX_VALUES && countOf('{', text) + countOf('[', text) <= MAX_DEPTH) return text;

@@ -38,7 +38,7 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
     this.#start = start;
   }
 
-  /** Errors: any error of `items` or `start`, which is thrown after the results of all earlier items. */
+  /** @throws any error of `items` or `start`, which is thrown after the results of all earlier items. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Result> {
     void this.#read();
     try {

@@ -18,7 +18,12 @@ export class PartitionCheck {
     this.#topic = topic;
   }
 
-  /** A missing or forbidden topic passes the check, because producing then creates the topic or fails. Errors: RestError 40402; AdminError. */
+  /**
+   * A missing or forbidden topic passes the check, because producing then creates the topic or fails.
+   *
+   * @throws RestError 40402.
+   * @throws AdminError
+   */
   async check(records: readonly PlacedRecord[]): Promise<void> {
     if (!hasMissing(this.#count, records)) return;
     try {
@@ -31,7 +36,7 @@ export class PartitionCheck {
   }
 }
 
-/** Errors: RestError 40402 if a record names a partition beyond `count`. */
+/** @throws RestError 40402 if a record names a partition beyond `count`. */
 export function checkPartitions(topic: string, count: number, records: readonly PlacedRecord[]): void {
   if (hasMissing(count, records))
     throw new RestError(40402, `${topic} has no such partition; its highest is ${count - 1}`);

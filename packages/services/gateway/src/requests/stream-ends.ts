@@ -7,7 +7,11 @@ const MIN_LIFETIME_MS = 1000;
 /** How often the credentials are checked while a stream is idle. */
 const CHECK_INTERVAL_MS = 1000;
 
-/** Settles as `promise` does, unless the signal aborts first. Errors: the reason of the signal. */
+/**
+ * Settles as `promise` does, unless the signal aborts first.
+ *
+ * @throws the signal's abort reason.
+ */
 export async function untilAborted<Result>(promise: Promise<Result>, signal: AbortSignal): Promise<Result> {
   const { promise: aborted, reject } = Promise.withResolvers<never>();
   const onAbort = (): void => reject(signal.reason);
@@ -20,7 +24,11 @@ export async function untilAborted<Result>(promise: Promise<Result>, signal: Abo
   }
 }
 
-/** Yields the items until the signal aborts. Errors: the reason of the signal. */
+/**
+ * Yields the items until the signal aborts.
+ *
+ * @throws the signal's abort reason.
+ */
 export async function* untilStopped<Item>(items: AsyncIterable<Item>, signal: AbortSignal): AsyncGenerator<Item> {
   const iterator = items[Symbol.asyncIterator]();
   for (;;) {
@@ -30,7 +38,11 @@ export async function* untilStopped<Item>(items: AsyncIterable<Item>, signal: Ab
   }
 }
 
-/** Yields the items until the caller's credentials expire or are revoked. Errors: HttpError 401. */
+/**
+ * Yields the items until the caller's credentials expire or are revoked.
+ *
+ * @throws HttpError 401.
+ */
 export function untilExpired<Item>(items: AsyncIterable<Item>, caller: Caller, clock: Clock): AsyncIterable<Item> {
   return caller.expiresAtMs === undefined && caller.isRevoked === undefined ? items : expiring(items, caller, clock);
 }

@@ -19,12 +19,19 @@ export class WritePermission {
     this.#topic = topic;
   }
 
-  /** Errors: RestError 40301 if the caller may not write to the topic; AdminError. */
+  /**
+   * @throws RestError 40301 if the caller may not write to the topic.
+   * @throws AdminError
+   */
   checkTopic(): Promise<void> {
     return this.#check(this.#topic);
   }
 
-  /** Checks the topic. If `newSchema` will be registered in the subject of another topic, it checks that topic too. Errors: the same as for `checkTopic`. */
+  /**
+   * Checks the topic. If `newSchema` will be registered in the subject of another topic, it checks that topic too.
+   *
+   * @throws the same errors as `checkTopic`.
+   */
   async checkSubject(subject: string, newSchema: string | undefined): Promise<void> {
     const registration = newSchema === undefined ? undefined : `${subject} ${newSchema}`;
     const isNew = registration !== undefined && !this.#registered.includes(registration);

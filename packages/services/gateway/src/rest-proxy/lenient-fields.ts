@@ -27,7 +27,11 @@ export function word<Word extends string>(words: readonly Word[]): Schema<Word> 
   return v.pipe(v.string(), v.toUpperCase(), v.picklist(words, `must be one of ${words.join(', ')}`));
 }
 
-/** Parses a number in the path. Errors: RestError 404. */
+/**
+ * Parses a number in the path.
+ *
+ * @throws RestError 404.
+ */
 export function pathNumber(text: string): number {
   if (/^-?\d{1,9}$/.test(text)) return Number(text);
   throw new RestError(404, 'HTTP 404 Not Found');

@@ -7,7 +7,7 @@ import { RestError } from '../requests/rest-error.ts';
 
 const JSON_TYPE = /^application\/(json|octet-stream|vnd\.kafka[\w.]*\+json)\s*(;|$)/i;
 
-/** Errors: RestError 415 if the request has a content type other than JSON. */
+/** @throws RestError 415 if the request has a content type other than JSON. */
 export function checkType({ headers }: HttpRequest): void {
   const type = headers['content-type'];
   if (type !== undefined && !JSON_TYPE.test(type)) throw new RestError(415, 'HTTP 415 Unsupported Media Type');

@@ -13,7 +13,11 @@ export type Format = (typeof FORMATS)[number];
 export const SCHEMA_TYPES = { avro: 'AVRO', jsonschema: 'JSON', protobuf: 'PROTOBUF' } as const;
 export type SchemaFormat = keyof typeof SCHEMA_TYPES;
 
-/** Serializes a key or value that is not null. Errors: RestError. */
+/**
+ * Serializes a key or value that is not null.
+ *
+ * @throws RestError
+ */
 export type Encode = (value: unknown) => string | Uint8Array;
 
 export function hasSchema(format: Format): format is SchemaFormat {
@@ -29,13 +33,21 @@ export class RecordFormats {
     this.#codec = schemas && new JsonCodec(schemas);
   }
 
-  /** The schema registry client. Errors: RestError 501 if none is configured. */
+  /**
+   * The schema registry client.
+   *
+   * @throws RestError 501 if none is configured.
+   */
   get schemas(): SchemaRegistry {
     if (this.#schemas === undefined) throw noRegistry();
     return this.#schemas;
   }
 
-  /** Returns the serializer for a format. The formats in `SCHEMA_TYPES` need `schema`. Errors: RestError 42205. */
+  /**
+   * Returns the serializer for a format. The formats in `SCHEMA_TYPES` need `schema`.
+   *
+   * @throws RestError 42205.
+   */
   async encoder(format: Format, schema?: RegisteredSchema): Promise<Encode> {
     if (format === 'binary') return fromBase64;
     if (format === 'json' || schema === undefined) return JSON.stringify;
@@ -54,7 +66,8 @@ export class RecordFormats {
   /**
    * Deserializes a key or value. `header` is the record's header that names the schema, if any. `subject` selects the context in which a schema ID is looked
    * up.
-   * Errors: any error of the parser if the bytes are not in this format.
+   *
+   * @throws any error of the parser if the bytes are not in this format.
    */
   decode(format: Format, bytes: Buffer | null, header: Uint8Array | null | undefined, subject: string): unknown {
     if (bytes === null) return null;

@@ -21,7 +21,12 @@ export interface ChosenSchema {
   readonly subject: string;
 }
 
-/** Fetches or registers the chosen schema. A schema given by ID must be registered under the subject. Errors: RestError 400, 40301, 42205, 42207; RegistryError if the registry does not respond. */
+/**
+ * Fetches or registers the chosen schema. A schema given by ID must be registered under the subject.
+ *
+ * @throws RestError 400, 40301, 42205, 42207.
+ * @throws RegistryError if the registry does not respond.
+ */
 export async function findSchema(
   schemas: SchemaRegistry,
   choice: SchemaChoice,

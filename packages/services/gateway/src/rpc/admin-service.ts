@@ -110,7 +110,7 @@ interface PartitionLag extends TopicPartition {
   readonly lag: number;
 }
 
-/** Errors: ConnectError NOT_FOUND if the group does not exist. */
+/** @throws ConnectError NOT_FOUND if the group does not exist. */
 async function describeGroup(
   admin: Admin,
   groupId: string,
@@ -180,7 +180,7 @@ const RESOURCES: ReadonlyMap<ResourceType, ConfigResource['type']> = new Map([
   [ResourceType.GROUP, 'GROUP'],
 ]);
 
-/** Errors: ConnectError INVALID_ARGUMENT if the resource type is not set. */
+/** @throws ConnectError INVALID_ARGUMENT if the resource type is not set. */
 function parseResource(wanted: ResourceType, name: string): ConfigResource {
   const type = RESOURCES.get(wanted);
   if (type === undefined) throw new ConnectError('type is missing', Code.InvalidArgument);

@@ -55,7 +55,11 @@ export function queueService({ queues }: RpcContext): ServiceImpl<typeof QueueSe
   };
 }
 
-/** Converts a duration to milliseconds, with its default. Errors: ConnectError INVALID_ARGUMENT if it is out of range. */
+/**
+ * Converts a duration to milliseconds, with its default.
+ *
+ * @throws ConnectError INVALID_ARGUMENT if it is out of range.
+ */
 function parseDuration(name: 'wait' | 'lock', duration: Duration | undefined): number {
   if (duration === undefined) return 1000 * DEFAULT_SECONDS[name];
   const value = durationMs(duration);

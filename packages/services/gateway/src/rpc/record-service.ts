@@ -87,7 +87,14 @@ export function recordService(context: RpcContext, stopping: AbortSignal): Servi
   };
 }
 
-/** Validates a produce request, and serializes its records with the topic's schemas. Errors: ConnectError, HttpError, RestError, AdminError. */
+/**
+ * Validates a produce request, and serializes its records with the topic's schemas.
+ *
+ * @throws ConnectError
+ * @throws HttpError
+ * @throws RestError
+ * @throws AdminError
+ */
 async function validateRecords(context: RpcContext, caller: Caller, request: ProduceRequest): Promise<CheckedRecords> {
   const { topic, idempotencyKey } = request;
   if (topic === '') throw new ConnectError('topic is missing', Code.InvalidArgument);
@@ -103,7 +110,14 @@ async function validateRecords(context: RpcContext, caller: Caller, request: Pro
   return { records, request: needsHash ? await finishInTurns(requestHash(given), context.clock) : undefined };
 }
 
-/** Produces the records. Without an idempotency key, it queues them before its first await, which preserves the order of a stream's requests. Errors: ConnectError, HttpError, ClientError, AdminError. */
+/**
+ * Produces the records. Without an idempotency key, it queues them before its first await, which preserves the order of a stream's requests.
+ *
+ * @throws ConnectError
+ * @throws HttpError
+ * @throws ClientError
+ * @throws AdminError
+ */
 async function write(
   context: RpcContext,
   caller: Caller,
@@ -161,7 +175,11 @@ function positionOf({ partition, offset, timestamp }: WrittenRecord) {
   return { partition, offset: BigInt(offset), timestamp: timestampFromMs(timestamp) };
 }
 
-/** Converts the start of a subscription into the argument `from` of `TopicStreams.open`. Errors: ConnectError INVALID_ARGUMENT. */
+/**
+ * Converts the start of a subscription into the argument `from` of `TopicStreams.open`.
+ *
+ * @throws ConnectError INVALID_ARGUMENT.
+ */
 function parseStart(start: SubscribeRequest['start']): string {
   switch (start.case) {
     case 'cursor':

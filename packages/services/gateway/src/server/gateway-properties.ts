@@ -42,8 +42,9 @@ const catalogue = new PropertyCatalogue({
 });
 
 /**
- * Converts the properties of Confluent's REST Proxy into options, and reads the files that they name. Errors: ConfigError for an invalid value.
+ * Converts the properties of Confluent's REST Proxy into options, and reads the files that they name.
  *
+ * @throws ConfigError for an invalid value.
  * @example
  * const { consumers, options } = parseGatewayProperties(new Map([['bootstrap.servers', 'localhost:9092']]));
  * await using gateway = await GatewayServer.start({ ...options, kafka: Kafka.fromProperties(consumers) });

@@ -73,7 +73,11 @@ const MAX_CONNECTIONS = 10_000;
  * await fetch(`${gateway.url}/v1/topics/orders/records`, { method: 'POST', body: 'hello' });
  */
 export class GatewayServer extends Service {
-  /** Starts a gateway, by default on port 8082, and resolves when it listens. It does not wait for Kafka. Errors: ConfigError, TransportError LISTEN. */
+  /**
+   * Starts a gateway, by default on port 8082, and resolves when it listens. It does not wait for Kafka.
+   *
+   * @throws ConfigError, TransportError LISTEN.
+   */
   static async start(options: GatewayOptions): Promise<GatewayServer> {
     checkCallersAreKnown(options);
     return new GatewayServer(gatewayService, options, OWN_OPTIONS, (service) => gatewayLogic(options, service)).open();
@@ -134,7 +138,11 @@ function gatewayLogic(options: GatewayOptions, service: ServiceContext): Service
   };
 }
 
-/** A gateway that authenticates on behalf of its callers must reject anonymous ones, who would get the gateway's own permissions. Errors: ConfigError. */
+/**
+ * A gateway that authenticates on behalf of its callers must reject anonymous ones, who would get the gateway's own permissions.
+ *
+ * @throws ConfigError
+ */
 function checkCallersAreKnown({ passwordMechanism, passesTokens, tokenMechanism, http }: GatewayOptions): void {
   const actsForCallers = passwordMechanism !== undefined || passesTokens === true || tokenMechanism !== undefined;
   if (!actsForCallers || http?.authentication?.allowsAnonymous === false) return;

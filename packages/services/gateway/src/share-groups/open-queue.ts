@@ -9,7 +9,11 @@ export interface QueueName {
 /** How long a broker parks a ShareFetch. It is short because the acknowledgements of other records wait behind that request. */
 const FETCH_WAIT_MS = 250;
 
-/** Opens a share consumer for one topic. A new share group starts at the earliest offset. Errors: AdminError if the topic does not exist. */
+/**
+ * Opens a share consumer for one topic. A new share group starts at the earliest offset.
+ *
+ * @throws AdminError if the topic does not exist.
+ */
 export async function openQueue(kafka: Kafka, admin: Admin, { topic, group }: QueueName): Promise<ShareConsumer> {
   await admin.describeTopics(topic);
   if (!(await exists(admin, group))) await startAtEarliest(admin, group);

@@ -74,7 +74,13 @@ export class Queues {
     context.nodes.serve(MESSAGE, (request) => this.#settle(request as SettleMessage));
   }
 
-  /** Acquires records, and resolves with an empty list if none arrive in time. Errors: ClientError, AdminError; HttpError 503 if there are too many queues. */
+  /**
+   * Acquires records, and resolves with an empty list if none arrive in time.
+   *
+   * @throws ClientError
+   * @throws AdminError
+   * @throws HttpError 503 if there are too many queues.
+   */
   async acquire({ caller, topic, group, max, waitMs, lockMs, signal }: AcquireRequest): Promise<AcquiredRecord[]> {
     const queue = this.#use(caller, { topic, group });
     try {
@@ -101,7 +107,8 @@ export class Queues {
 
   /**
    * Applies the action to each receipt. Returns the receipts that are no longer valid, whose records will be or have been delivered again.
-   * Errors: HttpError 504 if the node that has the leases does not respond, 413 for too many receipts.
+   *
+   * @throws HttpError 504 if the node that has the leases does not respond, 413 for too many receipts.
    */
   async settle(caller: Caller, receipts: readonly string[], action: LeaseAction): Promise<string[]> {
     const principal = formatPrincipal(caller.principal);

@@ -44,7 +44,11 @@ export class LogReader {
     this.#clock = clock;
   }
 
-  /** Reads the next part of the range. The part is empty if the range has only gaps, or if nothing arrives for some seconds. Errors: ClientError. */
+  /**
+   * Reads the next part of the range. The part is empty if the range has only gaps, or if nothing arrives for some seconds.
+   *
+   * @throws ClientError
+   */
   async read(range: LogRange): Promise<LogPart> {
     if (this.#open >= MAX_OPEN) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     else this.#open++;

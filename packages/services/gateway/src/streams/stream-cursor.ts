@@ -40,7 +40,11 @@ export class StreamCursor {
     this.#positions[record.partition] = record.offset + 1;
   }
 
-  /** Resolves with the next records. The list may be empty, such as after a wait; call again then. Errors: ClientError. */
+  /**
+   * Resolves with the next records. The list may be empty, such as after a wait; call again then.
+   *
+   * @throws ClientError
+   */
   async take(): Promise<readonly StreamRecord[]> {
     const { tailer, reader, kafka, topic } = this.#source;
     for (const [partition, offset] of this.#next?.entries() ?? []) this.#positions[partition] = offset;

@@ -38,7 +38,11 @@ export class TopicStreams {
     this.#reader = new LogReader(this.#records, context.clock);
   }
 
-  /** Opens a stream. `from` is `earliest`, `latest`, a time, or an event ID. Errors: HttpError 400, AdminError. */
+  /**
+   * Opens a stream. `from` is `earliest`, `latest`, a time, or an event ID.
+   *
+   * @throws HttpError 400, AdminError.
+   */
   async open(caller: Caller, topic: string, from: string): Promise<OpenStream> {
     const client = this.#context.clients.of(caller);
     const start = await resolveStart(client.admin(), topic, from);

@@ -48,7 +48,11 @@ export class TopicTailer {
   #timer: Timer;
   #isClosed = false;
 
-  /** Starts tailing the topic. Errors: AdminError. */
+  /**
+   * Starts tailing the topic.
+   *
+   * @throws AdminError
+   */
   static async open(options: TopicTailerOptions): Promise<TopicTailer> {
     const { topic, admin } = options;
     const { topicId, partitions } = await admin().describeTopics(topic);
@@ -73,7 +77,11 @@ export class TopicTailer {
     void this.#read();
   }
 
-  /** The buffered records. Errors: the error that stopped the consumer, if it has stopped. */
+  /**
+   * The buffered records.
+   *
+   * @throws the error that stopped the consumer, if it has stopped.
+   */
   get recent(): RecentRecords {
     if (this.#failure !== undefined) throw this.#failure;
     return this.#recent;

@@ -30,7 +30,11 @@ export interface WebhookOptions {
   readonly outgoing?: Readonly<Record<string, OutgoingWebhook>> | undefined;
 }
 
-/** Parses the JSON of a webhooks file. A secret may be a string, `{ "env": NAME }` or `{ "file": PATH }`. Errors: ConfigError. */
+/**
+ * Parses the JSON of a webhooks file. A secret may be a string, `{ "env": NAME }` or `{ "file": PATH }`.
+ *
+ * @throws ConfigError
+ */
 export function parseWebhooks(text: string, env: Readonly<Record<string, string | undefined>>): WebhookOptions {
   let root: unknown;
   try {

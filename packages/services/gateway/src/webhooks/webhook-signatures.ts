@@ -22,12 +22,20 @@ export interface SignedMessage {
   readonly nowMs: number;
 }
 
-/** Verifies the signature and returns the ID of the message, which stays the same when the sender retries. Errors: HttpError 401. */
+/**
+ * Verifies the signature and returns the ID of the message, which stays the same when the sender retries.
+ *
+ * @throws HttpError 401.
+ */
 export function checkSignature(kind: SignatureKind, message: SignedMessage): string {
   return CHECKS[kind](message);
 }
 
-/** Rejects a message whose signature headers are missing or too old, before its body is read. Errors: HttpError 401. */
+/**
+ * Rejects a message whose signature headers are missing or too old, before its body is read.
+ *
+ * @throws HttpError 401.
+ */
 export function checkSignatureHeaders(kind: SignatureKind, headers: IncomingHttpHeaders, nowMs: number): void {
   for (const name of HEADERS[kind]) requireHeader(headers, name);
   if (kind === 'standard') checkAge(requireHeader(headers, 'webhook-timestamp'), nowMs);

@@ -22,7 +22,11 @@ function validateWorkload(workload: Workload): readonly Notice[] {
   return workload.warnings;
 }
 
-/** The value checks of each kind. A check returns its warnings. Errors: InvalidResourceError. */
+/**
+ * The value checks of each kind. A check returns its warnings.
+ *
+ * @throws InvalidResourceError
+ */
 const CHECKS: Readonly<Record<string, (resource: never) => readonly Notice[] | undefined>> = {
   KafkaTopic: ({ spec }: TopicResource) => void toConfigStrings(spec?.config),
   KafkaUser: ({ metadata, spec }: UserResource) => void buildAclBindings(metadata.name, spec?.authorization?.acls),

@@ -16,7 +16,11 @@ export function parentOf<Type extends KubeObject>(
   return parent?.metadata.deletionTimestamp === undefined ? parent : undefined;
 }
 
-/** Returns the parent resource. Errors: InvalidResourceError if it does not exist or is being deleted. */
+/**
+ * Returns the parent resource.
+ *
+ * @throws InvalidResourceError if it does not exist or is being deleted.
+ */
 export function requireParent<Type extends KubeObject>(
   kind: Kind<Type>,
   resource: KubeObject,
@@ -32,7 +36,11 @@ export function requireParent<Type extends KubeObject>(
   );
 }
 
-/** Returns the parent Kafka resource and a connection to its cluster. Errors: InvalidResourceError if there is no such Kafka, or it has not started yet. */
+/**
+ * Returns the parent Kafka resource and a connection to its cluster.
+ *
+ * @throws InvalidResourceError if there is no such Kafka, or it has not started yet.
+ */
 export async function requireCluster(
   resource: KubeObject,
   context: ReconcileContext,
@@ -58,7 +66,11 @@ export class Finalizer {
     return resource.metadata.finalizers?.includes(this.#name) === true;
   }
 
-  /** Adds or removes the finalizer. Errors: ApiError 409 if the resource has changed since it was read. */
+  /**
+   * Adds or removes the finalizer.
+   *
+   * @throws ApiError 409 if the resource has changed since it was read.
+   */
   async set(resource: KubeObject, isWanted: boolean, { objects }: ReconcileContext): Promise<void> {
     if (this.isOn(resource) === isWanted) return;
     const { finalizers = [], resourceVersion } = resource.metadata;

@@ -85,7 +85,11 @@ export class ConnectApi {
     await this.#call('POST', `${pathOf(name)}/tasks/${task}/restart`);
   }
 
-  /** Lists, alters or resets the offsets of a connector. `key` is the ConfigMap key that holds the offsets. Errors: InvalidResourceError. */
+  /**
+   * Lists, alters or resets the offsets of a connector. `key` is the ConfigMap key that holds the offsets.
+   *
+   * @throws InvalidResourceError
+   */
   async offsets(command: string, { name, spec, state }: Connector, key: string, owner: KubeObject): Promise<void> {
     const { objects, namespace } = this.#context;
     const path = `${pathOf(name)}/offsets`;

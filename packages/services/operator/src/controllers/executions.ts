@@ -20,7 +20,12 @@ export async function followExecution(
   return { ...status, isOpen };
 }
 
-/** Asks the rebalancer for a proposal. Errors: InvalidResourceError if the request is invalid or cannot be satisfied; KafkaError. */
+/**
+ * Asks the rebalancer for a proposal.
+ *
+ * @throws InvalidResourceError if the request is invalid or cannot be satisfied.
+ * @throws KafkaError
+ */
 export async function computeProposal(connection: ClusterConnection, request: RebalanceRequest, limits?: Limits) {
   return (await connection.rebalancer()).propose(request, limits).catch((error: Error & { code?: string }) => {
     throw error.name === 'RebalanceError' && error.code !== 'BUSY'
@@ -29,7 +34,11 @@ export async function computeProposal(connection: ClusterConnection, request: Re
   });
 }
 
-/** Computes a proposal and starts executing it, unless another execution is in progress or no replica has to move. Errors: those of `computeProposal`. */
+/**
+ * Computes a proposal and starts executing it, unless another execution is in progress or no replica has to move.
+ *
+ * @throws the errors of `computeProposal`.
+ */
 export async function startExecution(
   connection: ClusterConnection,
   { kind, metadata }: KubeObject,

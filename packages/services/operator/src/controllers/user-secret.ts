@@ -20,7 +20,11 @@ const FORCE_RENEW = 'strimzi.io/force-renew';
 /** Source: RFC 5280, ub-common-name. */
 const MAX_NAME_LENGTH = 64;
 
-/** Writes the user's Secret. The password or certificate in the `existing` Secret is kept for as long as it is valid. `signer` is the clients CA. Errors: InvalidResourceError. */
+/**
+ * Writes the user's Secret. The password or certificate in the `existing` Secret is kept for as long as it is valid. `signer` is the clients CA.
+ *
+ * @throws InvalidResourceError
+ */
 export async function writeUserSecret(
   user: UserResource,
   existing: DataObject | undefined,

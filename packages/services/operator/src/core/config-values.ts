@@ -7,7 +7,11 @@ export type ConfigValues = Readonly<Record<string, unknown>>;
 /** Java's Long.MAX_VALUE, which users write for "no limit". JSON parsing rounds it to 2^63. */
 const MAX_LONG = '9223372036854775807';
 
-/** Converts configuration values to strings, and lists to comma-separated strings. Errors: InvalidResourceError for a nested object, or a number that JSON may have rounded. */
+/**
+ * Converts configuration values to strings, and lists to comma-separated strings.
+ *
+ * @throws InvalidResourceError for a nested object, or a number that JSON may have rounded.
+ */
 export function toConfigStrings(values: ConfigValues = {}): Record<string, string> {
   const textOf = (name: string, value: unknown): string => {
     if (Array.isArray(value)) return value.map((item) => textOf(name, item)).join();

@@ -60,7 +60,7 @@ export function belongingTo(owner: KubeObject, objects: readonly KubeObject[]): 
   return new Map(own.map((object) => [`${object.kind}/${object.metadata.name}`, object]));
 }
 
-/** Errors: InvalidResourceError if neither this operator nor Strimzi has created the object for `owner`. */
+/** @throws InvalidResourceError if neither this operator nor Strimzi has created the object for `owner`. */
 export function checkOwner(object: KubeObject, owner: KubeObject): void {
   if (isOwnedBy(object, owner) || isFromStrimzi(object, owner)) return;
   const message = `The ${object.kind} ${object.metadata.name} exists and does not belong to this ${owner.kind}. Delete it, or choose another name.`;

@@ -79,7 +79,7 @@ export function buildMetadata(
   return { name, labels: { ...all('labels'), ...labels }, annotations: all('annotations') };
 }
 
-/** Errors: InvalidResourceError if a volume is mounted outside /mnt, where it could hide the program or its configuration. */
+/** @throws InvalidResourceError if a volume is mounted outside /mnt, where it could hide the program or its configuration. */
 export function checkMounts({ volumeMounts = [] }: ContainerTemplate = {}): void {
   for (const { mountPath } of volumeMounts)
     if (!/^\/mnt(\/|$)/.test(mountPath) || mountPath.split('/').includes('..'))

@@ -54,7 +54,9 @@ export class CachedClient {
 
   /**
    * Creates or updates an object for `owner`, in the owner's namespace and with the standard labels. It sends no request if nothing has changed.
-   * Errors: InvalidResourceError if an object of this name belongs to someone else; ApiError.
+   *
+   * @throws InvalidResourceError if an object of this name belongs to someone else.
+   * @throws ApiError
    */
   async apply<Type extends KubeObject>(kind: Kind<Type>, object: Type, owner: KubeObject): Promise<Type> {
     const wanted = withOwnership(object, owner);
@@ -70,7 +72,11 @@ export class CachedClient {
     return this.#written(kind, await this.#api.create(kind, object));
   }
 
-  /** Updates an object or its status. Errors: ApiError 409 if the object has changed since it was read. */
+  /**
+   * Updates an object or its status.
+   *
+   * @throws ApiError 409 if the object has changed since it was read.
+   */
   async replace<Type extends KubeObject>(kind: Kind<Type>, object: Type, subresource?: 'status'): Promise<Type> {
     return this.#written(kind, await this.#api.replace(kind, object, subresource));
   }

@@ -43,7 +43,11 @@ export interface KubernetesApi {
     kind: Kind<Type>,
     selection: Selection,
   ): Promise<{ items: Type[]; resourceVersion: string }>;
-  /** Reports the changes after `resourceVersion`, and resolves when the server ends the watch. Errors: ApiError 410 if that version is too old. */
+  /**
+   * Reports the changes after `resourceVersion`, and resolves when the server ends the watch.
+   *
+   * @throws ApiError 410 if that version is too old.
+   */
   watch(
     kind: Kind,
     selection: Selection,
@@ -52,7 +56,11 @@ export interface KubernetesApi {
     signal: AbortSignal,
   ): Promise<void>;
   create<Type extends KubeObject>(kind: Kind<Type>, object: Type): Promise<Type>;
-  /** Updates an object or its status. Errors: ApiError 409 if the object has changed since its `resourceVersion`. */
+  /**
+   * Updates an object or its status.
+   *
+   * @throws ApiError 409 if the object has changed since its `resourceVersion`.
+   */
   replace<Type extends KubeObject>(kind: Kind<Type>, object: Type, subresource?: 'status'): Promise<Type>;
   /** Applies a JSON merge patch, in which null removes a field. */
   patch<Type extends KubeObject>(kind: Kind<Type>, object: KubeObject, patch: object): Promise<Type>;

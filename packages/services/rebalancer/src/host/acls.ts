@@ -11,7 +11,11 @@ const DENIED = /^(CLUSTER|TOPIC)_AUTHORIZATION_FAILED$/;
 
 const allows = (operations: number, name: keyof typeof BITS): boolean => (operations & (1 << BITS[name])) !== 0;
 
-/** Checks the ACLs up front, so that an execution does not start work that it cannot finish. Errors: KafkaError. */
+/**
+ * Checks the ACLs up front, so that an execution does not start work that it cannot finish.
+ *
+ * @throws KafkaError
+ */
 export async function checkAcls(context: HostContext, moves: readonly Move[]): Promise<void> {
   const reject = (what: string): never => {
     throw new KafkaError('AUTHORIZATION_FAILED', `The principal lacks ${what}. Nothing was moved.`);

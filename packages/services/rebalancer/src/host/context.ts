@@ -12,7 +12,12 @@ export interface HostContext {
   readonly logger: Logger;
 }
 
-/** Runs a generator to its end, and yields to the event loop every few milliseconds. Errors: those of `work`; the signal's abort reason. */
+/**
+ * Runs a generator to its end, and yields to the event loop every few milliseconds.
+ *
+ * @throws the errors of `work`.
+ * @throws the signal's abort reason.
+ */
 export async function finishInSlices<Result>(work: Steps<Result>, clock: Clock, signal?: AbortSignal): Promise<Result> {
   const slice = new TimeSlice(clock);
   for (;;) {

@@ -42,7 +42,11 @@ export const requestStop = (store: StateStore, id: string): Promise<void> => sto
 
 export const saveEnd = (lease: Lease, record: ExecutionRecord): Promise<void> => lease.put(EXECUTION, record);
 
-/** Stores a new execution. The proposal is written first, so that a crash never leaves an execution without one. Errors: KafkaError. */
+/**
+ * Stores a new execution. The proposal is written first, so that a crash never leaves an execution without one.
+ *
+ * @throws KafkaError
+ */
 export async function saveStart(
   lease: Lease,
   proposal: Proposal,
@@ -89,7 +93,11 @@ function* serializeProposal({ moves, ...head }: Proposal): Generator<string> {
   }
 }
 
-/** Reads a stored proposal. If `hasMoves` is false, it reads only the first line, and returns no moves. Errors: StateError if a part is missing. */
+/**
+ * Reads a stored proposal. If `hasMoves` is false, it reads only the first line, and returns no moves.
+ *
+ * @throws StateError if a part is missing.
+ */
 export async function loadProposal(
   store: StateStore,
   record: ExecutionRecord,

@@ -55,7 +55,9 @@ export class Executions {
   /**
    * Starts executing a proposal. Resolves once the execution has been stored in the state topic.
    * Code path: rebalance, step 3 — checks the rebalancer's ACLs, acquires the lease, and stores the proposal in the state topic.
-   * Errors: RebalanceError BUSY; KafkaError.
+   *
+   * @throws RebalanceError BUSY.
+   * @throws KafkaError
    */
   start(proposal: Proposal, id: string, origin: Origin, limits: ExecutionLimits): Promise<RunningExecution> {
     return this.#run(async () => {
@@ -89,7 +91,9 @@ export class Executions {
 
   /**
    * Resumes the execution that another rebalancer has left open, or restores throttles that it could not restore. Resolves with undefined if no execution is open.
-   * Errors: RebalanceError BUSY if that rebalancer is still running; KafkaError.
+   *
+   * @throws RebalanceError BUSY if that rebalancer is still running.
+   * @throws KafkaError
    */
   resume(): Promise<RunningExecution | undefined> {
     return this.#run(async () => {
@@ -107,7 +111,11 @@ export class Executions {
     });
   }
 
-  /** Requests that the open execution stop, whichever rebalancer runs it. Resolves with false if no execution is open. Errors: KafkaError. */
+  /**
+   * Requests that the open execution stop, whichever rebalancer runs it. Resolves with false if no execution is open.
+   *
+   * @throws KafkaError
+   */
   async stop(): Promise<boolean> {
     const store = await this.#open();
     const status = store && latestStatus(store);
@@ -116,7 +124,11 @@ export class Executions {
     return true;
   }
 
-  /** Resolves with the latest execution, or undefined if there has been none. Errors: KafkaError. */
+  /**
+   * Resolves with the latest execution, or undefined if there has been none.
+   *
+   * @throws KafkaError
+   */
   async latest(): Promise<ExecutionRecord | undefined> {
     const store = await this.#open();
     const record = store && latestExecution(store);
@@ -129,7 +141,11 @@ export class Executions {
     return { ...record, status: { ...status, notes } };
   }
 
-  /** Loads an execution's proposal from the state topic, without its moves if `hasMoves` is false. Errors: StateError if a later execution has replaced it. */
+  /**
+   * Loads an execution's proposal from the state topic, without its moves if `hasMoves` is false.
+   *
+   * @throws StateError if a later execution has replaced it.
+   */
   async loadProposal(record: ExecutionRecord, hasMoves = true): Promise<Proposal> {
     return loadProposal(await this.#store.get(), record, this.#context.clock, hasMoves);
   }

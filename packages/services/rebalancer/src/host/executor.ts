@@ -55,7 +55,9 @@ export class Executor {
 
   /**
    * Runs the execution to its end, and resolves with the final status.
-   * Errors: the signal's abort reason; KafkaError if the lease is lost or the cluster stays unreachable. The execution then stays open for another rebalancer.
+   *
+   * @throws the signal's abort reason.
+   * @throws KafkaError if the lease is lost or the cluster stays unreachable. The execution then stays open for another rebalancer.
    */
   async run(signal: AbortSignal): Promise<ExecutionStatus> {
     const { clock } = this.#context;

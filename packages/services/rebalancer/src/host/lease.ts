@@ -47,7 +47,12 @@ export class Lease {
   #renewedMs = Number.NEGATIVE_INFINITY;
   #renewals: Promise<void> = Promise.resolve();
 
-  /** Acquires the lease. If it has a holder, this waits until the holder renews it, releases it, or lets it expire. Errors: RebalanceError BUSY if it was renewed; KafkaError. */
+  /**
+   * Acquires the lease. If it has a holder, this waits until the holder renews it, releases it, or lets it expire.
+   *
+   * @throws RebalanceError BUSY if it was renewed.
+   * @throws KafkaError
+   */
   static async acquire(context: HostContext, store: StateStore, periodMs: number, signal: AbortSignal): Promise<Lease> {
     const { clock } = context;
     await store.refresh();
@@ -78,7 +83,11 @@ export class Lease {
     return !this.store.isUsable || this.store.get<LeaseRecord>(NAME)?.holder !== this.store.writer;
   }
 
-  /** Confirms that the lease is still held, renewing it if necessary. Resolves with the timeout, in milliseconds, within which a request must end. Errors: KafkaError if the lease is lost or cannot be renewed. */
+  /**
+   * Confirms that the lease is still held, renewing it if necessary. Resolves with the timeout, in milliseconds, within which a request must end.
+   *
+   * @throws KafkaError if the lease is lost or cannot be renewed.
+   */
   async confirm(): Promise<number> {
     if (this.#context.clock.monotonicMs() - this.#renewedMs >= this.#periodMs / 2) await this.#renew();
     this.#check();
@@ -87,7 +96,11 @@ export class Lease {
     return leftMs;
   }
 
-  /** Writes a value to the state store, unless the lease has been lost. Errors: KafkaError. */
+  /**
+   * Writes a value to the state store, unless the lease has been lost.
+   *
+   * @throws KafkaError
+   */
   put(name: string, value: unknown): Promise<void> {
     return this.store.put(name, value, () => this.#check());
   }

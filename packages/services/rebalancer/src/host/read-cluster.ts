@@ -32,7 +32,11 @@ const BROKER_TIMEOUT_MS = 5000;
 /** The special timestamps of ListOffsets. Source: org.apache.kafka.common.requests.ListOffsetsRequest. */
 const [LATEST, EARLIEST] = [-1n, -2n];
 
-/** Reads a snapshot. A broker that does not respond is included without disks. Errors: KafkaError if the cluster is unreachable, or the rebalancer lacks a permission. */
+/**
+ * Reads a snapshot. A broker that does not respond is included without disks.
+ *
+ * @throws KafkaError if the cluster is unreachable, or the rebalancer lacks a permission.
+ */
 export async function readCluster(context: HostContext, selection?: Selection): Promise<ClusterSnapshot> {
   const { brokers: nodes } = await context.call().describeCluster({ includeFencedBrokers: true });
   const topics = await readTopics(context, selection && [...selection.partitions.keys()]);

@@ -14,7 +14,11 @@ const TOPICS_PER_REQUEST = 500;
 const NOTHING: readonly never[] = [];
 const MIN_IN_SYNC = 'min.insync.replicas';
 
-/** Reads the named topics, or all topics. Topics that don't exist are left out. Errors: KafkaError. */
+/**
+ * Reads the named topics, or all topics. Topics that don't exist are left out.
+ *
+ * @throws KafkaError
+ */
 export async function readTopics(context: HostContext, names?: readonly string[]): Promise<TopicState[]> {
   // The controller knows about a reassignment before the brokers do, so its replica lists override those in the metadata.
   const ongoing = await listReassignments(context.call());

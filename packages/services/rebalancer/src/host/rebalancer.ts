@@ -78,7 +78,10 @@ export class Rebalancer implements AsyncDisposable {
   readonly #searching = new ConcurrencyLimit(1);
   #latest: ClusterSnapshot | undefined;
 
-  /** Errors: ConfigError for an invalid setting; RebalanceError for an unknown goal. */
+  /**
+   * @throws ConfigError for an invalid setting.
+   * @throws RebalanceError for an unknown goal.
+   */
   constructor({
     kafka,
     settings = {},
@@ -106,7 +109,8 @@ export class Rebalancer implements AsyncDisposable {
   /**
    * Reads a snapshot of the cluster. The first call reads two, so that it can already report rates.
    * Code path: rebalance, step 1 — reads the topics, and each broker's disks, log sizes and counters. Rates are derived from two such snapshots.
-   * Errors: KafkaError.
+   *
+   * @throws KafkaError
    */
   sample(): Promise<ClusterSnapshot> {
     const { clock } = this.#context;
@@ -135,7 +139,12 @@ export class Rebalancer implements AsyncDisposable {
     return this.#searching.run(async () => use(await this.sample()), this.#closed.signal);
   }
 
-  /** Reads the cluster and computes a proposal, without changing anything. `settings` should be those of the later execution, because the time estimate depends on them. Errors: RebalanceError; KafkaError. */
+  /**
+   * Reads the cluster and computes a proposal, without changing anything. `settings` should be those of the later execution, because the time estimate depends on them.
+   *
+   * @throws RebalanceError
+   * @throws KafkaError
+   */
   propose(request: RebalanceRequest, settings: OptionsOf<typeof executionSettings> = {}): Promise<Proposal> {
     return this.withSample((snapshot) => {
       const inputs = {
@@ -151,7 +160,12 @@ export class Rebalancer implements AsyncDisposable {
     return { snapshot, request, settings: this.settings, matching: topicMatcher(snapshot) };
   }
 
-  /** Computes the proposal that reverses the latest execution. Errors: RebalanceError; KafkaError. */
+  /**
+   * Computes the proposal that reverses the latest execution.
+   *
+   * @throws RebalanceError
+   * @throws KafkaError
+   */
   async proposeUndo(): Promise<Proposal> {
     const record = await this.executions.latest();
     if (record === undefined) throw invalidRequest('There has been no execution to undo');
@@ -159,7 +173,12 @@ export class Rebalancer implements AsyncDisposable {
     return this.propose({ operation: { kind: 'undo', moves } });
   }
 
-  /** Starts to execute a proposal. Errors: RebalanceError BUSY; KafkaError. */
+  /**
+   * Starts to execute a proposal.
+   *
+   * @throws RebalanceError BUSY.
+   * @throws KafkaError
+   */
   execute(proposal: Proposal, { origin, id = this.newId(), settings = {} }: ExecuteOptions): Promise<RunningExecution> {
     return this.executions.start(proposal, id, origin, this.#limits(settings));
   }

@@ -12,7 +12,8 @@ const OUTDATED = ['NO_REASSIGNMENT_IN_PROGRESS', 'UNKNOWN_TOPIC_OR_PARTITION', '
 
 /**
  * Code path: rebalance, step 6 — confirms the lease before each request, and sends the log directory changes, the reassignments and the leader elections.
- * Errors: KafkaError.
+ *
+ * @throws KafkaError
  */
 export async function sendStep(
   context: HostContext,

@@ -41,7 +41,11 @@ export class StateStore {
   readonly #validOffsets = new Map<string, number>();
   readonly #writes = new ConcurrencyLimit(1);
 
-  /** Opens the store, and reads its topic to the end. Errors: KafkaError. */
+  /**
+   * Opens the store, and reads its topic to the end.
+   *
+   * @throws KafkaError
+   */
   static async open(context: HostContext, name: string): Promise<StateStore> {
     await using admin = context.kafka.admin({ defaultApiTimeoutMs: READ_TIMEOUT_MS });
     const own = { name, partitions: 1, configs: STATE_TOPIC_CONFIGS, isOrdered: true, from: 'earliest' } as const;
@@ -73,7 +77,11 @@ export class StateStore {
     return this.#entries.get(name)?.offset ?? -1;
   }
 
-  /** Catches up with everything that was written before the call, and resolves with the topic's end offset. Errors: KafkaError. */
+  /**
+   * Catches up with everything that was written before the call, and resolves with the topic's end offset.
+   *
+   * @throws KafkaError
+   */
   async refresh(): Promise<number> {
     const end = await withDeadline(this.#context.clock, READ_TIMEOUT_MS, this.#log.endOf(0), (): never => {
       throw this.#unavailable('has no leader that responds');
@@ -82,7 +90,12 @@ export class StateStore {
     return end;
   }
 
-  /** Writes a value, and retries if another writer got in between. `check` runs before each attempt with the store up to date, and can throw to prevent the write. Errors: KafkaError; those of `check`. */
+  /**
+   * Writes a value, and retries if another writer got in between. `check` runs before each attempt with the store up to date, and can throw to prevent the write.
+   *
+   * @throws KafkaError
+   * @throws the errors of `check`.
+   */
   put(name: string, value: unknown, check: () => void = () => {}): Promise<void> {
     return this.#writes.run(async () => {
       const key = `${name}@${this.writer}`;
@@ -97,7 +110,11 @@ export class StateStore {
     });
   }
 
-  /** Writes tombstones for superseded and ignored records, and for the names that `isObsolete` selects. Only the lease holder may call it. Errors: KafkaError. */
+  /**
+   * Writes tombstones for superseded and ignored records, and for the names that `isObsolete` selects. Only the lease holder may call it.
+   *
+   * @throws KafkaError
+   */
   deleteObsolete(isObsolete: (name: string) => boolean): Promise<void> {
     return this.#writes.run(async () => {
       const garbage = [...this.#keys].filter(

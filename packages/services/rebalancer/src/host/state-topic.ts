@@ -9,7 +9,11 @@ import { STATE_TOPIC_CONFIGS } from './state-store.ts';
 
 const STATE_REPLICAS = 3;
 
-/** Creates the topic with replicas in different racks if possible, and on none of the brokers and disks that the proposal empties. Errors: KafkaError. */
+/**
+ * Creates the topic with replicas in different racks if possible, and on none of the brokers and disks that the proposal empties.
+ *
+ * @throws KafkaError
+ */
 export async function createStateTopic(context: HostContext, name: string, proposal: Proposal): Promise<void> {
   const isEmptied = (id: number, path?: string): boolean =>
     proposal.emptied.some((place) => place.brokerId === id && place.path === path);

@@ -41,7 +41,11 @@ const NAME = 'throttles';
 const RATES = [...REPLICATION_RATES, DISK_RATE];
 const CLUSTER: Resource = { type: 'BROKER', name: '' };
 
-/** Whether an earlier execution has left throttles on a resource that can be reached now. Errors: KafkaError. */
+/**
+ * Whether an earlier execution has left throttles on a resource that can be reached now.
+ *
+ * @throws KafkaError
+ */
 export async function hasThrottlesToRestore(context: HostContext, store: StateStore): Promise<boolean> {
   const originals = store.get<Setting[]>(NAME) ?? [];
   return (await onDeadBrokers(context, originals)).length < originals.length;
@@ -79,7 +83,8 @@ export class Throttles {
   /**
    * Throttles the moves of a step, and restores the topics whose moves have ended.
    * Code path: rebalance, step 5 — stores the original throttles, and then sets a rate that adapts to the brokers' latency.
-   * Errors: KafkaError.
+   *
+   * @throws KafkaError
    */
   async apply(step: ExecutionStep, rate: number, brokers: readonly BrokerState[]): Promise<void> {
     if (step.copying.length === 0 && !step.hasDiskMoves && this.#changed.size === 0) return;
@@ -111,7 +116,11 @@ export class Throttles {
     await this.#restore(({ type }, key) => type === 'TOPIC' && !keys.has(key));
   }
 
-  /** Restores all original throttles. Resolves with a sentence for each resource that it could not restore; those stay recorded in the state topic. Errors: KafkaError. */
+  /**
+   * Restores all original throttles. Resolves with a sentence for each resource that it could not restore; those stay recorded in the state topic.
+   *
+   * @throws KafkaError
+   */
   async restore(): Promise<string[]> {
     const failures = await this.#restore(() => true);
     return failures.map(

@@ -107,7 +107,12 @@ function diskStates(model: ClusterModel, broker: number): object {
   return Object.fromEntries(entries);
 }
 
-/** Returns the rows of `partition_load`, highest load first. Errors: HttpError; RebalanceError. */
+/**
+ * Returns the rows of `partition_load`, highest load first.
+ *
+ * @throws HttpError
+ * @throws RebalanceError
+ */
 function* partitionLoads(
   model: ClusterModel,
   snapshot: ClusterSnapshot,

@@ -15,7 +15,7 @@ export interface RestContext {
   readonly route: DeclareRoute<HttpRequest>;
 }
 
-/** Errors: HttpError 403 unless the caller may change the cluster. */
+/** @throws HttpError 403 unless the caller may change the cluster. */
 export function checkAdmin({ settings: { admins } }: RestContext, { caller }: HttpRequest): void {
   const { name } = caller.principal;
   if (admins.length > 0 && !admins.includes(name))

@@ -92,7 +92,11 @@ const least = (a: number | undefined, b: number | undefined): number | undefined
 
 const isStopping = (status: ExecutionStatus | undefined): boolean => status?.state === 'stopping';
 
-/** Waits until no execution is in progress, stopping the current one if `mayStop` is set. Errors: RebalanceError BUSY if it is still running or stopping. */
+/**
+ * Waits until no execution is in progress, stopping the current one if `mayStop` is set.
+ *
+ * @throws RebalanceError BUSY if it is still running or stopping.
+ */
 async function untilIdle(rest: RestContext, mayStop: boolean): Promise<void> {
   if (mayStop) await rest.monitor.stopExecution();
   const status = await whileStopping(rest);

@@ -54,7 +54,11 @@ export class UserTasks {
     });
   }
 
-  /** Starts a task. Executing tasks have their own limit, so that users who may only request proposals cannot block them. Errors: HttpError if too many tasks are active. */
+  /**
+   * Starts a task. Executing tasks have their own limit, so that users who may only request proposals cannot block them.
+   *
+   * @throws HttpError if too many tasks are active.
+   */
   start({ url, client, body, executes }: TaskRequest, id: string, work: () => Promise<Proposal>): UserTask {
     const active = this.all.filter((one) => one.outcome === undefined && one.executes === executes).length;
     // Strimzi matches this exact sentence.

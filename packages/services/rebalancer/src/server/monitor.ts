@@ -66,7 +66,11 @@ export class Monitor {
     });
   }
 
-  /** Requests that the open execution stop. Resolves with false if there is none. Errors: KafkaError. */
+  /**
+   * Requests that the open execution stop. Resolves with false if there is none.
+   *
+   * @throws KafkaError
+   */
   async stopExecution(): Promise<boolean> {
     const { executions } = this.#rebalancer;
     const isOpen = await executions.stop();

@@ -33,7 +33,10 @@ interface RebalancerServerOptions extends ServiceOptions {
  * await fetch(`${service.url}/kafkacruisecontrol/proposals`);
  */
 export class RebalancerServer extends Service {
-  /** Errors: ConfigError; TransportError LISTEN. */
+  /**
+   * @throws ConfigError
+   * @throws TransportError LISTEN.
+   */
   static start(options: RebalancerServerOptions): Promise<RebalancerServer> {
     return new RebalancerServer(rebalancerService, options, ['settings'], (context) =>
       createServiceLogic(options, context),

@@ -141,5 +141,9 @@ export function inputsFor(
   };
 }
 
-/** Computes a proposal without yielding. Errors: RebalanceError. */
+/**
+ * Computes a proposal without yielding.
+ *
+ * @throws RebalanceError
+ */
 export const proposeNow = (...args: Parameters<typeof inputsFor>): Proposal => finishNow(propose(inputsFor(...args)));

@@ -33,7 +33,11 @@ const picked = (properties: Properties, isWanted: (name: string) => boolean): Pr
 
 export const isTrue = (value: string | undefined): boolean => value?.trim().toLowerCase() === 'true';
 
-/** Returns the cluster aliases in the property `clusters`. Errors: ConfigError. */
+/**
+ * Returns the cluster aliases in the property `clusters`.
+ *
+ * @throws ConfigError
+ */
 function parseAliases(file: Properties): string[] {
   const aliases = (file['clusters'] ?? '').split(',').map((alias) => alias.trim());
   if (!aliases.includes('')) return [...new Set(aliases)];
@@ -52,7 +56,11 @@ const emitsHeartbeats = (file: Properties, flow: Flow): boolean =>
 export const isEnabled = (file: Properties, flow: Flow): boolean =>
   isTrue(file[`${nameOfFlow(flow)}.enabled`] ?? (emitsHeartbeats(file, flow) ? file['enabled'] : undefined));
 
-/** Returns the flows whose target is in `targets`, or all flows if that list is empty. A disabled flow is included if it emits heartbeats. Errors: ConfigError. */
+/**
+ * Returns the flows whose target is in `targets`, or all flows if that list is empty. A disabled flow is included if it emits heartbeats.
+ *
+ * @throws ConfigError
+ */
 export function parseFlows(file: Properties, targets: readonly string[] = []): Flow[] {
   const aliases = parseAliases(file);
   const unknown = targets.find((target) => !aliases.includes(target));
@@ -168,7 +176,11 @@ function returningTopics(file: Properties, flow: Flow): Properties {
   return { 'returning.topics': listOf('topics'), 'returning.topics.exclude': listOf('topics.exclude') };
 }
 
-/** Returns the properties that have no effect, here and on the JVM. Errors: ConfigError if one looks like a misspelled `topics.confined`. */
+/**
+ * Returns the properties that have no effect, here and on the JVM.
+ *
+ * @throws ConfigError if one looks like a misspelled `topics.confined`.
+ */
 export function ignoredProperties(file: Properties): string[] {
   const aliases = parseAliases(file);
   const flows = aliases.flatMap((source) => aliases.map((target) => `${source}->${target}.`));
@@ -189,7 +201,11 @@ export function ignoredProperties(file: Properties): string[] {
   return Object.keys(file).filter((name) => !isKnown(name));
 }
 
-/** Rejects an ignored property that looks like a topic or group filter, because ignoring it would replicate data that the user meant to exclude. Errors: ConfigError. */
+/**
+ * Rejects an ignored property that looks like a topic or group filter, because ignoring it would replicate data that the user meant to exclude.
+ *
+ * @throws ConfigError
+ */
 function checkExclusion(name: string, value: string): void {
   const renamed = name.replace(/(topics|groups|config\.properties)\.blacklist$/, '$1.exclude');
   const isFilter =
@@ -207,7 +223,11 @@ function checkExclusion(name: string, value: string): void {
   );
 }
 
-/** Returns warnings about a valid file, such as properties that have no effect. Errors: ConfigError. */
+/**
+ * Returns warnings about a valid file, such as properties that have no effect.
+ *
+ * @throws ConfigError
+ */
 export function collectWarnings(file: Properties): string[] {
   // A PEM key without line continuations is parsed as property names. Fail early, so that the warnings below do not log the key.
   if ('-----END' in file)

@@ -18,7 +18,11 @@ export interface AssociationSettings {
   readonly hasSchema: boolean;
 }
 
-/** Returns a new association. If the request includes a schema, the association is STRONG by default, and with `isCreate` also frozen. Errors: RestError 42212. */
+/**
+ * Returns a new association. If the request includes a schema, the association is STRONG by default, and with `isCreate` also frozen.
+ *
+ * @throws RestError 42212.
+ */
 export function newAssociation(resource: Resource, requested: AssociationSettings, isCreate: boolean): Association {
   const { associationType, hasSchema } = requested;
   const lifecycle = requested.lifecycle ?? (hasSchema ? 'STRONG' : 'WEAK');
@@ -42,7 +46,11 @@ export function newAssociation(resource: Resource, requested: AssociationSetting
   return association;
 }
 
-/** Returns the association after an update, which may change only the lifecycle. Errors: RestError 42212. */
+/**
+ * Returns the association after an update, which may change only the lifecycle.
+ *
+ * @throws RestError 42212.
+ */
 export function changedAssociation(old: Association, requested: AssociationSettings): Association {
   const { subject = old.subject, lifecycle = old.lifecycle, frozen = old.frozen, hasSchema } = requested;
   if (subject !== old.subject)
@@ -56,7 +64,7 @@ export function changedAssociation(old: Association, requested: AssociationSetti
   return association;
 }
 
-/** Errors: RestError 40904 or 40905 if a strong association would share its subject. `old` is the association being replaced, which is ignored. */
+/** @throws RestError 40904 or 40905 if a strong association would share its subject. `old` is the association being replaced, which is ignored. */
 export function checkOwnership(state: RegistryState, { subject, lifecycle }: Association, old?: Association): void {
   const others = state.associations.with('subject', subject).filter((other) => other !== old);
   if (lifecycle === 'STRONG' && others.length > 0) throw associationExists(subject);
@@ -64,7 +72,7 @@ export function checkOwnership(state: RegistryState, { subject, lifecycle }: Ass
     throw new RestError(40905, `A strong association already exists for subject '${subject}'`);
 }
 
-/** Errors: RestError 42205 if the subject is read-only. */
+/** @throws RestError 42205 if the subject is read-only. */
 export function checkChangeable(state: RegistryState, { subject }: Association): void {
   if (state.mode(subject).startsWith('READONLY'))
     throw notPermitted(`Subject ${subject} in context ${contextOf(subject)} is in read-only mode`);
@@ -72,7 +80,8 @@ export function checkChangeable(state: RegistryState, { subject }: Association):
 
 /**
  * Returns the records that delete associations. With `isCascading`, they also permanently delete the subjects of strong associations, except in mode IMPORT.
- * Errors: RestError 40908 if an association is frozen and `isCascading` is false, 40904 or 42206 if a subject is still in use, 42205 if a subject is read-only.
+ *
+ * @throws RestError 40908 if an association is frozen and `isCascading` is false, 40904 or 42206 if a subject is still in use, 42205 if a subject is read-only.
  */
 export function deleteAssociations(
   state: RegistryState,

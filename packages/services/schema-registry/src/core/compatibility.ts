@@ -39,7 +39,8 @@ export interface CompatibilityResult {
 /**
  * Compares a new schema with `versions` and stops at the first incompatible version. The warnings come from the first version that has any. Yields between
  * versions, because comparing many large schemas would block the event loop.
- * Errors: RestError 42201 if the new schema is invalid.
+ *
+ * @throws RestError 42201 if the new schema is invalid.
  */
 export function* findIncompatibilities(
   parser: SchemaParser,

@@ -60,7 +60,11 @@ export function deleteVersion(
   return { records: [{ keytype: 'SCHEMA', subject, version, ...content, deleted: true }], result: version };
 }
 
-/** Returns, for each subject, the records that delete it softly and then permanently. Append them all, in this order. Errors: RestError 42206. */
+/**
+ * Returns, for each subject, the records that delete it softly and then permanently. Append them all, in this order.
+ *
+ * @throws RestError 42206.
+ */
 export function subjectPurges(state: RegistryState, subjects: readonly string[]): Map<string, RegistryRecord[]> {
   const all = subjects.flatMap((subject) => state.versionsOf(subject));
   checkUnused(state, all, true);
@@ -78,7 +82,7 @@ export function subjectPurges(state: RegistryState, subjects: readonly string[])
   );
 }
 
-/** Errors: RestError 42211 unless the context is empty. */
+/** @throws RestError 42211 unless the context is empty. */
 export function deleteContext(state: RegistryState, context: string): RegistryDecision {
   const scope = inContext(context, '');
   if (scope === '') throw notPermitted('The default context cannot be deleted');
@@ -89,7 +93,8 @@ export function deleteContext(state: RegistryState, context: string): RegistryDe
 /**
  * Returns the records that remove soft-deleted versions before an import, because imported IDs could clash with their IDs.
  * `scope` is as in `RegistryState.versionsWithin`.
- * Errors: RestError 42205 if the scope has versions that are not deleted, 42206 if schemas outside the scope reference its versions.
+ *
+ * @throws RestError 42205 if the scope has versions that are not deleted, 42206 if schemas outside the scope reference its versions.
  */
 export function clearForImport(state: RegistryState, scope: string): RegistryRecord[] {
   const versions = state.versionsWithin(scope);
@@ -98,7 +103,7 @@ export function clearForImport(state: RegistryState, scope: string): RegistryRec
   return [...removalRecords(state, versions), { keytype: 'CLEAR_SUBJECT', subject: scope }];
 }
 
-/** Errors: RestError 40904 if the subject has an association. */
+/** @throws RestError 40904 if the subject has an association. */
 function checkUnassociated(state: RegistryState, subject: string): void {
   if (state.associations.with('subject', subject).length > 0) throw associationExists(subject);
 }
@@ -125,10 +130,7 @@ function lastIdRecords(state: RegistryState, versions: readonly SubjectVersion[]
   });
 }
 
-/**
- * Errors: RestError 42206 if another schema references one of the versions. For a permanent deletion, references from soft-deleted schemas count too, because
- * clients still read records with those schemas.
- */
+/** @throws RestError 42206 if another schema references one of the versions. For a permanent deletion, references from soft-deleted schemas count too, because clients still read records with those schemas. */
 function checkUnused(state: RegistryState, deleted: readonly SubjectVersion[], isPermanent: boolean): void {
   const gone = new Set(deleted);
   for (const { subject, version } of deleted)

@@ -55,7 +55,11 @@ export interface RegisteredSchema {
   readonly found?: SubjectVersion | undefined;
 }
 
-/** Finds an existing registration of the schema. Returns undefined if the subject does not have it yet. Errors: RestError 42201 for an invalid schema. */
+/**
+ * Finds an existing registration of the schema. Returns undefined if the subject does not have it yet.
+ *
+ * @throws RestError 42201 for an invalid schema.
+ */
 export function* findRegistered(
   dependencies: RegistryDependencies,
   subject: string,
@@ -95,9 +99,10 @@ export function* findRegistered(
 /**
  * Decides on a registration. If the context already has the schema, its ID is reused. `earlier` are the records for other subjects that will be appended
  * together with this registration.
- * Errors: RestError 40901 for an incompatible schema, 42201 for an invalid schema, 42205 if the mode forbids the change or another schema has the ID.
  *
  * Code path: registration, step 6 — decides: checks mode, references and compatibility, chooses ID and version, and returns records.
+ *
+ * @throws RestError 40901 for an incompatible schema, 42201 for an invalid schema, 42205 if the mode forbids the change or another schema has the ID.
  */
 export function* register(
   dependencies: RegistryDependencies,
@@ -161,21 +166,25 @@ function supersededVersions(state: RegistryState, subject: string, id: number, b
     .map(({ version }) => ({ keytype: 'SCHEMA', subject, version }));
 }
 
-/** Errors: RestError 42208 if the name is reserved, stands for a whole context, or has control characters. */
+/** @throws RestError 42208 if the name is reserved, stands for a whole context, or has control characters. */
 function checkSubject(subject: string): void {
   const isReserved =
     RESERVED_NAMES.includes(nameOf(subject)) || contextOf(subject) === GLOBAL_CONTEXT || isLastId(subject);
   if (isReserved || /\p{Cc}/u.test(subject)) throw invalidSubject(subject);
 }
 
-/** Errors: RestError 42201 for a reference to a soft-deleted version, because clients could not fetch that version. */
+/** @throws RestError 42201 for a reference to a soft-deleted version, because clients could not fetch that version. */
 function checkReferences(state: RegistryState, context: string, { schemaType, references }: SchemaContent): void {
   for (const { subject, version } of references)
     if (state.versionsOf(inContext(context, subject)).some((used) => used.version === version && used.isDeleted))
       throw unparsableSchema(schemaType, `No schema reference found for subject "${subject}" and version ${version}`);
 }
 
-/** A request must have an ID in the modes IMPORT and FORWARD, and must not have an ID in READWRITE. Errors: RestError 42205. */
+/**
+ * A request must have an ID in the modes IMPORT and FORWARD, and must not have an ID in READWRITE.
+ *
+ * @throws RestError 42205.
+ */
 function checkMode(state: RegistryState, subject: string, id: number | undefined): void {
   checkWritable(state, subject);
   const mode = state.mode(subject);
@@ -183,7 +192,7 @@ function checkMode(state: RegistryState, subject: string, id: number | undefined
   if (mode === 'READWRITE' && id !== undefined) throw wrongMode(subject, 'not in import mode');
 }
 
-/** Errors: RestError 42205 if the subject is read-only. */
+/** @throws RestError 42205 if the subject is read-only. */
 export function checkWritable(state: RegistryState, subject: string): void {
   if (state.mode(subject).startsWith('READONLY')) throw wrongMode(subject, 'in read-only mode');
 }

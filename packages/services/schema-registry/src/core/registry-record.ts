@@ -182,7 +182,11 @@ function associationValue(association: Association): string {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Returns undefined for unknown kinds of record, which later releases may add. Errors: SyntaxError or TypeError if the record is malformed. */
+/**
+ * Returns undefined for unknown kinds of record, which later releases may add.
+ *
+ * @throws SyntaxError or TypeError if the record is malformed.
+ */
 export function decodeRecord(keyJson: string, valueText: string | null): RegistryRecord | undefined {
   const key = JSON.parse(keyJson) as Fields;
   const value = valueText === null || valueText === '' ? undefined : (JSON.parse(valueText) as Fields);

@@ -7,7 +7,7 @@ const MIGRATION_MODES = ['UPGRADE', 'DOWNGRADE', 'UPDOWN'];
 const RECORD_MODES = ['WRITE', 'READ', 'WRITEREAD'];
 const TITLES = { migrationRules: 'Migration', domainRules: 'Domain', encodingRules: 'Encoding' } as const;
 
-/** Errors: RestError 42210 for the first invalid rule. */
+/** @throws RestError 42210 for the first invalid rule. */
 export function checkRules(ruleSet: RuleSet = {}): void {
   const names = new Set<string>();
   for (const list of RULE_LISTS)

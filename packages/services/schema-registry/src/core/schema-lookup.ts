@@ -11,14 +11,22 @@ import type { SchemaParser } from './schema-parser.ts';
 
 const MAX_VERSION = 0x7fffffff;
 
-/** Returns the versions of a subject; soft-deleted versions only with `withDeleted`. Errors: RestError 40401 if there are none. */
+/**
+ * Returns the versions of a subject; soft-deleted versions only with `withDeleted`.
+ *
+ * @throws RestError 40401 if there are none.
+ */
 export function existingVersions(state: RegistryState, subject: string, withDeleted = false): SubjectVersion[] {
   const versions = state.versionsOf(subject).filter(({ isDeleted }) => withDeleted || !isDeleted);
   if (versions.length === 0) throw subjectNotFound(subject);
   return versions;
 }
 
-/** `text` is a version number, or `latest` or `-1` for the newest version that is not deleted. Errors: RestError 42202, 40401, 40402. */
+/**
+ * `text` is a version number, or `latest` or `-1` for the newest version that is not deleted.
+ *
+ * @throws RestError 42202, 40401, 40402.
+ */
 export function findVersion(state: RegistryState, subject: string, text: string, withDeleted = false): SubjectVersion {
   const number = parseVersion(text);
   const versions = existingVersions(state, subject, withDeleted);
@@ -27,7 +35,11 @@ export function findVersion(state: RegistryState, subject: string, text: string,
   return found;
 }
 
-/** Parses a version in a path. Errors: RestError 42202 unless it is a positive 32-bit integer, `latest` or `-1`. */
+/**
+ * Parses a version in a path.
+ *
+ * @throws RestError 42202 unless it is a positive 32-bit integer, `latest` or `-1`.
+ */
 export function parseVersion(text: string): number | 'latest' {
   if (text.toLowerCase() === 'latest' || text === '-1') return 'latest';
   const number = /^\d{1,10}$/.test(text) ? Number(text) : 0;
@@ -57,7 +69,8 @@ export interface LookupOptions {
 
 /**
  * Returns the versions that have this schema, ignoring metadata and rules. The best match comes last. A version with identical text is better than one that is only equivalent, and a newer version is better than an older one.
- * Errors: RestError 42201 if the schema is invalid.
+ *
+ * @throws RestError 42201 if the schema is invalid.
  */
 export function* versionsWithSchema(
   { state, parser }: RegistryDependencies,
@@ -101,7 +114,8 @@ function referencesKey({ references }: SchemaContent): string {
  * Returns the newest version with this schema and exactly this contract.
  *
  * If there is none, it searches again, and ignores the parts of the contract (metadata or rules) that the request omits. Returns undefined if no version matches.
- * Errors: RestError 42201 if the schema is invalid.
+ *
+ * @throws RestError 42201 if the schema is invalid.
  */
 export function* findSchema(
   dependencies: RegistryDependencies,
@@ -120,7 +134,11 @@ export function* findSchema(
   );
 }
 
-/** Replaces the version -1 in references by the subject's latest version. Errors: RestError 42201 for an unknown subject. */
+/**
+ * Replaces the version -1 in references by the subject's latest version.
+ *
+ * @throws RestError 42201 for an unknown subject.
+ */
 export function withReferencedVersions<Content extends SchemaContent>(
   state: RegistryState,
   context: string,

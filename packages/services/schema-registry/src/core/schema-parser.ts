@@ -42,7 +42,11 @@ export class SchemaParser {
     this.#state = state;
   }
 
-  /** Parses a schema, or returns it from the cache. References that name no context are resolved in `context`. Errors: RestError 42201. */
+  /**
+   * Parses a schema, or returns it from the cache. References that name no context are resolved in `context`.
+   *
+   * @throws RestError 42201.
+   */
   parse(context: string, content: SchemaContent): Schema {
     if (this.#removals !== this.#state.removals) this.#clearCache();
     const key = `${context} ${digestOf(content)}`;
@@ -67,7 +71,9 @@ export class SchemaParser {
   }
 
   /**
-   * Like `parseWhole`, but also validates the schema. Stored schemas skip this, so that what other registries accepted stays readable. Errors: RestError 42201.
+   * Like `parseWhole`, but also validates the schema. Stored schemas skip this, so that what other registries accepted stays readable.
+   *
+   * @throws RestError 42201.
    */
   *parseNew(context: string, content: SchemaContent, { validateNewSchemas = true }: SubjectConfig): Steps<Schema> {
     const schema = yield* this.parseWhole(context, content);
@@ -76,7 +82,11 @@ export class SchemaParser {
     return schema;
   }
 
-  /** Returns the text to store: the normalized text with `normalize`, or else the canonical text. Errors: RestError 42201. */
+  /**
+   * Returns the text to store: the normalized text with `normalize`, or else the canonical text.
+   *
+   * @throws RestError 42201.
+   */
   *text(context: string, content: SchemaContent, normalize: boolean): Steps<string> {
     const schema = this.parse(context, content);
     const texts = textsBySchema.get(schema) ?? new Map<boolean, string>();
@@ -96,7 +106,9 @@ export class SchemaParser {
   /**
    * Returns a digest that is the same for equal schemas. The names and versions of their references do not matter.
    *
-   * For Avro, two more differences do not matter: the order of attributes, and whether a type is inlined or referenced. Errors: RestError 42201.
+   * For Avro, two more differences do not matter: the order of attributes, and whether a type is inlined or referenced.
+   *
+   * @throws RestError 42201.
    */
   *identify(context: string, content: SchemaContent, normalize: boolean): Steps<string> {
     const schema = this.parse(context, content);

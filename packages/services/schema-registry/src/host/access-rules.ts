@@ -29,7 +29,11 @@ const ANY = '*';
 export class AccessRules {
   readonly #rules: ReloadedFile<ReadonlyMap<string, readonly Permission[]>>;
 
-  /** Reads the file, and reloads it when it changes. Errors: ConfigError. */
+  /**
+   * Reads the file, and reloads it when it changes.
+   *
+   * @throws ConfigError
+   */
   constructor(path: string, clock: Clock, logger: Logger) {
     this.#rules = new ReloadedFile({ option: OPTION, path, parse: parseRules, clock, logger });
   }

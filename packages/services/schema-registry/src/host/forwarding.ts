@@ -16,9 +16,10 @@ export const isUnsent = ({ cause }: RestError): boolean => (cause as ForwardingE
 
 /**
  * Forwards a request with the caller's identity, and returns the leader's response.
- * Errors: RestError 50003 if the leader does not respond or no longer leads; 50005 if the caller's identity cannot be forwarded.
  *
  * Code path: registration, step 4 — on a follower, sends the request to the leader, where it starts again at step 1.
+ *
+ * @throws RestError 50003 if the leader does not respond or no longer leads; 50005 if the caller's identity cannot be forwarded.
  */
 export async function forward(
   leaderUrl: string,

@@ -121,7 +121,11 @@ export class LeaderElection {
     await this.#worker.close();
   }
 
-  /** Applies the result of an election. If this node has won, it first takes the next epoch and commits it. Errors: KafkaError. */
+  /**
+   * Applies the result of an election. If this node has won, it first takes the next epoch and commits it.
+   *
+   * @throws KafkaError
+   */
   async #onElected(assignment: Uint8Array, sentMs: number): Promise<void> {
     const elected = decodeAssignment(assignment);
     const writer = elected?.memberId === this.#worker.identity.memberId ? await this.#nextEpoch() : undefined;
@@ -134,14 +138,22 @@ export class LeaderElection {
     this.#notify();
   }
 
-  /** Extends the lease after a successful heartbeat. A leader must prove its leadership first. Errors: KafkaError. */
+  /**
+   * Extends the lease after a successful heartbeat. A leader must prove its leadership first.
+   *
+   * @throws KafkaError
+   */
   async #renewLease(sentMs: number): Promise<void> {
     if (this.#leader?.writer !== undefined) await this.#proveLeadership(this.#leader.writer);
     this.#contactMs = sentMs;
     this.#notify();
   }
 
-  /** Returns the epoch that follows the previous leader's epoch. Errors: KafkaError. */
+  /**
+   * Returns the epoch that follows the previous leader's epoch.
+   *
+   * @throws KafkaError
+   */
   async #nextEpoch(): Promise<WriterEpoch> {
     const { groupId, topic: name } = this.#options;
     const topics = [{ name, topicId: ZERO_UUID, partitionIndexes: [0] }];
@@ -163,7 +175,9 @@ export class LeaderElection {
   /**
    * Proves the leadership by committing an offset, which only the group's real coordinator can accept. The commit also stores the epoch for the next leader.
    *
-   * A heartbeat is not enough. A broker that is cut off from the cluster may still respond to heartbeats. Meanwhile, another broker may have taken over the group and elected another leader. Errors: KafkaError.
+   * A heartbeat is not enough. A broker that is cut off from the cluster may still respond to heartbeats. Meanwhile, another broker may have taken over the group and elected another leader.
+   *
+   * @throws KafkaError
    */
   async #proveLeadership(writer: WriterEpoch): Promise<void> {
     const { groupId, topic: name } = this.#options;

@@ -29,7 +29,12 @@ export class RegistryNode {
   readonly writer: RegistryWriter;
   readonly reads: FreshReads;
 
-  /** Resolves when the node has read all schemas. The new node never assigns an ID that `former` has seen. Errors: ClientError, StateError. */
+  /**
+   * Resolves when the node has read all schemas. The new node never assigns an ID that `former` has seen.
+   *
+   * @throws ClientError
+   * @throws StateError
+   */
   static async open(options: RegistryNodeOptions, former?: RegistryNode): Promise<RegistryNode> {
     const { kafka, topic, clock, logger, compatibilityLevel, failOnWarnings } = options;
     const state = new RegistryState(compatibilityLevel, failOnWarnings);

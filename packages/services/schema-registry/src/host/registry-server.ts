@@ -61,7 +61,8 @@ const ACCEPTED_TYPES = /^application\/(json|octet-stream|vnd\.schemaregistry(\.v
 export class SchemaRegistryServer extends Service {
   /**
    * Starts a node, by default on port 8081, and resolves when it has read all schemas and serves them. `failed` rejects if it cannot read its topic any more.
-   * Errors: ConfigError, ClientError, StateError, TransportError LISTEN.
+   *
+   * @throws ConfigError, ClientError, StateError, TransportError LISTEN.
    */
   static async start(options: SchemaRegistryOptions): Promise<SchemaRegistryServer> {
     const ownOptions = [...Object.keys(registrySettings), 'accessRules'];

@@ -24,8 +24,10 @@ export class RegistryWriter {
 
   /**
    * Runs `decide`, appends the records of its decision, and returns the decision's result.
-   * Errors: any error of `decide`; ClientError or StateError if appending fails; RestError 50002 if `signal` aborted while the change was queued, 50004 if this
-   * node no longer leads.
+   *
+   * @throws any error of `decide`.
+   * @throws ClientError or StateError if appending fails.
+   * @throws RestError 50002 if `signal` aborted while the change was queued, 50004 if this node no longer leads.
    */
   write(decide: () => RegistryDecision | Promise<RegistryDecision>, signal: AbortSignal): Promise<unknown> {
     const done = this.#last.then(() => {
@@ -66,8 +68,8 @@ export class RegistryWriter {
   }
 
   /**
-   * Errors: the same as for `SchemaLog.append`; ApiError INVALID_PRODUCER_EPOCH if the offset has not advanced. That happens if the topic has lost records, or
-   * if the group has lost an epoch and the broker mistakes the records for duplicates of another leader's records.
+   * @throws the same errors as `SchemaLog.append`.
+   * @throws ApiError INVALID_PRODUCER_EPOCH if the offset has not advanced. That happens if the topic has lost records, or if the group has lost an epoch and the broker mistakes the records for duplicates of another leader's records.
    */
   async #append(records: readonly RegistryRecord[], sequence: RecordSequence): Promise<void> {
     const offset = await this.#log.append(records, sequence);

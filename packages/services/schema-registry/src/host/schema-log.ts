@@ -37,7 +37,12 @@ export class SchemaLog {
   /** The offset of the last record that `append` has written. */
   #writtenOffset = -1;
 
-  /** Creates the topic if it is missing, and resolves when all of its records have been read. Errors: ClientError, StateError. */
+  /**
+   * Creates the topic if it is missing, and resolves when all of its records have been read.
+   *
+   * @throws ClientError
+   * @throws StateError
+   */
   static async open(options: SchemaLogOptions): Promise<SchemaLog> {
     const log = await SchemaLog.#create(options);
     try {
@@ -85,7 +90,9 @@ export class SchemaLog {
 
   /**
    * Appends a leader's records in order. Resolves with the last appended offset once the state contains these and all earlier records.
-   * Errors: ApiError or TransportError if appending failed or its outcome is unknown; StateError if the records cannot be read back in time.
+   *
+   * @throws ApiError or TransportError if appending failed or its outcome is unknown.
+   * @throws StateError if the records cannot be read back in time.
    */
   async append(records: readonly RegistryRecord[], sequence: RecordSequence): Promise<number> {
     for (let start = 0; start < records.length; start += BATCH_RECORDS) {
@@ -96,7 +103,11 @@ export class SchemaLog {
     return this.#writtenOffset;
   }
 
-  /** Appends a NOOP record, and resolves with its offset once the state contains all earlier records. Errors: the same as for `append`. */
+  /**
+   * Appends a NOOP record, and resolves with its offset once the state contains all earlier records.
+   *
+   * @throws the same errors as `append`.
+   */
   async catchUp(): Promise<number> {
     const { position } = this;
     const offset = await this.#appender.append([{ keytype: 'NOOP' }], WRITE_TIMEOUT_MS);

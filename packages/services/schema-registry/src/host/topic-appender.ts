@@ -31,9 +31,10 @@ export class TopicAppender {
 
   /**
    * Appends records as one batch and returns the offset of the last record. Without a `sequence`, a retry may append them twice.
-   * Errors: ApiError or TransportError. After most of these errors, the broker may still append the records.
    *
    * Code path: registration, step 7 — produces the records to `_schemas` with acks=all, under the leader's epoch.
+   *
+   * @throws ApiError or TransportError. After most of these errors, the broker may still append the records.
    */
   async append(records: readonly RegistryRecord[], timeoutMs: number, sequence?: RecordSequence): Promise<number> {
     const { clock, random, cluster } = this.#context;

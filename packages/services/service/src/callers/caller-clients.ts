@@ -84,9 +84,11 @@ export class CallerClients {
   }
 
   /**
-   * Returns the caller's clients. Errors: HttpError 503 if there are too many callers, 403 if the service cannot authenticate to Kafka with this kind of credentials.
+   * Returns the caller's clients.
    *
    * Code path: gateway-request, step 8 — supplies the producer for step 7, authenticated as the caller if the gateway is configured for that.
+   *
+   * @throws HttpError 503 if there are too many callers, 403 if the service cannot authenticate to Kafka with this kind of credentials.
    */
   of(caller: Caller): CallerClient {
     const sasl = this.#resolveCredentials(caller);
@@ -99,7 +101,11 @@ export class CallerClients {
     return entry.client;
   }
 
-  /** Returns credentials for long-lived clients, such as a consumer instance. Errors: the same as for `of`. */
+  /**
+   * Returns credentials for long-lived clients, such as a consumer instance.
+   *
+   * @throws the same errors as `of`.
+   */
   renewableCredentialsOf(caller: Caller): RenewableCredentials {
     const { cluster, passesTokens, clock } = this.#options;
     if (caller.credentials?.kind !== 'token' || !passesTokens) return { kafka: this.of(caller).kafka, renew: () => {} };
@@ -125,7 +131,8 @@ export class CallerClients {
    * Returns how to authenticate to Kafka as the caller, or undefined if the caller shares the service's own clients.
    *
    * If the service passes on credentials, a caller with another kind of credentials is rejected. Falling back on the service's own credentials could give the caller more permissions.
-   * Errors: HttpError 403 if only other kinds of credentials are passed on.
+   *
+   * @throws HttpError 403 if only other kinds of credentials are passed on.
    */
   #resolveCredentials(caller: Caller): KafkaCredentials | undefined {
     const { principal, credentials } = caller;

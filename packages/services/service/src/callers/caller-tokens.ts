@@ -46,7 +46,11 @@ export class CallerTokens {
     return this.#options.mechanism;
   }
 
-  /** Resolves once all brokers accept the token. Errors: HttpError 403 if this service may not act for `owner`, 503 for other failures. */
+  /**
+   * Resolves once all brokers accept the token.
+   *
+   * @throws HttpError 403 if this service may not act for `owner`, 503 for other failures.
+   */
   async create(owner: string): Promise<CallerToken> {
     const { mechanism, admin, random, logger } = this.#options;
     try {
@@ -94,7 +98,11 @@ export class CallerTokens {
     return ownPrincipal;
   }
 
-  /** Resolves when the token has been accepted by each broker that responds. Errors: ClientError. */
+  /**
+   * Resolves when the token has been accepted by each broker that responds.
+   *
+   * @throws ClientError
+   */
   async #untilKnown(client: SaslClient): Promise<void> {
     const { kafka, admin, clock } = this.#options;
     const endMs = clock.monotonicMs() + PROPAGATION_MS;

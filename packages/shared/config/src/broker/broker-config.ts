@@ -17,7 +17,7 @@ export class BrokerConfig extends ParsedBrokerConfig {
   /**
    * Parses and validates a configuration like a starting Kafka node.
    *
-   * Errors: `ConfigError` with Kafka's message.
+   * @throws ConfigError with Kafka's message.
    */
   static fromProperties(properties: ReadonlyMap<string, string>): BrokerConfig {
     return new BrokerConfig(properties);

@@ -6,7 +6,11 @@
 import { parseConfigValue } from '../config-def.ts';
 import { brokerConfigDef } from '../resource-defs.ts';
 
-/** Limits the values in `configs`; returns a message for each that changed. Errors: `ConfigError`. */
+/**
+ * Limits the values in `configs`; returns a message for each that changed.
+ *
+ * @throws ConfigError
+ */
 export function clampDynamicConfigs(configs: Map<string, string>): string[] {
   return ['consumer', 'share', 'streams'].flatMap((kind) => {
     const name = `group.${kind}.assignment.interval.ms`;

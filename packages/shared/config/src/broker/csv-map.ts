@@ -5,7 +5,11 @@
  */
 import { ConfigError } from '@skarab/base';
 
-/** Parses the value `text` of the configuration `name`. Errors: `ConfigError` with Kafka's message. */
+/**
+ * Parses the value `text` of the configuration `name`.
+ *
+ * @throws ConfigError with Kafka's message.
+ */
 export function parseCsvMap(name: string, text: string): Map<string, string> {
   const map = new Map<string, string>();
   if (text === '') return map;

@@ -129,7 +129,11 @@ export class DynamicBrokerConfig {
     );
   }
 
-  /** Calls `check` with the configuration that a new layer would give. Errors: `ConfigError`. */
+  /**
+   * Calls `check` with the configuration that a new layer would give.
+   *
+   * @throws ConfigError
+   */
   #tryLayer(configs: Configs, perBroker: boolean, check: (next: BrokerConfig) => void): void {
     withResolvedVariables(configs, this.#providerFor, (resolved) => {
       checkDynamicConfigs(resolved, perBroker, this.#fixedPrefixes);

@@ -22,7 +22,11 @@ export interface Endpoint {
 
 const endpointPattern = /^(.*):\/\/\[?([0-9a-zA-Z\-%._:]*)\]?:(-?[0-9]+)$/;
 
-/** Returns the name in upper case, for comparisons. Errors: `ConfigError` if it is blank. */
+/**
+ * Returns the name in upper case, for comparisons.
+ *
+ * @throws ConfigError if it is blank.
+ */
 export function normalizeListenerName(name: string): string {
   if (name.trim() === '') throw listenerError('The provided listener name is null or empty string');
   return name.toUpperCase();
@@ -31,7 +35,7 @@ export function normalizeListenerName(name: string): string {
 /**
  * Parses and checks a list of endpoints. `distinctPorts` is false for advertised listeners, which may share ports.
  *
- * Errors: `ConfigError`.
+ * @throws ConfigError
  */
 export function parseEndpoints(
   entries: readonly string[],

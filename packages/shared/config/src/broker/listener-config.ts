@@ -10,7 +10,7 @@ import type { BrokerConfigValues } from '../generated/broker-configs.ts';
 import { brokerConfigDef } from '../resource-defs.ts';
 import type { ListenerSource } from './listeners.ts';
 
-/** Errors: getters throw `ConfigError` for an invalid override. */
+/** @throws getters throw `ConfigError` for an invalid override. */
 export class ListenerConfig {
   readonly #source: ListenerSource;
   /** The prefix of this listener's overrides: `listener.name.<name>.` */

@@ -25,7 +25,7 @@ export interface InterBrokerListener {
   readonly securityProtocol: SecurityProtocol;
 }
 
-/** Errors: the constructor throws `ConfigError`. */
+/** @throws the constructor throws `ConfigError`. */
 export class Listeners {
   readonly #source: ListenerSource;
   readonly securityProtocols: ReadonlyMap<string, SecurityProtocol>;
@@ -53,12 +53,20 @@ export class Listeners {
     return this.all.filter((one) => !this.controllerNames.includes(one.listener));
   }
 
-  /** The endpoints that a broker registers. Errors: `ConfigError`. */
+  /**
+   * The endpoints that a broker registers.
+   *
+   * @throws ConfigError
+   */
   get advertisedBroker(): readonly Endpoint[] {
     return (this.#advertised() ?? this.all).filter((one) => !this.controllerNames.includes(one.listener));
   }
 
-  /** The endpoints that a controller registers, in the order of controller.listener.names. Errors: `ConfigError`. */
+  /**
+   * The endpoints that a controller registers, in the order of controller.listener.names.
+   *
+   * @throws ConfigError
+   */
   get advertisedController(): readonly Endpoint[] {
     const advertised = this.#advertised() ?? [];
     return this.controllerNames.flatMap((name, index) => {
@@ -71,7 +79,7 @@ export class Listeners {
     });
   }
 
-  /** Errors: ConfigError. */
+  /** @throws ConfigError */
   get interBroker(): InterBrokerListener {
     const { originals, values } = this.#source;
     const name = values.get('inter.broker.listener.name');
@@ -92,7 +100,11 @@ export class Listeners {
     return { name: listener, securityProtocol };
   }
 
-  /** The listeners that are opened before the broker is ready. Errors: `ConfigError`. */
+  /**
+   * The listeners that are opened before the broker is ready.
+   *
+   * @throws ConfigError
+   */
   get earlyStart(): ReadonlySet<string> {
     const configured = this.#source.values.get('early.start.listeners');
     if (configured === null) return new Set(this.controller.map((one) => one.listener));

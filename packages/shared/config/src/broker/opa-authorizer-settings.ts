@@ -39,7 +39,7 @@ export interface OpaAuthorizerSettings {
   readonly token: string | null;
 }
 
-/** Errors: `ConfigError`. */
+/** @throws ConfigError */
 export function opaAuthorizerSettings(properties: ReadonlyMap<string, string>): OpaAuthorizerSettings {
   const text = (name: Name): string => properties.get(name)?.trim() || DEFAULTS[name];
   const flag = (name: Name): boolean => text(name).toLowerCase() === 'true';

@@ -40,7 +40,7 @@ export class ParsedBrokerConfig {
   readonly values: ConfigValues<BrokerConfigValues>;
   #listeners: Listeners | undefined;
 
-  /** Errors: `ConfigError` for an invalid value. */
+  /** @throws ConfigError for an invalid value. */
   constructor(properties: ReadonlyMap<string, string>) {
     this.originals = withImpliedTiering(withSynonymousIds(properties));
     this.values = new ConfigValues(parseValues(this.originals));
@@ -56,7 +56,7 @@ export class ParsedBrokerConfig {
     return new ListenerConfig(this, name);
   }
 
-  /** Errors: `ConfigError`, but never for a validated configuration. */
+  /** @throws ConfigError, but never for a validated configuration. */
   get listeners(): Listeners {
     this.#listeners ??= new Listeners(this);
     return this.#listeners;
@@ -117,7 +117,11 @@ export class ParsedBrokerConfig {
     return this.get('offsets.retention.minutes') * minuteMs;
   }
 
-  /** Connection limits by address or host name. Errors: `ConfigError`. */
+  /**
+   * Connection limits by address or host name.
+   *
+   * @throws ConfigError
+   */
   get maxConnectionsPerIpOverrides(): ReadonlyMap<string, number> {
     const name = 'max.connections.per.ip.overrides';
     const limitOf = (text: string): number => {
@@ -128,12 +132,20 @@ export class ParsedBrokerConfig {
     return new Map([...parseCsvMap(name, this.get(name))].map(([host, text]) => [host, limitOf(text)]));
   }
 
-  /** The settings of StandardAuthorizer, even if it is not enabled. Errors: `ConfigError`. */
+  /**
+   * The settings of StandardAuthorizer, even if it is not enabled.
+   *
+   * @throws ConfigError
+   */
   get standardAuthorizer(): StandardAuthorizerSettings {
     return standardAuthorizerSettings(this.originals);
   }
 
-  /** The settings of OpaAuthorizer; undefined unless it is enabled. Errors: `ConfigError`. */
+  /**
+   * The settings of OpaAuthorizer; undefined unless it is enabled.
+   *
+   * @throws ConfigError
+   */
   get opaAuthorizer(): OpaAuthorizerSettings | undefined {
     return this.get('authorizer.class.name') === OPA_AUTHORIZER ? opaAuthorizerSettings(this.originals) : undefined;
   }

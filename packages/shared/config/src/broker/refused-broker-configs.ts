@@ -41,7 +41,7 @@ export function refusedReason(name: string): string | undefined {
   return refused[name];
 }
 
-/** Errors: `ConfigError` for an unsupported value. */
+/** @throws ConfigError for an unsupported value. */
 export function checkRefusedConfigs(config: ParsedBrokerConfig): void {
   const tiers = config.processRoles.has('broker') && config.get('remote.log.storage.system.enable');
   for (const [name, reason] of Object.entries(refused)) {

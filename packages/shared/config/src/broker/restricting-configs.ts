@@ -67,7 +67,7 @@ const OF_WHOLE_LISTENER = /^(ssl|max|principal)\.|^sasl\.enabled\./;
 /** Matches the prefix of an environment variable that was copied into a file, such as KAFKA_AUTHORIZER_CLASS_NAME or Bitnami's KAFKA_CFG_AUTHORIZER_CLASS_NAME. */
 const OF_VARIABLE = /^(kafka[._])?(cfg[._])?/i;
 
-/** Errors: ConfigError. */
+/** @throws ConfigError */
 export function checkRestrictions(config: ParsedBrokerConfig): void {
   if (config.originals.get(ALLOW_EVERYONE)?.trim().toLowerCase() === 'false' && !config.originals.get(AUTHORIZER)) {
     const text = `${ALLOW_EVERYONE}=false would have no effect, and every client could do everything. Set ${AUTHORIZER}, or remove it.`;

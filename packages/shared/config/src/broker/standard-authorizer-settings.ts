@@ -17,7 +17,7 @@ export interface StandardAuthorizerSettings {
   readonly allowsWithoutAcl: boolean;
 }
 
-/** Errors: `ConfigError` for a super user without a type. */
+/** @throws ConfigError for a super user without a type. */
 export function standardAuthorizerSettings(properties: ReadonlyMap<string, string>): StandardAuthorizerSettings {
   const users = (properties.get(SUPER_USERS) ?? '').split(';').map((user) => user.trim());
   const superUsers = users.filter((user) => user !== '');

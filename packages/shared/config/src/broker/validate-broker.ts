@@ -10,7 +10,7 @@ import { require, ruleError } from './requirement.ts';
 import { checkGroupConfigs } from './validate-groups.ts';
 import { checkRoles } from './validate-roles.ts';
 
-/** Errors: `ConfigError`. */
+/** @throws ConfigError */
 export function checkBrokerConfig(config: ParsedBrokerConfig): void {
   checkGroupConfigs(config);
   config.listeners.earlyStart; // throws for an unknown listener

@@ -30,7 +30,11 @@ function isReadOnly(name: string, fixedPrefixes: readonly string[]): boolean {
   return key === undefined ? fixedPrefixes.some((prefix) => name.startsWith(prefix)) : !isDynamic(key);
 }
 
-/** Validates the names and values of an update. Errors: `ConfigError`. */
+/**
+ * Validates the names and values of an update.
+ *
+ * @throws ConfigError
+ */
 export function checkDynamicConfigs(configs: Configs, perBroker: boolean, fixedPrefixes: readonly string[]): void {
   const readOnly = [...configs.keys()].filter((name) => isReadOnly(name, fixedPrefixes));
   refuse(readOnly, 'Cannot update these configs dynamically', configs.size);

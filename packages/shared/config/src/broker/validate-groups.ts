@@ -63,7 +63,7 @@ const shareAssignors: ReadonlySet<string> = new Set([
   'org.apache.kafka.coordinator.group.assignor.SimpleAssignor',
 ]);
 
-/** Errors: `ConfigError` with Kafka's message. */
+/** @throws ConfigError with Kafka's message. */
 export function checkGroupConfigs(config: ParsedBrokerConfig): void {
   checkAssignors(config, 'group.consumer.assignors', consumerAssignors);
   checkCompressionCodec(config, 'offsets.topic.compression.codec');

@@ -9,7 +9,7 @@ import { require, ruleError } from './requirement.ts';
 
 const names = 'controller.listener.names';
 
-/** Errors: `ConfigError`. */
+/** @throws ConfigError */
 export function checkRoles(config: ParsedBrokerConfig): void {
   const roles = config.processRoles;
   const { advertisedBroker } = config.listeners; // throws before the checks of the roles, as in Kafka

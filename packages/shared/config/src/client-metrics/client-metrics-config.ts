@@ -67,7 +67,11 @@ export function validateClientMetricsConfigs(
   });
 }
 
-/** Parses the configurations of a subscription. Errors: `ConfigError` for configurations that were never valid. */
+/**
+ * Parses the configurations of a subscription.
+ *
+ * @throws ConfigError for configurations that were never valid.
+ */
 export function clientMetricsSubscription(configs: ReadonlyMap<string, string>): ClientMetricsSubscription {
   const values = clientMetricsConfigDef.parse(configs);
   const list = (name: string): readonly string[] => {
@@ -81,7 +85,7 @@ export function clientMetricsSubscription(configs: ReadonlyMap<string, string>):
   };
 }
 
-/** Errors: `ConfigError` for configurations that were never valid. */
+/** @throws ConfigError for configurations that were never valid. */
 export function describeClientMetrics(
   overrides: ReadonlyMap<string, string>,
   options: DescribeOptions = {},
@@ -97,7 +101,11 @@ export function describeClientMetrics(
     });
 }
 
-/** Splits a pattern of the form `client_id=…` into attribute and expression. Errors: `ConfigError`. */
+/**
+ * Splits a pattern of the form `client_id=…` into attribute and expression.
+ *
+ * @throws ConfigError
+ */
 function parsePattern(pattern: string): [string, string] {
   // Java's split drops empty strings at the end: "client_id=" has only one part.
   const parts = pattern.replace(/=+$/, '').split('=');

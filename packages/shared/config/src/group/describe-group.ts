@@ -18,7 +18,7 @@ import {
 import { groupConfigDef } from '../resource-defs.ts';
 import { groupValues } from './group-config.ts';
 
-/** Errors: `ConfigError` for overrides that were never valid. */
+/** @throws ConfigError for overrides that were never valid. */
 export function describeGroup(
   overrides: ReadonlyMap<string, string>,
   broker: DynamicBrokerConfig,

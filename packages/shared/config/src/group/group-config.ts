@@ -37,7 +37,7 @@ export interface GroupConfig {
 /**
  * Returns the effective configuration of a group. Overrides are limited to the broker's bounds, which may have changed since they were set.
  *
- * Errors: `ConfigError` for overrides that were never valid.
+ * @throws ConfigError for overrides that were never valid.
  */
 export function resolveGroupConfig(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): GroupConfig {
   const values = groupValues(overrides, broker);
@@ -66,7 +66,11 @@ export function resolveGroupConfig(overrides: ReadonlyMap<string, string>, broke
   };
 }
 
-/** Returns all values of a group by name. Errors: `ConfigError`. */
+/**
+ * Returns all values of a group by name.
+ *
+ * @throws ConfigError
+ */
 export function groupValues(
   overrides: ReadonlyMap<string, string>,
   broker: BrokerConfig,

@@ -39,7 +39,11 @@ export function kafkaProviders(env: Environment): ConfigProviderFactory {
   };
 }
 
-/** Returns the provider parameter that restricts what the provider may read. Errors: ConfigError if the parameter is misspelled, because the provider would then read everything. */
+/**
+ * Returns the provider parameter that restricts what the provider may read.
+ *
+ * @throws ConfigError if the parameter is misspelled, because the provider would then read everything.
+ */
 function restriction(parameters: ReadonlyMap<string, string>, name: string): string | undefined {
   const wrong = [...parameters.keys()].find(
     (given) => misspelledName(given, [name]) !== undefined || (given !== name && /allow|white|deny/i.test(given)),
@@ -98,7 +102,9 @@ function directoryProvider(allowed: (path: string) => string | undefined): Confi
 
 /**
  * Returns a function that maps a path to the one to read, or to undefined if `allowed.paths` does not cover it. Without `allowed.paths`, every
- * path may be read. Errors: ConfigError.
+ * path may be read.
+ *
+ * @throws ConfigError
  */
 function allowedPaths(text: string | undefined): (path: string) => string | undefined {
   if (text === undefined || text === '') return (path) => path;

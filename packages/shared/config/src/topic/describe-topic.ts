@@ -21,7 +21,11 @@ import { topicValues } from './topic-config.ts';
 
 type Configs = ReadonlyMap<string, string>;
 
-/** Describes a topic on this broker. Errors: `ConfigError` for overrides that were never valid. */
+/**
+ * Describes a topic on this broker.
+ *
+ * @throws ConfigError for overrides that were never valid.
+ */
 export function describeTopic(
   overrides: Configs,
   broker: DynamicBrokerConfig,

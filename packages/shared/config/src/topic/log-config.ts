@@ -101,7 +101,11 @@ export function buildLogConfig(values: ConfigValues<TopicConfigValues>): LogConf
   };
 }
 
-/** Parses the configurations of a topic that apply to logs, with Kafka's defaults for the others. Errors: `ConfigError`. */
+/**
+ * Parses the configurations of a topic that apply to logs, with Kafka's defaults for the others.
+ *
+ * @throws ConfigError
+ */
 export function parseLogConfig(texts: Readonly<Record<string, string>> = {}): LogConfig {
   return buildLogConfig(new ConfigValues(topicConfigDef.parse(new Map(Object.entries(texts)))));
 }

@@ -24,7 +24,7 @@ export type ThrottledReplicas = '*' | readonly ThrottledReplica[];
 /**
  * Returns the effective configuration of a topic. Overrides that are not topic configurations are ignored.
  *
- * Errors: `ConfigError`, but never for overrides that passed `validateTopicConfigs` with this broker.
+ * @throws ConfigError, but never for overrides that passed `validateTopicConfigs` with this broker.
  */
 export function resolveTopicConfig(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): TopicConfig {
   const values = topicValues(overrides, broker);
@@ -36,7 +36,11 @@ export function resolveTopicConfig(overrides: ReadonlyMap<string, string>, broke
   };
 }
 
-/** Returns all values of a topic by name. Errors: `ConfigError`. */
+/**
+ * Returns all values of a topic by name.
+ *
+ * @throws ConfigError
+ */
 export function topicValues(
   overrides: ReadonlyMap<string, string>,
   broker: BrokerConfig,

@@ -23,7 +23,11 @@ export function isTieredTopic(configs: ReadonlyMap<string, string>): boolean {
   return storedTopicValue(ENABLE, configs.get(ENABLE)) === true;
 }
 
-/** `existing` are the previous configurations of the topic. Errors: `ConfigError`. */
+/**
+ * `existing` are the previous configurations of the topic.
+ *
+ * @throws ConfigError
+ */
 export function checkTieredTopic(
   values: ConfigValues<TopicConfigValues>,
   isSystemEnabled: boolean,
@@ -52,12 +56,16 @@ export function checkTieredTopic(
   if (values.get('remote.log.copy.disable')) checkSameRetention(values);
 }
 
-/** Checks the defaults that a broker with tiered storage gives its topics. Errors: `ConfigError`. */
+/**
+ * Checks the defaults that a broker with tiered storage gives its topics.
+ *
+ * @throws ConfigError
+ */
 export function checkTieredDefaults(broker: BrokerConfig): void {
   checkLocalRetention(topicValues(new Map(), broker));
 }
 
-/** Errors: `ConfigError` if more would be retained locally than in the whole log. */
+/** @throws ConfigError if more would be retained locally than in the whole log. */
 function checkLocalRetention(values: ConfigValues<TopicConfigValues>): void {
   for (const unit of UNITS) {
     const name = `local.retention.${unit}` as const;

@@ -43,7 +43,9 @@ export class Attempts {
   }
 
   /**
-   * Calls `attempt` until it resolves. Errors: the last error after `timeoutMs`; immediately an error that is not retriable.
+   * Calls `attempt` until it resolves.
+   *
+   * @throws the last error after `timeoutMs`; immediately an error that is not retriable.
    */
   async repeat<T>(attempt: () => Promise<T>, timeoutMs: number): Promise<T> {
     const deadlineMs = this.#clock.monotonicMs() + timeoutMs;

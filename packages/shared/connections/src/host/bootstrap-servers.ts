@@ -73,7 +73,11 @@ export class BootstrapServers {
     this.#needsLookUp = typeof this.#bootstrap === 'function';
   }
 
-  /** Looks up the bootstrap addresses with the configured function. Returns undefined if no lookup is needed. Errors: TransportError if the function fails and no address is known. */
+  /**
+   * Looks up the bootstrap addresses with the configured function. Returns undefined if no lookup is needed.
+   *
+   * @throws TransportError if the function fails and no address is known.
+   */
   lookUp(): Promise<void> | undefined {
     const bootstrap = this.#bootstrap;
     if (!this.#needsLookUp || this.#isClosed || typeof bootstrap !== 'function') return undefined;

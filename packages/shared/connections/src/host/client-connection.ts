@@ -102,8 +102,8 @@ export class ClientConnection {
 
   /**
    * Connects, negotiates versions and authenticates.
-   * Errors: TransportError REFUSED (nothing listens at the address), CONNECT (other failures to connect), DISCONNECTED, TIMEOUT, UNSUPPORTED_VERSION,
-   * AUTHENTICATION (the node rejects the credentials or the certificate, or has not proved its own).
+   *
+   * @throws TransportError REFUSED (nothing listens at the address), CONNECT (other failures to connect), DISCONNECTED, TIMEOUT, UNSUPPORTED_VERSION, AUTHENTICATION (the node rejects the credentials or the certificate, or has not proved its own).
    */
   static async open(address: Address, options: ClientConnectionOptions): Promise<ClientConnection> {
     const connection = new ClientConnection(address, options);
@@ -163,7 +163,11 @@ export class ClientConnection {
     return this.#requests.size;
   }
 
-  /** Returns the highest version of an API that both sides support. Errors: TransportError UNSUPPORTED_VERSION. */
+  /**
+   * Returns the highest version of an API that both sides support.
+   *
+   * @throws TransportError UNSUPPORTED_VERSION.
+   */
   versionOf(api: ApiInfo): number {
     const version = this.#versions.highestCommon(api);
     if (version !== undefined) return version;
@@ -176,7 +180,8 @@ export class ClientConnection {
   /**
    * Sends a request in the highest version that both sides support. Resolves with the response, even if it contains error codes. The caller owns
    * the response and may keep views of it.
-   * Errors: TransportError TIMEOUT, DISCONNECTED, UNSUPPORTED_VERSION, TOO_MANY_REQUESTS, BAD_RESPONSE; all but UNSUPPORTED_VERSION are retriable.
+   *
+   * @throws TransportError TIMEOUT, DISCONNECTED, UNSUPPORTED_VERSION, TOO_MANY_REQUESTS, BAD_RESPONSE; all but UNSUPPORTED_VERSION are retriable.
    */
   async send<Request, Response>(
     api: Api<Request, Response>,
@@ -199,7 +204,11 @@ export class ClientConnection {
     return this.#sendInOrder(api, request, timeoutMs, use);
   }
 
-  /** Sends a request that has no response. Resolves once the bytes have left this process. Errors: the same as for `send`. */
+  /**
+   * Sends a request that has no response. Resolves once the bytes have left this process.
+   *
+   * @throws the same errors as `send`.
+   */
   async post<Request>(api: Api<Request, unknown>, request: Request): Promise<void> {
     const pending = this.#session?.pending();
     if (pending !== undefined) await this.#ended(pending);
@@ -240,7 +249,11 @@ export class ClientConnection {
     this.#options.onVersions?.(response);
   }
 
-  /** Waits for an authentication, and closes the connection if it fails. Errors: the same as for `SaslSession.authenticate`. */
+  /**
+   * Waits for an authentication, and closes the connection if it fails.
+   *
+   * @throws the same errors as `SaslSession.authenticate`.
+   */
   async #ended(authentication: Promise<void> | undefined): Promise<void> {
     await authentication?.catch((error: TransportError) => {
       throw this.#fail(error.code, error.message, error.cause);

@@ -38,7 +38,7 @@ const ENVIRONMENT = { clock: systemClock, random: systemRandom, logger: silentLo
 const CLIENT_CONTEXT = 'KafkaClient';
 const PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
 
-/** Errors: `ConfigError`. */
+/** @throws ConfigError */
 export function clientSecurity(properties: ReadonlyMap<string, string>): ClientSecurity {
   const protocol = (properties.get('security.protocol') ?? 'PLAINTEXT').toUpperCase();
   if (!PROTOCOLS.includes(protocol))
@@ -90,7 +90,11 @@ function loginModule(configured: string | undefined, mechanism: string): LoginMo
   throw new ConfigError('sasl.jaas.config', null, text, text);
 }
 
-/** Returns an OAUTHBEARER client for the `sasl.oauthbearer.*` and `sasl.login.*` configurations. Errors: `ConfigError`. */
+/**
+ * Returns an OAUTHBEARER client for the `sasl.oauthbearer.*` and `sasl.login.*` configurations.
+ *
+ * @throws ConfigError
+ */
 export function oauthClient(properties: ReadonlyMap<string, string>, module?: LoginModule): SaslClient {
   const configs = parseSecurityConfigs(properties);
   return bearerLogin(
@@ -104,7 +108,8 @@ export function oauthClient(properties: ReadonlyMap<string, string>, module?: Lo
  *
  * The realm comes from krb5.conf. The file's path can be set with `java.security.krb5.conf` in `KAFKA_OPTS` or with KRB5_CONFIG, and defaults to /etc/krb5.conf.
  * If `serviceName` is null, the login module's option applies.
- * Errors: `ConfigError`.
+ *
+ * @throws ConfigError
  */
 export function kerberosClient(module: LoginModule, serviceName: string | null): SaslClient {
   const { KRB5_CONFIG: file } = process.env;

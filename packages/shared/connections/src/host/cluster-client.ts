@@ -104,7 +104,7 @@ export class ClusterClient {
   /** When the last metadata arrived. */
   #updatedAtMs: number;
 
-  /** Errors: ConfigError without bootstrap servers. */
+  /** @throws ConfigError without bootstrap servers. */
   constructor({ bootstrap, seen = { addresses: [] }, ...settings }: ClusterClientOptions) {
     if (typeof bootstrap !== 'function' && bootstrap.length === 0)
       throw new ConfigError('bootstrap', '[]', 'at least one address is required');
@@ -125,7 +125,11 @@ export class ClusterClient {
     this.#refreshes = new Attempts(this.settings.retry, this.settings);
   }
 
-  /** Sends a request to one broker, after finding its address if necessary. Errors: the same as for `NodeChannel.send`. */
+  /**
+   * Sends a request to one broker, after finding its address if necessary.
+   *
+   * @throws the same errors as `NodeChannel.send`.
+   */
   send<Request, Response>(
     nodeId: number,
     api: Api<Request, Response>,
@@ -157,7 +161,9 @@ export class ClusterClient {
 
   /**
    * Sends a request to any broker that accepts connections. Successive calls use different brokers until the metadata changes, because a broker that
-   * is cut off from the cluster may return outdated responses. Errors: the same as for `NodeChannel.send`.
+   * is cut off from the cluster may return outdated responses.
+   *
+   * @throws the same errors as `NodeChannel.send`.
    */
   async sendToAny<Request, Response>(
     api: Api<Request, Response>,
@@ -196,8 +202,9 @@ export class ClusterClient {
   }
 
   /**
-   * Sends a request to a broker or bootstrap server that is connected already. Resolves with undefined if there is none. Errors: the same as for
-   * `NodeChannel.send`.
+   * Sends a request to a broker or bootstrap server that is connected already. Resolves with undefined if there is none.
+   *
+   * @throws the same errors as `NodeChannel.send`.
    */
   async sendToConnected<Request, Response>(
     api: Api<Request, Response>,
@@ -209,7 +216,11 @@ export class ClusterClient {
     return (this.#urgent.connected() ?? this.#brokers.connected() ?? bootstrap)?.send(api, request, timeoutMs);
   }
 
-  /** Sends a request that has no response: Produce with acks=0. Resolves once the bytes have left this process. Errors: the same as for `NodeChannel.send`. */
+  /**
+   * Sends a request that has no response: Produce with acks=0. Resolves once the bytes have left this process.
+   *
+   * @throws the same errors as `NodeChannel.send`.
+   */
   async post<Request>(nodeId: number, api: Api<Request, unknown>, request: Request): Promise<void> {
     try {
       await this.#brokers.to(nodeId).post(api, request);
@@ -233,7 +244,8 @@ export class ClusterClient {
 
   /**
    * Resolves with the leader of a partition, and requests metadata until the leader is known. If the previous leader has rejected a request, call `metadata.markStale` first.
-   * Errors: after `timeoutMs` the last ApiError or TransportError; immediately an error that is not retriable.
+   *
+   * @throws after `timeoutMs` the last ApiError or TransportError; immediately an error that is not retriable.
    */
   async leaderOf(
     topic: string,

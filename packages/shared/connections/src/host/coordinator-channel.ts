@@ -37,8 +37,9 @@ export class CoordinatorChannel {
   /**
    * Sends a request to the coordinator. If the coordinator is unknown, looks it up first.
    * Call `forget` if the response says that the broker is not the coordinator. For `isLongPoll`, see `ClusterClient.sendLongPoll`.
-   * Errors: the same as for `NodeChannel.send`; ApiError when no coordinator is found within
-   * `request.timeout.ms`.
+   *
+   * @throws the same errors as `NodeChannel.send`.
+   * @throws ApiError when no coordinator is found within `request.timeout.ms`.
    */
   async send<Request, Response>(
     api: Api<Request, Response>,

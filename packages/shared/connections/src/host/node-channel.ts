@@ -75,14 +75,23 @@ export class NodeChannel {
     return this.#attempts.delayMs;
   }
 
-  /** Sends a request, after connecting if necessary. Errors: TransportError as for `ClientConnection`, or UNKNOWN_ADDRESS; StateError once closed. */
+  /**
+   * Sends a request, after connecting if necessary.
+   *
+   * @throws TransportError as for `ClientConnection`, or UNKNOWN_ADDRESS.
+   * @throws StateError once closed.
+   */
   send<Request, Response>(api: Api<Request, Response>, request: Request, timeoutMs?: number): Promise<Response> {
     const sendOver = (connection: ClientConnection): Promise<Response> => connection.send(api, request, timeoutMs);
     const connection = this.#usable();
     return connection === undefined ? this.#connect().then(sendOver) : sendOver(connection);
   }
 
-  /** Sends a request that has no response. Resolves once the bytes have left this process. Errors: the same as for `send`. */
+  /**
+   * Sends a request that has no response. Resolves once the bytes have left this process.
+   *
+   * @throws the same errors as `send`.
+   */
   async post<Request>(api: Api<Request, unknown>, request: Request): Promise<void> {
     return (this.#usable() ?? (await this.#connect())).post(api, request);
   }

@@ -32,7 +32,11 @@ export class NodeChannels {
     this.#callbacks = callbacks;
   }
 
-  /** Returns the channel to a node. Errors: StateError once closed. */
+  /**
+   * Returns the channel to a node.
+   *
+   * @throws StateError once closed.
+   */
   to(nodeId: number): NodeChannel {
     this.#checkOpen();
     return getOrInsert(this.#channels, nodeId, () => {
@@ -46,14 +50,22 @@ export class NodeChannels {
     });
   }
 
-  /** Returns a channel with a connection; undefined if there is none. Errors: StateError once closed. */
+  /**
+   * Returns a channel with a connection; undefined if there is none.
+   *
+   * @throws StateError once closed.
+   */
   connected(): NodeChannel | undefined {
     this.#checkOpen();
     for (const channel of this.#channels.values()) if (channel.inFlight !== undefined) return channel;
     return undefined;
   }
 
-  /** Sends a request to a node. Errors: the same as for `NodeChannel.send`. */
+  /**
+   * Sends a request to a node.
+   *
+   * @throws the same errors as `NodeChannel.send`.
+   */
   async send<Request, Response>(
     nodeId: number,
     api: Api<Request, Response>,

@@ -50,7 +50,8 @@ export class SaslSession {
 
   /**
    * Authenticates the connection. After an error, the connection must be closed, because this authentication may still be running.
-   * Errors: TransportError AUTHENTICATION if the server rejects the credentials, TIMEOUT, or those of `send`.
+   *
+   * @throws TransportError AUTHENTICATION if the server rejects the credentials, TIMEOUT, or those of `send`.
    */
   authenticate(): Promise<void> {
     const timedOut = (): never => {
@@ -87,7 +88,7 @@ export class SaslSession {
     this.#renewAtMs = lifetimeMs > 0 ? startMs + lifetimeMs * RENEWAL_FRACTION : Number.POSITIVE_INFINITY;
   }
 
-  /** Errors: ApiError if the server rejects the token, or those of `send`. */
+  /** @throws ApiError if the server rejects the token, or those of `send`. */
   async #exchange(authBytes: Uint8Array): Promise<SaslAuthenticateResponse> {
     const response = await this.#send(saslAuthenticateApi, newSaslAuthenticateRequest({ authBytes }));
     if (response.errorCode !== ErrorCode.NONE) throw new ApiError(response.errorCode, response.errorMessage);

@@ -30,9 +30,11 @@ export class Admission {
   }
 
   /**
-   * Admits a request or rejects it. Errors: HttpError.
+   * Admits a request or rejects it.
    *
    * Code path: gateway-request, step 3 — authenticates the caller, and applies the caller's limits on rate and concurrency.
+   *
+   * @throws HttpError
    */
   async enter(incoming: Incoming, address: string): Promise<AdmittedRequest> {
     const caller = (await this.#authentication?.callerOf(incoming, address)) ?? ANONYMOUS_CALLER;

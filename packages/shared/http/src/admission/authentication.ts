@@ -54,7 +54,11 @@ export class Authentication {
     return this.#options.allowsAnonymous;
   }
 
-  /** Returns the authenticated caller. Errors: HttpError 401 without valid credentials, 403 if a token lacks a scope, 429 after too many attempts, 503 if too many checks are pending. */
+  /**
+   * Returns the authenticated caller.
+   *
+   * @throws HttpError 401 without valid credentials, 403 if a token lacks a scope, 429 after too many attempts, 503 if too many checks are pending.
+   */
   async callerOf(incoming: Incoming, address = incoming.socket.remoteAddress): Promise<Caller> {
     const { users, tokens, nodes, allowsAnonymous } = this.#options;
     const forwarded = nodes?.callerOf(incoming);
@@ -107,7 +111,7 @@ export class Authentication {
     return caller;
   }
 
-  /** Errors: HttpError 401 if the certificate has expired since the connection was opened. */
+  /** @throws HttpError 401 if the certificate has expired since the connection was opened. */
   #certificateCaller(incoming: Incoming): Caller | undefined {
     const { certificates, clock } = this.#options;
     const socket = incoming.socket as TLSSocket;
@@ -138,7 +142,11 @@ function parseBasicCredentials(credentials: string): PasswordCredentials | undef
   return colon < 1 ? undefined : { username: text.slice(0, colon), password: text.slice(colon + 1) };
 }
 
-/** Returns the caller that a bearer token identifies, or undefined for an invalid token. Errors: HttpError 403 if the token lacks a scope. */
+/**
+ * Returns the caller that a bearer token identifies, or undefined for an invalid token.
+ *
+ * @throws HttpError 403 if the token lacks a scope.
+ */
 async function tokenCaller(check: BearerCheck, token: string): Promise<Caller | undefined> {
   const result = await new Promise<Checked>((resolve) => check(token, resolve));
   if ('user' in result) {

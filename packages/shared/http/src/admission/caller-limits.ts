@@ -29,7 +29,11 @@ export class CallerUsage {
     this.#limits = limits;
   }
 
-  /** Counts a request. Call the returned function once at its end. Errors: HttpError 429. */
+  /**
+   * Counts a request. Call the returned function once at its end.
+   *
+   * @throws HttpError 429.
+   */
   enter(caller: Caller, address: string, nowMs: number): () => void {
     const { requestsPerSecond, requestsInFlight } = this.#limits;
     const key = caller === ANONYMOUS_CALLER ? networkOf(address) : formatPrincipal(caller.principal);

@@ -44,7 +44,11 @@ export class PasswordAuthenticator {
     this.#clock = clock;
   }
 
-  /** Returns whether the password is right. Errors: HttpError 429 after too many wrong passwords, 503 if too many checks are pending. */
+  /**
+   * Returns whether the password is right.
+   *
+   * @throws HttpError 429 after too many wrong passwords, 503 if too many checks are pending.
+   */
   async check(network: string, credentials: PasswordCredentials): Promise<boolean> {
     const source = `${network} ${credentials.username}`;
     const key = `${source}:${credentials.password}`;

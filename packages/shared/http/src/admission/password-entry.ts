@@ -28,7 +28,7 @@ export class PasswordEntry {
   /** The HMAC of the right password. For a hashed entry, it is undefined until a client has sent that password. */
   #digest: Buffer | undefined;
 
-  /** Errors: ConfigError for a form that is not supported. */
+  /** @throws ConfigError for a form that is not supported. */
   constructor(user: string, text: string) {
     const refused = REFUSED.exec(text)?.[1];
     if (refused !== undefined)

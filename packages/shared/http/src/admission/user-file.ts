@@ -21,7 +21,11 @@ export class UserFile {
   /** A decoy entry that is checked in place of an unknown user's password, so that the response time does not reveal which users exist. */
   readonly #decoy = new PasswordEntry('', crypto().randomUUID());
 
-  /** Only users with one of `allowedRoles` may authenticate; `*` allows all users. If `hasRoles` is false, commas are part of the passwords. Errors: ConfigError. */
+  /**
+   * Only users with one of `allowedRoles` may authenticate; `*` allows all users. If `hasRoles` is false, commas are part of the passwords.
+   *
+   * @throws ConfigError
+   */
   constructor(path: string, allowedRoles: readonly string[], clock: Clock, logger: Logger, hasRoles = true) {
     const parse = (text: string) => parseUsers(text, hasRoles);
     this.#allowedRoles = allowedRoles;

@@ -53,7 +53,11 @@ function reasonOf({ type, expected, input }: v.BaseIssue<unknown>): string {
 
 const CONFIG = { abortEarly: true, message: reasonOf };
 
-/** Returns the value as the schema converts it. `at` is its path in the body. Errors: those of `refuse`, which by default is HttpError 400. */
+/**
+ * Returns the value as the schema converts it. `at` is its path in the body.
+ *
+ * @throws the errors of `refuse`, which by default is HttpError 400.
+ */
 export function check<Value>(schema: Schema<Value>, value: unknown, refuse = badRequest, at: Path = []): Value {
   const result = v.safeParse(schema, value, CONFIG);
   if (result.success) return result.output;
@@ -64,7 +68,11 @@ export function check<Value>(schema: Schema<Value>, value: unknown, refuse = bad
   throw refuse({ kind: kindOf(issue, path), path, reason, message: `${field || 'The request body'} ${reason}` });
 }
 
-/** Checks the declared query parameters and ignores all others. A list schema gets all values of its parameter, and any other schema gets only the first value. Errors: as for `check`. */
+/**
+ * Checks the declared query parameters and ignores all others. A list schema gets all values of its parameter, and any other schema gets only the first value.
+ *
+ * @throws the same errors as `check`.
+ */
 export function checkQuery<Entries extends v.ObjectEntries>(
   entries: Entries,
   query: URLSearchParams,

@@ -2,7 +2,11 @@
 import { nearest } from '@skarab/base';
 import { HttpError } from '../http-error.ts';
 
-/** Rejects query parameters that the route does not declare, because they would otherwise be silently ignored. Errors: HttpError 400. */
+/**
+ * Rejects query parameters that the route does not declare, because they would otherwise be silently ignored.
+ *
+ * @throws HttpError 400.
+ */
 export function checkParameters(declared: object, query: URLSearchParams): void {
   if (query.size === 0) return;
   const known = Object.keys(declared);

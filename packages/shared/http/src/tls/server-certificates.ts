@@ -33,7 +33,7 @@ export class ServerCertificates {
   #onReplaced: (options: TlsOptions) => void = () => {};
   #timer: Timer | undefined;
 
-  /** Errors: ConfigError. */
+  /** @throws ConfigError */
   constructor(options: CertificateOptions) {
     this.#options = options;
     this.#loadedFiles = this.#stateOfFiles();

@@ -138,7 +138,8 @@ export class Listener implements ServerListener {
 
   /**
    * Binds the port. New connections wait until `open` is called.
-   * Errors: TransportError LISTEN, whose message says how to fix the problem.
+   *
+   * @throws TransportError LISTEN, whose message says how to fix the problem.
    */
   bind(): Promise<void> {
     const { name, host, port, backlog, buffers = {} } = this.#options;

@@ -45,7 +45,7 @@ export class TlsAcceptor implements Acceptor {
   #server: Server;
   #requiresCertificate: boolean;
 
-  /** Errors: throws if a key, certificate, cipher or rule is invalid. */
+  /** @throws Error if a key, certificate, cipher or rule is invalid. */
   constructor(settings: TlsSettings) {
     this.settings = settings;
     this.principalOf = certificatePrincipal(settings.principalRules);

@@ -58,7 +58,8 @@ export class NetworkThreads {
 
   /**
    * Returns the acceptor of a listener. Each new connection goes to one of the first `threadCount()` threads, which all listeners share.
-   * Errors: ConfigError if the rules for principals are invalid.
+   *
+   * @throws ConfigError if the rules for principals are invalid.
    */
   acceptor(listener: string, settings: Omit<TlsSettings, 'clock'>, threadCount: () => number): Acceptor {
     const { principalRules, handshakeTimeoutMs } = settings;

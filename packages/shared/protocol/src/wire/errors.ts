@@ -34,7 +34,11 @@ export function unknownTag(struct: string, tag: number, version: number, positio
   return new ProtocolError(`${struct} has no tag ${tag} at version ${version}`, position);
 }
 
-/** Returns the value. Errors: `ApiError` if it is null, which the version does not allow. */
+/**
+ * Returns the value.
+ *
+ * @throws ApiError if it is null, which the version does not allow.
+ */
 export function notNull<T>(value: T | null, field: string, version: number): T {
   if (value === null)
     throw new ApiError(ErrorCode.UNSUPPORTED_VERSION, `${field} cannot be null at version ${version}`);

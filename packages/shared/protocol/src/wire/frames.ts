@@ -29,12 +29,12 @@ export function isKnownVersion(apiKey: number, version: number): boolean {
   return api !== undefined && version >= api.validVersions.min && version <= api.validVersions.max;
 }
 
-/** Errors: `ApiError` INVALID_REQUEST for an unknown API. */
+/** @throws ApiError INVALID_REQUEST for an unknown API. */
 export function requestHeaderVersion(apiKey: number, version: number): number {
   return isFlexible(apiKey, version) ? 2 : 1;
 }
 
-/** Errors: `ApiError` INVALID_REQUEST for an unknown API. */
+/** @throws ApiError INVALID_REQUEST for an unknown API. */
 export function responseHeaderVersion(apiKey: number, version: number): number {
   return apiKey !== ApiKey.API_VERSIONS && isFlexible(apiKey, version) ? 1 : 0;
 }
@@ -79,7 +79,11 @@ function limitedReader(frame: Uint8Array): Reader {
   return reader;
 }
 
-/** Decodes the header of a request. The version is not checked. Errors: `ApiError` INVALID_REQUEST for an unknown API. */
+/**
+ * Decodes the header of a request. The version is not checked.
+ *
+ * @throws ApiError INVALID_REQUEST for an unknown API.
+ */
 export function decodeRequestFrame(bytes: Uint8Array): RequestFrame {
   const body = limitedReader(bytes);
   const apiKey = body.int16();

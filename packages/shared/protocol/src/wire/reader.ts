@@ -2,7 +2,9 @@
  * Reads the protocol's big-endian primitives from a frame or other bytes.
  *
  * Every length is checked against the remaining bytes before anything is allocated, so that memory use is limited by the size of the
- * frame. Byte values are views of the frame, not copies. Errors: `ProtocolError`, never RangeError.
+ * frame. Byte values are views of the frame, not copies.
+ *
+ * @throws ProtocolError, never RangeError.
  */
 import type { Uuid } from '@skarab/base';
 import { ProtocolError } from './errors.ts';
@@ -300,12 +302,16 @@ export class Reader {
     return this.position + size;
   }
 
-  /** Errors: `ProtocolError` if the value does not end at the end of its tagged field. */
+  /** @throws ProtocolError if the value does not end at the end of its tagged field. */
   endTaggedField(end: number): void {
     if (this.position !== end) throw this.#error(`value does not end at ${end}, the end of its tagged field`);
   }
 
-  /** Adds an unknown tagged field to `found`. Errors: `ProtocolError` for tags out of order, which could not be written again. */
+  /**
+   * Adds an unknown tagged field to `found`.
+   *
+   * @throws ProtocolError for tags out of order, which could not be written again.
+   */
   unknownTaggedField(found: TaggedField[] | undefined, tag: number, end: number): TaggedField[] {
     const field = { tag, data: this.rawBytes(end - this.position) };
     if (found === undefined) return [field];
@@ -326,7 +332,7 @@ export class Reader {
     return found;
   }
 
-  /** Errors: `ProtocolError` if bytes remain. */
+  /** @throws ProtocolError if bytes remain. */
   expectEnd(): void {
     if (this.position !== this.end) throw this.#error(`${this.#end - this.#position} unexpected bytes at the end`);
   }

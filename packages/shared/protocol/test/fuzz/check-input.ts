@@ -11,7 +11,11 @@ import type { NamedCodec } from './corpus.ts';
 /** The limit is on CPU time, because the machine may have other load. */
 const MAX_MS = 250;
 
-/** Returns whether the bytes are a valid message. Errors: throws if the codec behaves incorrectly. */
+/**
+ * Returns whether the bytes are a valid message.
+ *
+ * @throws Error if the codec behaves incorrectly.
+ */
 export function checkInput(codec: NamedCodec, version: number, bytes: Uint8Array): boolean {
   const reader = new Reader(bytes);
   const start = cpuMs();

@@ -23,7 +23,11 @@ export interface DamageReport {
   stricter: number;
 }
 
-/** Compares `count` damaged messages. Errors: rejects for the first one that only we accept, or that is read differently. */
+/**
+ * Compares `count` damaged messages.
+ *
+ * @throws Error for the first one that only we accept, or that is read differently.
+ */
 export async function checkDamaged(
   corpus: readonly Sample[],
   subjects: readonly Subject[],

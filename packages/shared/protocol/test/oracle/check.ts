@@ -19,7 +19,11 @@ export interface Plan {
   readonly messages: number;
 }
 
-/** Compares all versions of a schema. Returns the number of messages. Errors: rejects at the first difference. */
+/**
+ * Compares all versions of a schema. Returns the number of messages.
+ *
+ * @throws rejects at the first difference.
+ */
 export async function checkSubject(subject: Subject, oracle: CodecOracle, plan: Plan): Promise<number> {
   const { low, high } = subject.schema.validVersions!;
   const checks: Promise<void>[] = [];

@@ -49,14 +49,22 @@ export class CodecOracle {
     return new CodecOracle(spawn(jvm.java, options, { stdio: 'pipe' }));
   }
 
-  /** Decodes a message and encodes it again. Errors: rejects with Kafka's message. */
+  /**
+   * Decodes a message and encodes it again.
+   *
+   * @throws Error with Kafka's message.
+   */
   async decode(className: string, version: number, bytes: Uint8Array): Promise<JavaReading> {
     const response = await this.#request('D', className, version, bytes);
     const end = 4 + response.readInt32BE(0);
     return { json: response.toString('utf8', 4, end), bytes: response.subarray(end) };
   }
 
-  /** Encodes a message given as JSON. Errors: rejects with Kafka's message. */
+  /**
+   * Encodes a message given as JSON.
+   *
+   * @throws Error with Kafka's message.
+   */
   encode(className: string, version: number, json: string): Promise<Buffer> {
     return this.#request('J', className, version, Buffer.from(json));
   }

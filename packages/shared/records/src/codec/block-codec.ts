@@ -89,7 +89,7 @@ export function encodeBlock(
 /**
  * Decodes the block `source[from, end)` to `target[to, limit)`, which a Snappy block must fill exactly. Returns the position after the output.
  *
- * Errors: `CorruptDataError` if the block is malformed or exceeds `limit`.
+ * @throws CorruptDataError if the block is malformed or exceeds `limit`.
  */
 export function decodeBlock(
   format: 'lz4' | 'snappy',

@@ -41,7 +41,7 @@ export function checkedLevel(type: 'gzip' | 'lz4' | 'zstd', level: number | unde
 /**
  * Decompresses `bytes` to at most `maxBytes`.
  *
- * Errors: `CorruptDataError` if the input is malformed, truncated, or larger than allowed.
+ * @throws CorruptDataError if the input is malformed, truncated, or larger than allowed.
  */
 export function decompress(
   type: CompressionType,

@@ -37,7 +37,7 @@ export class ReusedDecompressor {
    * Decompresses `bytes` to scratch space. Returns null if the caller must use the functions of node:zlib: for malformed input, trailing bytes, a large
    * result, or a version of Node that works differently.
    *
-   * Errors: `CorruptDataError` if the result exceeds `maxBytes`.
+   * @throws CorruptDataError if the result exceeds `maxBytes`.
    */
   decompress(bytes: Uint8Array, maxBytes: number): Uint8Array | null {
     // Create a new stream after an error, which destroys the old one.

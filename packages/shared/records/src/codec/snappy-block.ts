@@ -32,7 +32,7 @@ export interface SnappyPreamble {
 /**
  * Reads the preamble of the block `[from, end)`.
  *
- * Errors: `CorruptDataError` if the size is malformed, or too large for the length of the block.
+ * @throws CorruptDataError if the size is malformed, or too large for the length of the block.
  */
 export function readSnappyPreamble(bytes: Uint8Array, from: number, end: number): SnappyPreamble {
   let size = 0;

@@ -21,7 +21,11 @@ import type { CompressionType } from '../compression-type.ts';
 /** Large enough to make the cost of a thread switch negligible, and small enough to be processed in one turn. */
 const PIECE_BYTES = 1024 * 1024;
 
-/** Decompresses `bytes`, which must not change until the generator ends. Errors: `CorruptDataError` if malformed or larger than `maxBytes`. */
+/**
+ * Decompresses `bytes`, which must not change until the generator ends.
+ *
+ * @throws CorruptDataError if malformed or larger than `maxBytes`.
+ */
 export async function* decompressPieces(
   type: CompressionType,
   bytes: Uint8Array,

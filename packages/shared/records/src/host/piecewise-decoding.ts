@@ -10,7 +10,11 @@ export type Pause = () => Promise<void> | undefined;
 
 const SLICE_BYTES = 32 * 1024;
 
-/** Yields each piece after `decoder` has processed it. Errors: `CorruptDataError`, and those thrown by `decoder`. */
+/**
+ * Yields each piece after `decoder` has processed it.
+ *
+ * @throws CorruptDataError, and those thrown by `decoder`.
+ */
 export async function* decodeInPieces(
   batch: RecordBatch,
   decoder: { push(bytes: Uint8Array): void },

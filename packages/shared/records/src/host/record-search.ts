@@ -6,7 +6,11 @@ import type { RecordBatch } from '../record-batch.ts';
 import { type RecordOutline, RecordOutlineDecoder } from '../record-outline-decoder.ts';
 import { decodeInPieces, type Pause } from './piecewise-decoding.ts';
 
-/** Returns the first matching record, or null. Errors: `CorruptDataError`. */
+/**
+ * Returns the first matching record, or null.
+ *
+ * @throws CorruptDataError
+ */
 export async function findRecord(
   batch: RecordBatch,
   matches: (record: Readonly<RecordOutline>) => boolean,

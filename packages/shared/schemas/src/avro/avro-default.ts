@@ -6,7 +6,7 @@ import type { AvroNamedType, AvroType } from './avro-type.ts';
 /** The most steps that the check of defaults may take. Nested unions of records have exponentially many combinations. */
 const MAX_STEPS = 1_000_000;
 
-/** Errors: SchemaError if a default does not fit the type of its field, or if the check takes too many steps. */
+/** @throws SchemaError if a default does not fit the type of its field, or if the check takes too many steps. */
 export function checkDefaults(types: Iterable<AvroNamedType>): void {
   let steps = 0;
 

@@ -7,7 +7,7 @@ import { type AvroNamedType, type AvroType, isNamed } from './avro-type.ts';
 
 const NAME = /^[\p{L}_][\p{L}\p{N}_]*$/u;
 
-/** Errors: SchemaError if the name of the type, of a field or of a symbol has a character that Avro forbids. */
+/** @throws SchemaError if the name of the type, of a field or of a symbol has a character that Avro forbids. */
 export function checkNames(type: AvroNamedType): void {
   const fields = type.type === 'record' ? type.fields.map(({ name }) => name) : [];
   const symbols = type.type === 'enum' ? type.symbols : [];

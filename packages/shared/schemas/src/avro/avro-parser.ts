@@ -50,7 +50,11 @@ export class AvroParser {
     this.#names = names;
   }
 
-  /** Later documents may use the types of earlier ones. Errors: SchemaError. */
+  /**
+   * Later documents may use the types of earlier ones.
+   *
+   * @throws SchemaError
+   */
   parse(document: JsonNode): AvroType {
     this.#document = document;
     this.#definitions = undefined;

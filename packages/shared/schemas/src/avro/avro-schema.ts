@@ -14,7 +14,11 @@ export class AvroSchema implements ParsedSchema {
   readonly types: ReadonlyMap<string, AvroNamedType>;
   readonly #referenced: readonly string[];
 
-  /** Each of `references` must come after the schemas that it uses. Errors: SchemaError. */
+  /**
+   * Each of `references` must come after the schemas that it uses.
+   *
+   * @throws SchemaError
+   */
   constructor(text: string, references: readonly NamedSchema[] = []) {
     const types = new Map<string, AvroNamedType>();
     const parser = new AvroParser(types);
@@ -49,7 +53,7 @@ export class AvroSchema implements ParsedSchema {
     return formatAvro(this.root, { known: [], isNormalized, isSorted: true });
   }
 
-  /** Errors: SchemaError if a name is invalid, or if a default does not fit its type. */
+  /** @throws SchemaError if a name is invalid, or if a default does not fit its type. */
   validate(): void {
     for (const type of this.types.values()) checkNames(type);
     checkDefaults(this.types.values());

@@ -49,7 +49,11 @@ export class Comparisons {
   #count = 0;
   #steps = 0;
 
-  /** Returns the result of `compare`, or of an earlier call for the same objects. Errors: TooComplexError. */
+  /**
+   * Returns the result of `compare`, or of an earlier call for the same objects.
+   *
+   * @throws TooComplexError
+   */
   compare(schemas: readonly unknown[], compare: () => readonly Incompatibility[]): readonly Incompatibility[] {
     const key = schemas.map((schema) => this.#idOf(schema)).join();
     const known = this.#comparisons.get(key);
@@ -70,7 +74,11 @@ export class Comparisons {
     }
   }
 
-  /** Counts the steps of a search. Errors: TooComplexError. */
+  /**
+   * Counts the steps of a search.
+   *
+   * @throws TooComplexError
+   */
   search(steps: number): void {
     this.#steps += steps;
     if (this.#steps > MAX_STEPS) throw new TooComplexError();

@@ -11,8 +11,8 @@ import { ProtobufCompatibility } from './protobuf-compatibility.ts';
 /**
  * Returns the reasons why a reader with the schema `reader` may fail to read data written with the schema `writer`. An empty list means compatible.
  * `isLenient` affects only JSON Schema: it assumes that writers write only the properties that they describe, and that readers ignore unknown properties.
- * Errors: SchemaError if a Protobuf schema uses an undefined type.
  *
+ * @throws SchemaError if a Protobuf schema uses an undefined type.
  * @example
  * const isBackwardCompatible = incompatibilities(newer, older).length === 0;
  */

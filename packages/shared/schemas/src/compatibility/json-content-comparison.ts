@@ -14,7 +14,11 @@ interface Comparer {
   /** If true, a property is compared only if both sides have a schema for it. */
   readonly isLenient: boolean;
   readonly compare: (reader: JsonNode, writer: readonly JsonNode[], path: string) => readonly Incompatibility[];
-  /** Counts the steps of a search. Errors: TooComplexError. */
+  /**
+   * Counts the steps of a search.
+   *
+   * @throws TooComplexError
+   */
   readonly search: (steps: number) => void;
 }
 

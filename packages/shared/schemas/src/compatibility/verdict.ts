@@ -19,7 +19,8 @@ export interface Verdict {
 
 /**
  * Like `incompatibilities`, but reports only warnings for a change that Confluent's registry accepts. `isLenient` selects Confluent's policy LENIENT.
- * Errors: SchemaError if a Protobuf schema uses an undefined type.
+ *
+ * @throws SchemaError if a Protobuf schema uses an undefined type.
  */
 export function verdictOn(
   reader: ParsedSchema,

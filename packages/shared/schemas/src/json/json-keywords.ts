@@ -17,7 +17,7 @@ const SINGLES = ['items', 'additionalItems', 'additionalProperties', 'not'];
 const NEWER_SINGLES = ['contains', 'propertyNames', 'if', 'then', 'else', 'unevaluatedItems', 'unevaluatedProperties'];
 const DEPENDENCIES = ['dependencies', 'dependentSchemas'];
 
-/** Errors: SchemaError. */
+/** @throws SchemaError */
 export function checkKeywords(documents: JsonDocuments): void {
   const references = new JsonReferences();
   references.add(documents);

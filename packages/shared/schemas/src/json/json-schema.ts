@@ -9,7 +9,7 @@ export class JsonSchema implements ParsedSchema {
   /** Documents that a `$ref` may refer to, by URI. */
   readonly references: ReadonlyMap<string, JsonNode>;
 
-  /** Errors: SchemaError. */
+  /** @throws SchemaError */
   constructor(text: string, references: readonly NamedSchema[] = []) {
     this.root = parseDocument(text);
     this.references = new Map(references.map(({ name, text: referenced }) => [name, parseDocument(referenced)]));

@@ -49,7 +49,11 @@ export function membersOf(schema: JsonObject, keyword: string): JsonObject {
   return isJsonObject(members) ? members : NO_MEMBERS;
 }
 
-/** Parses JSON and keeps the order of members and the spelling of numbers. Errors: SchemaError if the text is invalid or exceeds a limit. */
+/**
+ * Parses JSON and keeps the order of members and the spelling of numbers.
+ *
+ * @throws SchemaError if the text is invalid or exceeds a limit.
+ */
 export function parseJson(text: string, { allowComments = false } = {}): JsonNode {
   return parseJsonTree(text, { allowsComments: allowComments, error: syntaxError }, (digits) => new JsonNumber(digits));
 }

@@ -9,7 +9,7 @@ export type OptionMessage = Map<string, OptionValue>;
 
 const MAX_DEPTH = 20;
 
-/** Errors: SchemaError. */
+/** @throws SchemaError */
 export function parseOptionValue(text: string): OptionValue {
   const tokens = new ProtoTokens(text);
   const value = takeValue(tokens, 0);
@@ -55,7 +55,11 @@ function extensionName(tokens: ProtoTokens): string {
   return `[${parts.join('/')}]`;
 }
 
-/** Sets `path[0].path[1]… = value`. A field that is set again becomes a list. Errors: SchemaError. */
+/**
+ * Sets `path[0].path[1]… = value`. A field that is set again becomes a list.
+ *
+ * @throws SchemaError
+ */
 export function assign(message: OptionMessage, path: readonly string[], value: OptionValue): void {
   checkDepth(path.length);
   const [name = '', ...rest] = path;

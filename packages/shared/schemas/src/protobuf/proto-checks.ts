@@ -5,7 +5,7 @@ import type { DescriptorProto, FileDescriptorProto } from '@bufbuild/protobuf/wk
 import { SchemaError } from '../schema.ts';
 import { protobufRuntime } from './runtime.ts';
 
-/** Errors: SchemaError if something is declared twice, or if a field of proto3 is required. */
+/** @throws SchemaError if something is declared twice, or if a field of proto3 is required. */
 export function checkDeclarations(file: FileDescriptorProto): void {
   checkUnique('The file', 'name', namesOf([...file.messageType, ...file.enumType, ...file.service]));
   for (const message of file.messageType) checkMessage(message, file.syntax === 'proto3');

@@ -6,7 +6,7 @@ import { boundedName, SchemaError } from '../schema.ts';
 const MAX_DEPTH = 32;
 const MAX_IMPORTS = 1000;
 
-/** Errors: SchemaError. */
+/** @throws SchemaError */
 export function checkLimits({ package: name, dependency, messageType, enumType, service }: FileDescriptorProto): void {
   if (boundedName(name).split('.').length > MAX_DEPTH)
     throw new SchemaError(`The package has more than ${MAX_DEPTH} parts`);
@@ -15,7 +15,7 @@ export function checkLimits({ package: name, dependency, messageType, enumType, 
   for (const message of messageType) checkMessage(message, name, 1);
 }
 
-/** Errors: SchemaError. */
+/** @throws SchemaError */
 export function checkDepth(depth: number): void {
   if (depth > MAX_DEPTH) throw new SchemaError(`Messages are nested deeper than ${MAX_DEPTH} levels`);
 }

@@ -41,7 +41,7 @@ export interface LinkedProto {
   readonly options: readonly Options[];
 }
 
-/** Errors: SchemaError. */
+/** @throws SchemaError */
 export function linkProto(parsed: FileDescriptorProto, imports: Imports): LinkedProto {
   return finishNow(linkInSteps(parsed, imports));
 }
@@ -143,7 +143,11 @@ class ProtoLinker {
     if (field.type !== Type.GROUP) field.type = kind === 'enum' ? Type.ENUM : Type.MESSAGE;
   }
 
-  /** Resolves the name of a message or enum to its full name with a leading dot. Errors: SchemaError if the type is not defined. */
+  /**
+   * Resolves the name of a message or enum to its full name with a leading dot.
+   *
+   * @throws SchemaError if the type is not defined.
+   */
   #resolve(name: string, scope: string): { typeName: string; kind: SymbolKind } {
     const found = this.#lookUp(name, scope) ?? this.#lookUpElsewhere(name, scope);
     if (found !== undefined && found.kind !== 'extension') return found;

@@ -39,7 +39,11 @@ interface FieldScope {
   readonly oneofIndex?: number;
 }
 
-/** Fills `layout`. Errors: SchemaError. */
+/**
+ * Fills `layout`.
+ *
+ * @throws SchemaError
+ */
 export function parseProto(name: string, text: string, layout = new ProtoLayout()): FileDescriptorProto {
   return new ProtoParser(text, layout).file(name);
 }

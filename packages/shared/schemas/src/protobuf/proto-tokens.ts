@@ -19,7 +19,7 @@ export class ProtoTokens {
   /** The next token, or '' at the end. */
   next = '';
 
-  /** Errors: SchemaError. */
+  /** @throws SchemaError */
   constructor(text: string) {
     this.#text = text;
     this.take();
@@ -108,7 +108,11 @@ export class ProtoTokens {
   }
 }
 
-/** Parses a decimal, hexadecimal or octal integer. Errors: SchemaError. */
+/**
+ * Parses a decimal, hexadecimal or octal integer.
+ *
+ * @throws SchemaError
+ */
 export function integerOf(token: string): bigint {
   if (/^0\d*[89]/.test(token)) throw new SchemaError(`Invalid octal number: ${token}`);
   return BigInt(/^0\d/.test(token) ? `0o${token.slice(1)}` : token);
@@ -124,7 +128,11 @@ const ESCAPES: Readonly<Record<string, string>> = {
   v: '\v',
 };
 
-/** Returns the bytes of a string literal. Errors: SchemaError. */
+/**
+ * Returns the bytes of a string literal.
+ *
+ * @throws SchemaError
+ */
 export function unquote(literal: string): Buffer {
   const parts = literal
     .slice(1, -1)

@@ -26,7 +26,11 @@ export class ProtobufSchema implements ParsedSchema {
   readonly #references: readonly NamedSchema[];
   #linked: LinkedProto | SchemaError | undefined;
 
-  /** Each of `references` must come after the schemas that it uses. `name` is the path of the file. Errors: SchemaError. */
+  /**
+   * Each of `references` must come after the schemas that it uses. `name` is the path of the file.
+   *
+   * @throws SchemaError
+   */
   constructor(text: string, references: readonly NamedSchema[] = [], name = 'schema.proto') {
     this.#layout = BASE64.test(text) ? undefined : new ProtoLayout();
     this.file = this.#layout === undefined ? decodeDescriptor(text, name) : parseProto(name, text, this.#layout);
@@ -63,12 +67,12 @@ export class ProtobufSchema implements ParsedSchema {
     }
   }
 
-  /** Errors: SchemaError if the schema was serialized and an import is missing, which may define its options. */
+  /** @throws SchemaError if the schema was serialized and an import is missing, which may define its options. */
   canonicalText(): string {
     return formatProto(this.file, this.#style());
   }
 
-  /** Errors: SchemaError if a type is missing. */
+  /** @throws SchemaError if a type is missing. */
   normalizedText(): string {
     return finishNow(this.normalizeInSteps());
   }
@@ -79,27 +83,43 @@ export class ProtobufSchema implements ParsedSchema {
     return yield* formatNormalized(this.#link());
   }
 
-  /** Errors: SchemaError if a type is missing, if something is declared twice, or if a field of proto3 is required. */
+  /** @throws SchemaError if a type is missing, if something is declared twice, or if a field of proto3 is required. */
   validate(): void {
     checkDeclarations(this.#link().file);
   }
 
-  /** The types of the file and of its imports. Errors: SchemaError if a type is missing. */
+  /**
+   * The types of the file and of its imports.
+   *
+   * @throws SchemaError if a type is missing.
+   */
   get types(): Registry {
     return this.#link().registry;
   }
 
-  /** Returns the canonical text without custom options and declarations of extensions. Errors: the same as for `canonicalText`. */
+  /**
+   * Returns the canonical text without custom options and declarations of extensions.
+   *
+   * @throws the same errors as `canonicalText`.
+   */
   textWithoutExtensions(): string {
     return formatProto(this.file, { ...this.#style(), withoutExtensions: true });
   }
 
-  /** The FileDescriptorProto that protoc would create, in base64. Errors: SchemaError if a type is missing. */
+  /**
+   * The FileDescriptorProto that protoc would create, in base64.
+   *
+   * @throws SchemaError if a type is missing.
+   */
   serializedText(): string {
     return serialize(this.#link().usable);
   }
 
-  /** Returns the full name of the message with these message indexes, outermost first. Errors: SchemaError if there is no such message. */
+  /**
+   * Returns the full name of the message with these message indexes, outermost first.
+   *
+   * @throws SchemaError if there is no such message.
+   */
   messageName(indexes: readonly number[]): string {
     const names: string[] = this.file.package === '' ? [] : [this.file.package];
     let messages: readonly DescriptorProto[] = this.file.messageType;
@@ -112,7 +132,11 @@ export class ProtobufSchema implements ParsedSchema {
     return names.join('.');
   }
 
-  /** Returns the message indexes of the message with this full name, outermost first. Errors: SchemaError if there is no such message. */
+  /**
+   * Returns the message indexes of the message with this full name, outermost first.
+   *
+   * @throws SchemaError if there is no such message.
+   */
   messageIndexes(name: string): number[] {
     const search = (messages: readonly DescriptorProto[], scope: string): number[] | undefined => {
       for (const [index, message] of messages.entries()) {
@@ -128,14 +152,22 @@ export class ProtobufSchema implements ParsedSchema {
     return indexes;
   }
 
-  /** Returns the message with this full name. Errors: SchemaError if there is no such message, or if the imports are incomplete. */
+  /**
+   * Returns the message with this full name.
+   *
+   * @throws SchemaError if there is no such message, or if the imports are incomplete.
+   */
   message(name: string): DescMessage {
     const message = this.findMessage(name);
     if (message === undefined) throw new SchemaError(`The schema has no message ${name}`);
     return message;
   }
 
-  /** Returns the message with this full name in this file or an import, if there is one. Errors: SchemaError if the imports are incomplete. */
+  /**
+   * Returns the message with this full name in this file or an import, if there is one.
+   *
+   * @throws SchemaError if the imports are incomplete.
+   */
   findMessage(name: string): DescMessage | undefined {
     return this.#link().registry.getMessage(name);
   }

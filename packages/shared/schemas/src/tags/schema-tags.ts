@@ -24,7 +24,9 @@ const MAX_TOTAL_LENGTH = 2_000_000;
 const DOCUMENTS = { AVRO: avroDocument, JSON: jsonDocument, PROTOBUF: protobufDocument };
 
 /**
- * Returns every record and field that has tags. `withReferences` includes the referenced types of an Avro schema. Errors: SchemaError if paths are too long.
+ * Returns every record and field that has tags. `withReferences` includes the referenced types of an Avro schema.
+ *
+ * @throws SchemaError if paths are too long.
  */
 export function tagsOf(schema: ParsedSchema, { withReferences = false } = {}): SchemaTags[] {
   const text = withReferences && schema instanceof AvroSchema ? schema.completeText() : schema.canonicalText();
@@ -46,7 +48,11 @@ export interface TagChange extends SchemaTags {
   readonly isRemoval: boolean;
 }
 
-/** Applies the changes in order and returns the new text of the schema. Errors: SchemaError if a path does not name exactly one record or field. */
+/**
+ * Applies the changes in order and returns the new text of the schema.
+ *
+ * @throws SchemaError if a path does not name exactly one record or field.
+ */
 export function withTags(schema: ParsedSchema, changes: readonly TagChange[]): string {
   const document = DOCUMENTS[schema.type](schema.canonicalText());
   const find = finderOf(document);

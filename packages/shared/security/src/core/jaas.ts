@@ -42,7 +42,11 @@ const ESCAPES: Readonly<Record<string, string>> = {
   v: '\v',
 };
 
-/** Parses the value of `sasl.jaas.config`, which must contain one login module. Errors: `StateError` with Kafka's text. */
+/**
+ * Parses the value of `sasl.jaas.config`, which must contain one login module.
+ *
+ * @throws StateError with Kafka's text.
+ */
 export function parseJaasConfig(text: string): LoginModule {
   const tokens = new Tokens(text);
   const modules: LoginModule[] = [];
@@ -53,7 +57,11 @@ export function parseJaasConfig(text: string): LoginModule {
   throw new StateError(`JAAS config property contains ${modules.length} login modules, should be 1 module`);
 }
 
-/** Parses a file with login contexts and returns the modules of each. Errors: `StateError`. */
+/**
+ * Parses a file with login contexts and returns the modules of each.
+ *
+ * @throws StateError
+ */
 export function parseJaasFile(text: string): ReadonlyMap<string, readonly LoginModule[]> {
   const tokens = new Tokens(text);
   const contexts = new Map<string, LoginModule[]>();
@@ -125,7 +133,7 @@ class Tokens {
     return this.#tokens[this.#position++];
   }
 
-  /** Errors: `StateError` if the next token is not `symbol`. */
+  /** @throws StateError if the next token is not `symbol`. */
   expect(symbol: string): void {
     if (!this.isSymbol(symbol)) {
       const found = this.isAtEnd ? 'end of file' : this.#tokens[this.#position]!.text;

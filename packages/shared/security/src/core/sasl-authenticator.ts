@@ -129,7 +129,8 @@ export class SaslAuthenticator {
 
   /**
    * Handles a frame for which `admit` returned `authenticate`; calls `onDone` exactly once, synchronously or later.
-   * Errors: throws `ProtocolError` or `ApiError` for a malformed frame.
+   *
+   * @throws ProtocolError or `ApiError` for a malformed frame.
    */
   authenticate(frame: Buffer, nowMs: number, onDone: (result: AuthenticationResult) => void): void {
     const finish = (result: AuthenticationResult): void => {

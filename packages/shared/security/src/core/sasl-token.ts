@@ -34,7 +34,11 @@ export function bareToken(frame: Uint8Array): ReceivedToken {
   };
 }
 
-/** Reads the token of a SaslAuthenticate request; undefined for any other request. Errors: `ProtocolError`, `ApiError` for a malformed one. */
+/**
+ * Reads the token of a SaslAuthenticate request; undefined for any other request.
+ *
+ * @throws ProtocolError, `ApiError` for a malformed one.
+ */
 export function requestedToken(frame: Uint8Array): ReceivedToken | undefined {
   const { apiKey, apiVersion, header, body } = decodeRequestFrame(frame);
   if (apiKey !== ApiKey.SASL_AUTHENTICATE || !isKnownVersion(apiKey, apiVersion)) return undefined;

@@ -5,7 +5,11 @@ import { type LoginModule, parseJaasFile } from '../core/jaas.ts';
 
 export const JAAS_FILE_PROPERTY = 'java.security.auth.login.config';
 
-/** Returns the modules of each login context; none if the property is not set. Errors: `ConfigError`. */
+/**
+ * Returns the modules of each login context; none if the property is not set.
+ *
+ * @throws ConfigError
+ */
 export function readJaasFile(
   systemProperties: ReadonlyMap<string, string>,
 ): ReadonlyMap<string, readonly LoginModule[]> {

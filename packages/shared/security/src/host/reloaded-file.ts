@@ -9,7 +9,7 @@ interface ReloadedFileOptions<Content> {
   /** The configuration that names the file. */
   readonly option: string;
   readonly path: string;
-  /** Errors: ConfigError. */
+  /** @throws ConfigError */
   readonly parse: (text: string) => Content;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -23,7 +23,7 @@ export class ReloadedFile<Content> {
   #state: string;
   #checkedMs: number;
 
-  /** Errors: ConfigError. */
+  /** @throws ConfigError */
   constructor(options: ReloadedFileOptions<Content>) {
     this.#options = options;
     this.#state = stateOfFile(options.path);

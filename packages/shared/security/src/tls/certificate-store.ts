@@ -8,7 +8,12 @@ import { crypto } from '@skarab/base';
 /** A private key with its certificate, which is followed by those of its issuers. */
 export interface KeyEntry {
   readonly alias: string;
-  /** Decrypts the key on demand, so that a trust store can be read without the key password. Errors: StorePasswordError, CorruptDataError. */
+  /**
+   * Decrypts the key on demand, so that a trust store can be read without the key password.
+   *
+   * @throws StorePasswordError
+   * @throws CorruptDataError
+   */
   readonly privateKey: () => KeyObject;
   readonly chain: readonly X509Certificate[];
 }

@@ -9,7 +9,11 @@ import { parsePrincipalMapper } from './principal-mapper.ts';
 /** Returns the principal of a certificate; undefined if no rule applies to its subject. */
 export type CertificatePrincipal = (certificate: X509Certificate) => Principal | undefined;
 
-/** `rules`: the value of `ssl.principal.mapping.rules`. Errors: ConfigError. */
+/**
+ * `rules`: the value of `ssl.principal.mapping.rules`.
+ *
+ * @throws ConfigError
+ */
 export function certificatePrincipal(rules: string): CertificatePrincipal {
   const nameOf = parsePrincipalMapper(rules);
   return (certificate) => {

@@ -20,7 +20,12 @@ export function isJks(bytes: Buffer): boolean {
   return bytes.length > 4 && bytes.readUInt32BE(0) === MAGIC;
 }
 
-/** Without a password, the integrity is not checked. Errors: StorePasswordError, CorruptDataError. */
+/**
+ * Without a password, the integrity is not checked.
+ *
+ * @throws StorePasswordError
+ * @throws CorruptDataError
+ */
 export function readJks(
   bytes: Buffer,
   password: string | undefined,

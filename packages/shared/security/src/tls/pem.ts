@@ -13,14 +13,22 @@ interface PemBlock {
 const block = /-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \1-----/g;
 const parameterLine = /^.*:.*$/gm;
 
-/** Returns the certificates in their order. Errors: those of node:crypto for invalid ones. */
+/**
+ * Returns the certificates in their order.
+ *
+ * @throws the errors of node:crypto for invalid ones.
+ */
 export function certificatesIn(text: string): X509Certificate[] {
   return blocksOf(text).flatMap(({ label, content }) =>
     label.endsWith('CERTIFICATE') ? [parseCertificate(content)] : [],
   );
 }
 
-/** Returns the private keys in their order. Errors: those of node:crypto for invalid keys and wrong passwords. */
+/**
+ * Returns the private keys in their order.
+ *
+ * @throws the errors of node:crypto for invalid keys and wrong passwords.
+ */
 export function privateKeysIn(text: string, password: string | undefined): KeyObject[] {
   return blocksOf(text).flatMap(({ label, content }) => {
     if (!label.endsWith('PRIVATE KEY')) return [];

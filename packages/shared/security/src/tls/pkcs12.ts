@@ -28,7 +28,10 @@ interface Bag {
   readonly attributes: ReadonlyMap<string, DerValue | undefined>;
 }
 
-/** Errors: StorePasswordError, CorruptDataError. */
+/**
+ * @throws StorePasswordError
+ * @throws CorruptDataError
+ */
 export function readPkcs12(
   bytes: Buffer,
   password: string | undefined,

@@ -16,7 +16,7 @@ const DEFAULT = 'DEFAULT';
 const ruleForm = /RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?)/y;
 const separator = /\s*(?:,\s*|$)/y;
 
-/** Errors: ConfigError for an invalid rule. */
+/** @throws ConfigError for an invalid rule. */
 export function parsePrincipalMapper(text: string): PrincipalMapper {
   const rules = parseRules(text.trim());
   return (name) => {

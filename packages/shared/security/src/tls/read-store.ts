@@ -9,7 +9,9 @@ import { readPkcs12 } from './pkcs12.ts';
 /**
  * Reads a JKS or PKCS #12 store. Java, too, recognizes the format by the content, not by the configured type. `password` may be undefined for a JKS
  * trust store; `keyPassword` is that of the private keys.
- * Errors: StorePasswordError, CorruptDataError.
+ *
+ * @throws StorePasswordError
+ * @throws CorruptDataError
  */
 export function readStore(bytes: Buffer, password: string | undefined, keyPassword = password): CertificateStore {
   return isJks(bytes) ? readJks(bytes, password, keyPassword) : readPkcs12(bytes, password, keyPassword);

@@ -15,7 +15,11 @@ export interface SslConfigs {
   get<K extends keyof BrokerConfigValues & string>(name: K): BrokerConfigValues[K];
 }
 
-/** Returns the contents of a file. Errors: those of node:fs. */
+/**
+ * Returns the contents of a file.
+ *
+ * @throws the errors of node:fs.
+ */
 export type FileReader = (path: string) => Buffer;
 
 type Option = 'ssl.keystore' | 'ssl.truststore';
@@ -30,7 +34,11 @@ const PASSWORD_FAULTS: Readonly<Record<string, string>> = {
 /** A cache of decrypted stores, keyed by the file's buffer and then by purpose and passwords. Decryption takes tens of milliseconds, which callers avoid by passing the same buffer again. */
 const decryptedStores = new WeakMap<Buffer, Map<string, CertificateStore>>();
 
-/** Loads the key store. Returns undefined if no key store is configured. Errors: ConfigError. */
+/**
+ * Loads the key store. Returns undefined if no key store is configured.
+ *
+ * @throws ConfigError
+ */
 export function loadKeyStore(configs: SslConfigs, readFile: FileReader): CertificateStore | undefined {
   const type = configs.get('ssl.keystore.type');
   const path = configs.get('ssl.keystore.location');
@@ -73,7 +81,11 @@ export function loadKeyStore(configs: SslConfigs, readFile: FileReader): Certifi
   }));
 }
 
-/** Returns the trusted certificates, or undefined if no trust store is configured, in which case the platform's CAs apply. Errors: ConfigError. */
+/**
+ * Returns the trusted certificates, or undefined if no trust store is configured, in which case the platform's CAs apply.
+ *
+ * @throws ConfigError
+ */
 export function loadTrustStore(configs: SslConfigs, readFile: FileReader): readonly X509Certificate[] | undefined {
   const type = configs.get('ssl.truststore.type');
   const path = configs.get('ssl.truststore.location');

@@ -47,7 +47,12 @@ const digests: Readonly<Record<string, string>> = {
 /** Limits the key derivation, which would otherwise block the event loop for seconds. Java writes stores with 10,000 iterations. */
 const MAX_ITERATIONS = 5_000_000;
 
-/** Decrypts by an AlgorithmIdentifier. Errors: StorePasswordError, CorruptDataError. */
+/**
+ * Decrypts by an AlgorithmIdentifier.
+ *
+ * @throws StorePasswordError
+ * @throws CorruptDataError
+ */
 export function decryptWithPassword(algorithm: DerValue | undefined, encrypted: Buffer, password: string): Buffer {
   const [id, parameters] = readElements(algorithm);
   const name = readObjectId(id);
@@ -65,7 +70,12 @@ export function decryptWithPassword(algorithm: DerValue | undefined, encrypted: 
   return plain;
 }
 
-/** Checks the MacData of a store. Errors: StorePasswordError, CorruptDataError. */
+/**
+ * Checks the MacData of a store.
+ *
+ * @throws StorePasswordError
+ * @throws CorruptDataError
+ */
 export function checkMac(macData: DerValue, content: Buffer, password: string): void {
   const [digestInfo, salt, count] = readElements(macData);
   const [algorithm, expected] = readElements(digestInfo);

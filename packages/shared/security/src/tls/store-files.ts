@@ -6,7 +6,7 @@ import { readNamedFile } from '@skarab/config';
 export class StoreFiles {
   readonly #read = new Map<string, { readonly state: string; readonly bytes: Buffer }>();
 
-  /** Errors: Node's error if the file cannot be read. */
+  /** @throws Node's error if the file cannot be read. */
   readonly read = (path: string): Buffer => {
     const state = stateOfFile(path);
     const known = this.#read.get(path);

@@ -28,7 +28,11 @@ export interface ServerTls {
 /** The values of `ssl.client.auth`. */
 export type ClientAuth = 'none' | 'requested' | 'required';
 
-/** Returns the options of a listener. Errors: ConfigError. */
+/**
+ * Returns the options of a listener.
+ *
+ * @throws ConfigError
+ */
 export function serverTlsOptions(configs: SslConfigs, clientAuth: ClientAuth, readFile: FileReader): ServerTls {
   const keyStore = loadKeyStore(configs, readFile);
   if (keyStore === undefined || keyStore.keys.length === 0) {
@@ -59,7 +63,8 @@ export function serverTlsOptions(configs: SslConfigs, clientAuth: ClientAuth, re
 
 /**
  * Returns the TLS context for connections to other nodes. With `mustTrustItself`, it also checks that two nodes with this configuration can connect to each other.
- * Errors: ConfigError.
+ *
+ * @throws ConfigError
  */
 export function clientTlsContext(configs: SslConfigs, readFile: FileReader, mustTrustItself: boolean): SecureContext {
   const keys = loadKeyStore(configs, readFile)?.keys ?? [];
@@ -93,7 +98,7 @@ function contextOptions(
   };
 }
 
-/** Errors: ConfigError if OpenSSL rejects a key or certificate that Java accepts, such as an RSA key of 1024 bits. */
+/** @throws ConfigError if OpenSSL rejects a key or certificate that Java accepts, such as an RSA key of 1024 bits. */
 function newContext(options: SecureContextOptions): SecureContext {
   try {
     return process.getBuiltinModule('node:tls').createSecureContext(options);
@@ -104,7 +109,11 @@ function newContext(options: SecureContextOptions): SecureContext {
   }
 }
 
-/** Returns the options for Node's TLS server, which selects among the certificates by the host that a client names. Errors: ConfigError. */
+/**
+ * Returns the options for Node's TLS server, which selects among the certificates by the host that a client names.
+ *
+ * @throws ConfigError
+ */
 export function nodeTlsOptions({ alternatives = [], ...options }: ServerTlsOptions): TlsOptions {
   if (alternatives.length === 0) return options;
   const standard = hostsOf(options);

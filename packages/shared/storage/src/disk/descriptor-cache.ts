@@ -49,7 +49,11 @@ export class DescriptorCache {
     if (this.#latest === owner) this.#latest = undefined;
   }
 
-  /** Calls `open`. If the process has no descriptors left, closes some and retries once. Errors: those of `open`. */
+  /**
+   * Calls `open`. If the process has no descriptors left, closes some and retries once.
+   *
+   * @throws the errors of `open`.
+   */
   withRoom<Result>(open: () => Result): Result {
     try {
       return open();
@@ -59,7 +63,11 @@ export class DescriptorCache {
     }
   }
 
-  /** Same as `withRoom` for an asynchronous `open`. Errors: rejects with those of `open`. */
+  /**
+   * Same as `withRoom` for an asynchronous `open`.
+   *
+   * @throws the errors of `open`.
+   */
   async withRoomFor<Result>(open: () => Promise<Result>): Promise<Result> {
     try {
       return await open();

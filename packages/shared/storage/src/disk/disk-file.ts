@@ -308,7 +308,11 @@ function readSome(fd: number, target: Uint8Array, position: number): Promise<num
 /** Makes the data written to a descriptor durable. */
 export const syncDescriptor: (fd: number) => Promise<void> = promisify(fdatasync);
 
-/** Returns false if the file did not exist. Errors: `StorageError`. */
+/**
+ * Returns false if the file did not exist.
+ *
+ * @throws StorageError
+ */
 export function deleteFile(path: string): boolean {
   try {
     unlinkSync(path);

@@ -6,7 +6,11 @@ import type { MemoryNode } from './memory-node.ts';
 
 /** The part of a storage that its files use. */
 export interface MemoryFileSystem {
-  /** Returns the node at a path. Without `create`, undefined if it is missing. Errors: `StorageError` if the directory is missing. */
+  /**
+   * Returns the node at a path. Without `create`, undefined if it is missing.
+   *
+   * @throws StorageError if the directory is missing.
+   */
   open(path: string, create: boolean): MemoryNode | undefined;
   write(path: string, node: MemoryNode, chunks: readonly Uint8Array[], position: number): void;
   truncate(path: string, node: MemoryNode, size: number): void;

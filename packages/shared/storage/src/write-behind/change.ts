@@ -17,7 +17,11 @@ export type Change =
 
 /** Applies lists of changes to a directory without blocking the event loop. It gets the next list only after the previous one has ended. */
 export interface ChangeWriter {
-  /** Applies the changes in order. Errors: rejects with `StorageError` at the first one that fails. */
+  /**
+   * Applies the changes in order.
+   *
+   * @throws StorageError at the first one that fails.
+   */
   apply(changes: readonly Change[]): Promise<void>;
   close(): Promise<void>;
 }
@@ -34,7 +38,7 @@ export class ChangeApplier {
     this.#storage = storage;
   }
 
-  /** Errors: `StorageError`. */
+  /** @throws StorageError */
   apply(change: Change): void {
     const storage = this.#storage;
     const { path } = change;

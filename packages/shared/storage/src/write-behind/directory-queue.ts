@@ -57,7 +57,11 @@ export class DirectoryQueue {
     return { bytes: this.#bytes, waitedMs };
   }
 
-  /** Queues a change, which owns its bytes from now on. Errors: `StorageError` of an earlier change. */
+  /**
+   * Queues a change, which owns its bytes from now on.
+   *
+   * @throws StorageError of an earlier change.
+   */
   add<C extends Change>(change: C): Numbered<C> {
     if (this.#failure !== undefined) throw this.#failure;
     const queued = { number: ++this.#lastNumber, change, actions: [] };
@@ -71,7 +75,7 @@ export class DirectoryQueue {
     return queued;
   }
 
-  /** Errors: `StorageError` of an earlier change. */
+  /** @throws StorageError of an earlier change. */
   lookUp(path: string): LookUp {
     if (this.#failure !== undefined) throw this.#failure;
     return this.#pending.lookUp(path, this.#startedNumber);

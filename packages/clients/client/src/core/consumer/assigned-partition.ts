@@ -170,7 +170,11 @@ export class AssignedPartition {
     this.#fetched.push(records);
   }
 
-  /** Hands out up to `max` records; undefined if there are none. Errors: CorruptDataError. */
+  /**
+   * Hands out up to `max` records; undefined if there are none.
+   *
+   * @throws CorruptDataError
+   */
   take(max: number): Delivery | undefined {
     while (this.#fetched.length > 0) {
       FetchedRecords.joinFirst(this.#fetched);

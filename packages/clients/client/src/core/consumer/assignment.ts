@@ -32,7 +32,11 @@ export class Assignment {
     return this.#partitions.get(nameOf(partition));
   }
 
-  /** Returns the assigned partition. Errors: StateError if the partition is not assigned to this consumer. */
+  /**
+   * Returns the assigned partition.
+   *
+   * @throws StateError if the partition is not assigned to this consumer.
+   */
   require(partition: TopicPartition): AssignedPartition {
     const found = this.get(partition);
     if (found === undefined) throw new StateError(`${nameOf(partition)} is not assigned to this consumer`);
@@ -64,7 +68,11 @@ export class Assignment {
     this.#ready.add(partition);
   }
 
-  /** Hands out the records of the next partition that has unread records. Partitions that the application is working on are skipped. Errors: CorruptDataError. */
+  /**
+   * Hands out the records of the next partition that has unread records. Partitions that the application is working on are skipped.
+   *
+   * @throws CorruptDataError
+   */
   take(max: number): Delivery | undefined {
     for (const partition of this.#ready) {
       if (partition.isPaused || partition.isSuspended || partition.delivery !== undefined) continue;

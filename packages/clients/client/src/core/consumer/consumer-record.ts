@@ -104,7 +104,11 @@ export class ConsumerRecord<Key = Buffer, Value = Buffer> {
     return { topic, partition, offset: offset + 1, leaderEpoch };
   }
 
-  /** The deserialized key, or null if the record has none. Errors: ClientError DESERIALIZATION. */
+  /**
+   * The deserialized key, or null if the record has none.
+   *
+   * @throws ClientError DESERIALIZATION.
+   */
   get key(): Key | null {
     if (this.#key === UNREAD) {
       const { key, keyContext } = this.#source;
@@ -113,7 +117,11 @@ export class ConsumerRecord<Key = Buffer, Value = Buffer> {
     return this.#key;
   }
 
-  /** The deserialized value. Null is a tombstone, which deletes the key from a compacted topic. Errors: ClientError DESERIALIZATION. */
+  /**
+   * The deserialized value. Null is a tombstone, which deletes the key from a compacted topic.
+   *
+   * @throws ClientError DESERIALIZATION.
+   */
   get value(): Value | null {
     if (this.#value === UNREAD) {
       const { value, valueContext } = this.#source;

@@ -61,7 +61,11 @@ export class FetchedRecords {
   #batch: RecordBatch | undefined;
   #reader: RecordReader | undefined;
 
-  /** `start` is the offset of the request. `aborted` is empty with read_uncommitted. Errors: CorruptDataError. */
+  /**
+   * `start` is the offset of the request. `aborted` is empty with read_uncommitted.
+   *
+   * @throws CorruptDataError
+   */
   constructor(
     source: RecordSource,
     bytes: Uint8Array,
@@ -104,9 +108,11 @@ export class FetchedRecords {
   }
 
   /**
-   * Adds up to `max` records to `target`, which is empty. Errors: CorruptDataError at damaged records, once those before them have been taken.
+   * Adds up to `max` records to `target`, which is empty.
    *
    * Code path: client-consume, step 6 — verifies checksums, skips markers and aborted records, and creates the record objects.
+   *
+   * @throws CorruptDataError at damaged records, once those before them have been taken.
    */
   take(max: number, target: ConsumerRecord<unknown, unknown>[]): void {
     this.#checkpoint = {
@@ -136,7 +142,11 @@ export class FetchedRecords {
     this.#next = position;
   }
 
-  /** Yields the batches with visible records, without decoding them. Use it instead of `take`. Errors: CorruptDataError. */
+  /**
+   * Yields the batches with visible records, without decoding them. Use it instead of `take`.
+   *
+   * @throws CorruptDataError
+   */
   *batches(): Generator<RecordBatch, void, undefined> {
     while (this.#at < this.#endAt) {
       const batch = batchAt(this.#bytes, this.#at);

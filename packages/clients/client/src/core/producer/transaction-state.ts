@@ -62,13 +62,21 @@ export class TransactionState {
     return this.#needsNewEpoch;
   }
 
-  /** Opens a transaction. Errors: StateError if the last one has not ended; the producer's fatal error. */
+  /**
+   * Opens a transaction.
+   *
+   * @throws StateError if the last one has not ended; the producer's fatal error.
+   */
   begin(): void {
     this.check('none');
     this.#phase = 'open';
   }
 
-  /** Checks that the producer is in this phase. Errors: the error that has failed the transaction or the producer, or else StateError. */
+  /**
+   * Checks that the producer is in this phase.
+   *
+   * @throws the error that has failed the transaction or the producer, or else StateError.
+   */
   check(phase: TransactionPhase): void {
     if (this.#phase === phase) return;
     if (this.#phase === 'fatal' || (this.#phase === 'failed' && phase !== 'none')) throw this.#error!;
@@ -121,7 +129,11 @@ export class TransactionState {
     return this.#error;
   }
 
-  /** Begins a commit or an abort. Errors: those of `check`. */
+  /**
+   * Begins a commit or an abort.
+   *
+   * @throws the errors of `check`.
+   */
   beginEnd(isCommit: boolean): void {
     const next = isCommit ? 'committing' : 'aborting';
     // A commit or an abort may be repeated after a timeout, because the outcome of the first attempt is unknown.

@@ -43,12 +43,20 @@ export class ShareRecord<Key = Buffer, Value = Buffer> extends ConsumerRecord<Ke
     this.#lifetime.end();
   }
 
-  /** Asks the broker to deliver the record again, to any member. Errors: StateError unless a loop or handler is still working on the record. */
+  /**
+   * Asks the broker to deliver the record again, to any member.
+   *
+   * @throws StateError unless a loop or handler is still working on the record.
+   */
   release(): void {
     this.#decide(AcknowledgeType.RELEASE);
   }
 
-  /** Asks the broker never to deliver the record again, because it cannot be processed. Errors: the same as for `release`. */
+  /**
+   * Asks the broker never to deliver the record again, because it cannot be processed.
+   *
+   * @throws the same errors as `release`.
+   */
   reject(): void {
     this.#decide(AcknowledgeType.REJECT);
   }

@@ -11,7 +11,11 @@ import {
 import { isObject, isWrapped, setField } from './avro-value.ts';
 import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';
 
-/** Returns a new value for a default in a schema. Errors: SchemaError if the default does not have the type. */
+/**
+ * Returns a new value for a default in a schema.
+ *
+ * @throws SchemaError if the default does not have the type.
+ */
 export function defaultValue(type: AvroType, node: JsonNode, logicalTypes: LogicalTypes): unknown {
   const value = plainValue(type, node, logicalTypes);
   return logicalTypeOf(type, logicalTypes)?.fromAvro(value, type) ?? value;

@@ -1,5 +1,7 @@
 /**
- * Reads the primitives of Avro's binary encoding. Errors: CorruptDataError at the end of the bytes.
+ * Reads the primitives of Avro's binary encoding.
+ *
+ * @throws CorruptDataError at the end of the bytes.
  */
 import { Buffer } from 'node:buffer';
 import { addDecodedItems, CorruptDataError } from '@skarab/base';

@@ -30,7 +30,11 @@ import { branchOf, type Fields, isFields, isFloat, isInt, isLong, isObject, isTe
 import { avroWriter } from './avro-writer.ts';
 import { decimal } from './logical-types.ts';
 
-/** Encodes a JSON value in binary, after `prefix`. Errors: TypeError that names the part of the value that does not fit the schema. */
+/**
+ * Encodes a JSON value in binary, after `prefix`.
+ *
+ * @throws TypeError that names the part of the value that does not fit the schema.
+ */
 export function avroFromJson(type: AvroType, value: unknown, prefix: Uint8Array, isReadable = false): Buffer {
   const output = new AvroOutput();
   output.start(prefix);
@@ -38,7 +42,11 @@ export function avroFromJson(type: AvroType, value: unknown, prefix: Uint8Array,
   return output.finish();
 }
 
-/** Decodes a binary value to JSON. The readable form rejects trailing bytes, because its callers only guess that the bytes are Avro. Errors: CorruptDataError. */
+/**
+ * Decodes a binary value to JSON. The readable form rejects trailing bytes, because its callers only guess that the bytes are Avro.
+ *
+ * @throws CorruptDataError
+ */
 export function avroToJson(type: AvroType, bytes: Uint8Array, at: number, isReadable = false): unknown {
   const input = new AvroInput();
   input.start(bytes, at);

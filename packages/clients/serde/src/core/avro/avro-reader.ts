@@ -24,7 +24,12 @@ import type { LogicalTypes } from './logical-types.ts';
 
 type Read = (input: AvroInput) => unknown;
 
-/** Reads the value that starts at this position. Errors: CorruptDataError; SchemaError if the value cannot be read as the reader's type. */
+/**
+ * Reads the value that starts at this position.
+ *
+ * @throws CorruptDataError
+ * @throws SchemaError if the value cannot be read as the reader's type.
+ */
 export type AvroReader = (bytes: Uint8Array, at: number) => unknown;
 
 export function avroReader(writer: AvroType, reader: AvroType, logicalTypes: LogicalTypes): AvroReader {

@@ -23,7 +23,11 @@ type Write = (output: AvroOutput, value: unknown) => void;
 /** Thrown for a value that does not fit its type. It has no details, because `mismatch` finds them later if they are needed. */
 class InvalidValue extends Error {}
 
-/** Writes `prefix` and the value. Errors: TypeError that names the part of the value that does not fit the schema. */
+/**
+ * Writes `prefix` and the value.
+ *
+ * @throws TypeError that names the part of the value that does not fit the schema.
+ */
 export type AvroWriter = (value: unknown, prefix: Uint8Array) => Uint8Array;
 
 export function avroWriter(type: AvroType, logicalTypes: LogicalTypes): AvroWriter {

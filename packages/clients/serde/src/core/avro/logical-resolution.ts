@@ -3,7 +3,11 @@ import { type AvroType, logicalNameOf, SchemaError, standardLogicalNameOf } from
 import { isInt, isLong } from './avro-value.ts';
 import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';
 
-/** Converts the writer's raw value into the value for the application. Errors: SchemaError if the reader's type cannot hold it. */
+/**
+ * Converts the writer's raw value into the value for the application.
+ *
+ * @throws SchemaError if the reader's type cannot hold it.
+ */
 export type Conversion = (raw: unknown) => unknown;
 
 /** The origin of each logical type for times, and the length of its unit in nanoseconds. */

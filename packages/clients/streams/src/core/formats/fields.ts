@@ -111,7 +111,11 @@ export class FieldWriter {
   }
 }
 
-/** Reads what `FieldWriter` has written. Errors: `CorruptDataError` if the bytes end too early. */
+/**
+ * Reads what `FieldWriter` has written.
+ *
+ * @throws CorruptDataError if the bytes end too early.
+ */
 export class FieldReader {
   readonly #bytes: Uint8Array;
   #at = 0;

@@ -104,7 +104,11 @@ export function wrapSerde<T>(
   return outer;
 }
 
-/** Serializes synchronously. Errors: TypeError if the serializer is asynchronous, adds headers, or returns no bytes. */
+/**
+ * Serializes synchronously.
+ *
+ * @throws TypeError if the serializer is asynchronous, adds headers, or returns no bytes.
+ */
 export function serializeNow<T>(serde: Serializer<T>, value: T, context: SerdeContext): Field {
   return requireField(serde.serialize(value, context), context);
 }

@@ -15,7 +15,11 @@ export type AnyReader =
   | VersionedReader<unknown, unknown>
   | WindowReader<unknown, unknown>;
 
-/** Returns a reader for a single query. It reads the store's latest timestamp only once, so do not keep it. Errors: TypeError for the internal buffers of joins and of `suppress`. */
+/**
+ * Returns a reader for a single query. It reads the store's latest timestamp only once, so do not keep it.
+ *
+ * @throws TypeError for the internal buffers of joins and of `suppress`.
+ */
 export function storeReader(plan: StorePlan, bytes: ByteStore): AnyReader {
   return createReader(openStore(plan, bytes), () => -1);
 }

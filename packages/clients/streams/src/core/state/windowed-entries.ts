@@ -29,7 +29,8 @@ export function findWindows(store: KeyValueStore, key: unknown, from: number, to
 
 /**
  * Returns the serialized key that determines the partition of a query. `isInner` means that `key` has no window, as in a `windows` query.
- * Errors: TypeError if the windows of one key are spread over several partitions.
+ *
+ * @throws TypeError if the windows of one key are spread over several partitions.
  */
 export function serializePartitionKey(
   plan: StorePlan,

@@ -21,7 +21,11 @@ export function handlerOf({ onError, deadLetters }: Pick<TaskSettings, 'onError'
   return onError ?? (() => (deadLetters === undefined ? 'fail' : 'skip'));
 }
 
-/** Checks the error handler's return value. Errors: `StreamsError` unless it is `skip`. */
+/**
+ * Checks the error handler's return value.
+ *
+ * @throws StreamsError unless it is `skip`.
+ */
 export function checkDecision(decision: unknown, failure: RecordFailure): void {
   if (decision === 'skip') return;
   (decision as Partial<PromiseLike<unknown>> | undefined)?.then?.(undefined, () => undefined);

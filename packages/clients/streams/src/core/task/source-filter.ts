@@ -10,7 +10,8 @@ interface Handling extends Pick<TaskSettings, 'onError' | 'deadLetters'> {
 
 /**
  * Returns a predicate that says whether a record may be restored into the store. Bad records do not go to the DLQ, because every member may read them, and more than once.
- * Errors: the predicate throws a `StreamsError` if the error handler returns `fail`.
+ *
+ * @throws the predicate throws a `StreamsError` if the error handler returns `fail`.
  */
 export function sourceFilter(plan: StorePlan, partition: number, handling: Handling): (record: InputRecord) => boolean {
   if (plan.changelogConfigs !== undefined) return () => true;

@@ -183,7 +183,11 @@ export class TaskContext {
     this.#ports.report({ type, reason, processorNodeId, topic, partition: this.partition, offset, timestamp, message });
   }
 
-  /** Passes a failed record to the error handler, and to the DLQ if it is skipped. Errors: throws unless the handler returns `skip`. */
+  /**
+   * Passes a failed record to the error handler, and to the DLQ if it is skipped.
+   *
+   * @throws Error unless the handler returns `skip`.
+   */
   fail(
     processorNodeId: string,
     stage: RecordFailure['stage'],

@@ -18,7 +18,9 @@ const NEVER = Number.POSITIVE_INFINITY;
 /**
  * Runs one subtopology on one partition of its input topics. Create it after its stores are restored. After an abort or an error, close it and create a new one.
  *
- * It does no I/O and reads no clock. Errors: `process` and `prepareCommit` throw a `StreamsError` if the error handler returns `fail`.
+ * It does no I/O and reads no clock.
+ *
+ * @throws `process` and `prepareCommit` throw a `StreamsError` if the error handler returns `fail`.
  */
 export class Task {
   /** The task's input topics, including repartition topics. */

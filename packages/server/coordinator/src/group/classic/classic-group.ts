@@ -58,7 +58,11 @@ export class ClassicGroup implements Group {
     this.#currentStateTimestampMs = nowMs;
   }
 
-  /** Restores a group from its checkpoint record. Errors: `CorruptDataError` if the record does not describe a valid group. */
+  /**
+   * Restores a group from its checkpoint record.
+   *
+   * @throws CorruptDataError if the record does not describe a valid group.
+   */
   static fromRecord(groupId: string, value: GroupMetadataValue): ClassicGroup {
     const members = loadedMembers(groupId, value);
     const timestamp = Number(value.currentStateTimestamp);

@@ -5,7 +5,11 @@ import { CorruptDataError } from '@skarab/base';
 import type { GroupMetadataValue, MemberMetadata } from '@skarab/protocol';
 import { ClassicMember } from './classic-member.ts';
 
-/** Returns the members of a checkpoint record. Each restored member supports only the group's chosen protocol. Errors: `CorruptDataError` if these members cannot form a valid group. */
+/**
+ * Returns the members of a checkpoint record. Each restored member supports only the group's chosen protocol.
+ *
+ * @throws CorruptDataError if these members cannot form a valid group.
+ */
 export function loadedMembers(groupId: string, value: GroupMetadataValue): ClassicMember[] {
   const { members, protocol, protocolType } = value;
   if (members.length === 0) return [];

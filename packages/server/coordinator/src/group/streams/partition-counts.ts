@@ -44,7 +44,12 @@ interface TopicCounts {
   readonly decided: number | undefined;
 }
 
-/** Returns a function that looks up the counts of a topic. Errors: `WrongTopicsError`, `InvalidTopologyError`. */
+/**
+ * Returns a function that looks up the counts of a topic.
+ *
+ * @throws WrongTopicsError
+ * @throws InvalidTopologyError
+ */
 export function decidePartitionCounts(
   topology: Topology,
   existing: (topic: string) => number | undefined,

@@ -59,7 +59,11 @@ export class BatchFilter {
     this.#batchBytes = task.limits.batchBytes;
   }
 
-  /** Returns the batch itself, a rewritten one, or null if it is dropped. Errors: `CorruptDataError`. */
+  /**
+   * Returns the batch itself, a rewritten one, or null if it is dropped.
+   *
+   * @throws CorruptDataError
+   */
   filter(batch: RecordBatch): Uint8Array | null {
     // Check the old CRC first. A rewritten batch gets a new, valid CRC, which would hide any damage.
     batch.ensureValid();
@@ -78,7 +82,11 @@ export class BatchFilter {
     return rewriteBatch(batch, retained.indexes, needsHorizon ? this.#newHorizonMs : deleteHorizonMs);
   }
 
-  /** Returns a batch with the retained records of a message of an older format, or null. Errors: `CorruptDataError`. */
+  /**
+   * Returns a batch with the retained records of a message of an older format, or null.
+   *
+   * @throws CorruptDataError
+   */
   filterLegacy(bytes: Uint8Array): Uint8Array | null {
     const lastOffset = readSaturatedInt64(bytes, 0);
     this.#transactions.onOffset(lastOffset);

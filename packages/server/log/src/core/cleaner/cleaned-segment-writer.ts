@@ -10,7 +10,7 @@ export type CleanedSegmentOptions = Pick<SegmentOptions, 'storage' | 'directory'
 const MAX_POSITION = 0x7fffffff;
 
 export class CleanedSegmentWriter extends LogSegment {
-  /** Errors: `StorageError`. */
+  /** @throws StorageError */
   constructor({ storage, directory, baseOffset, config, nowMs }: CleanedSegmentOptions) {
     deleteSegmentFiles(storage, directory, baseOffset, CLEANED_SUFFIX);
     super({
@@ -29,13 +29,21 @@ export class CleanedSegmentWriter extends LogSegment {
     return this.txnIndex.entries.count > 0;
   }
 
-  /** Appends bytes that are not a valid batch unchanged, so that recovery can deal with them. Errors: `StorageError`. */
+  /**
+   * Appends bytes that are not a valid batch unchanged, so that recovery can deal with them.
+   *
+   * @throws StorageError
+   */
   appendDamaged(bytes: Uint8Array): void {
     this.log.write([bytes], this.size);
     this.size += bytes.length;
   }
 
-  /** Appends batches in one write. Errors: `CorruptDataError` if they exceed the size or offset range of a segment, `StorageError`. */
+  /**
+   * Appends batches in one write.
+   *
+   * @throws CorruptDataError if they exceed the size or offset range of a segment, `StorageError`.
+   */
   append(batches: readonly Uint8Array[]): void {
     const chunks = mergeAdjacent(batches);
     const headers = batches.map((bytes) => batchAt(bytes));

@@ -42,7 +42,11 @@ export const defaultCleanerSettings: CleanerSettings = {
 /** The settings by their configuration names. */
 export type CleanerConfigs = Pick<BrokerConfigValues, keyof BrokerConfigValues & `log.cleaner.${string}`>;
 
-/** Reads the settings from a broker's configuration. Errors: `ConfigError` if the offset map would be too small to clean any log. */
+/**
+ * Reads the settings from a broker's configuration.
+ *
+ * @throws ConfigError if the offset map would be too small to clean any log.
+ */
 export function buildCleanerSettings(
   get: <Name extends keyof CleanerConfigs>(name: Name) => CleanerConfigs[Name],
 ): CleanerSettings {

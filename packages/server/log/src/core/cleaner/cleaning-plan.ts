@@ -30,7 +30,7 @@ export class CleaningPlan {
   /** The segments to be cleaned, by base offset. */
   readonly #segments: ReadonlyMap<number, LogSegment>;
 
-  /** Errors: `CorruptDataError` if the first segment to clean is damaged, `StorageError`. */
+  /** @throws CorruptDataError if the first segment to clean is damaged, `StorageError`. */
   constructor({ log, firstDirtyOffset, upperBoundOffset }: LogToClean, options: PlanOptions) {
     const { state } = log;
     const segments = state.segments.all().filter(({ baseOffset }) => baseOffset < upperBoundOffset);
@@ -65,7 +65,7 @@ export class CleaningPlan {
   /**
    * Replaces old segments with a new one; returns false if the log has changed in the meantime.
    *
-   * Errors: `StorageError`. The log is then no longer usable in this process.
+   * @throws StorageError. The log is then no longer usable in this process.
    */
   commit(cleaned: CleanedSegment): boolean {
     const state = this.#state;
@@ -75,7 +75,11 @@ export class CleaningPlan {
     return true;
   }
 
-  /** Replaces a segment whose offsets are out of range for its indexes with the parts it was split into. Errors: as `commit`. */
+  /**
+   * Replaces a segment whose offsets are out of range for its indexes with the parts it was split into.
+   *
+   * @throws the same errors as `commit`.
+   */
   commitSplit(baseOffset: number, parts: readonly Omit<CleanedSegment, 'replaces'>[]): boolean {
     const state = this.#state;
     const old = this.#segments.get(baseOffset)!;

@@ -88,14 +88,23 @@ export class Cleaning {
     );
   }
 
-  /** Creates the writer for the new segment of a group. Errors: `StorageError`. */
+  /**
+   * Creates the writer for the new segment of a group.
+   *
+   * @throws StorageError
+   */
   newSegment(group: readonly SegmentToClean[]): CleanedSegmentWriter {
     const { directory, config, nowMs } = this.#task;
     const { baseOffset } = group[0]!;
     return new CleanedSegmentWriter({ storage: this.#storage, directory, config, nowMs, baseOffset });
   }
 
-  /** Writes the retained records of a group. Errors: `CorruptDataError`, `StorageError`. */
+  /**
+   * Writes the retained records of a group.
+   *
+   * @throws CorruptDataError
+   * @throws StorageError
+   */
   *clean(group: readonly SegmentToClean[], target: CleanedSegmentWriter): Steps<void> {
     for (const segment of group) {
       this.#filter.retainsLegacyTombstones = segment.modifiedMs > this.#legacyHorizonMs;

@@ -26,7 +26,11 @@ export interface LogToClean {
   readonly isCheckpointInvalid: boolean;
 }
 
-/** Assesses a log that was cleaned up to `checkpoint`, or never if it is null. Errors: `StorageError`. */
+/**
+ * Assesses a log that was cleaned up to `checkpoint`, or never if it is null.
+ *
+ * @throws StorageError
+ */
 export function assessLog(log: PartitionLog, checkpoint: number | null, nowMs: number): LogToClean {
   const { segments, logStartOffset, logEnd } = log.state;
   const isCheckpointInvalid = checkpoint !== null && (checkpoint < logStartOffset || checkpoint > logEnd.offset);

@@ -49,7 +49,11 @@ export class MapBuilder {
     return this.#unconfirmed.size > 0;
   }
 
-  /** Adds complete batches; returns false once no more are needed. Errors: `CorruptDataError`. */
+  /**
+   * Adds complete batches; returns false once no more are needed.
+   *
+   * @throws CorruptDataError
+   */
   add(piece: Uint8Array): boolean {
     if (this.isFull) return this.findMarkers(piece);
     this.#stats.mapBytesRead += piece.length;
@@ -66,7 +70,11 @@ export class MapBuilder {
     return true;
   }
 
-  /** Reads batches after the end of the map; returns false once no more are needed. Errors: `CorruptDataError`. */
+  /**
+   * Reads batches after the end of the map; returns false once no more are needed.
+   *
+   * @throws CorruptDataError
+   */
   findMarkers(piece: Uint8Array): boolean {
     for (let at = 0; at < piece.length && this.awaitsMarkers; at += nextBatchSize(piece, at)) {
       const batch = piece[at + MAGIC_POSITION]! >= MAGIC_V2 ? new RecordBatch(piece, at) : null;
@@ -92,7 +100,11 @@ export class MapBuilder {
     return lastOffset;
   }
 
-  /** Checks a marker against the transaction index. Errors: `CorruptDataError` if the marker aborts records that are in the map, where they would supersede committed records. */
+  /**
+   * Checks a marker against the transaction index.
+   *
+   * @throws CorruptDataError if the marker aborts records that are in the map, where they would supersede committed records.
+   */
   #confirm(marker: RecordBatch): void {
     if (!this.#unconfirmed.delete(marker.producerId)) return;
     const { value: record } = marker.records().next();

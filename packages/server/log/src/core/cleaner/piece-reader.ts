@@ -20,7 +20,11 @@ export class PieceReader {
     this.#buffer = new Uint8Array(size);
   }
 
-  /** Passes the range [start, end) of a file to `visit`, piece by piece. Errors: `CorruptDataError`. */
+  /**
+   * Passes the range [start, end) of a file to `visit`, piece by piece.
+   *
+   * @throws CorruptDataError
+   */
   *read(file: StorageFile, start: number, end: number, visit: PieceVisitor): Steps<void> {
     let buffer = this.#buffer;
     let position = start;

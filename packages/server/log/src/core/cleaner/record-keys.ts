@@ -17,7 +17,11 @@ export class RecordKeys {
   #left: number;
   #position = 0;
 
-  /** The batch must have a valid CRC. Errors: `CorruptDataError`, including for a batch that decompresses to more than `maxBytes`. */
+  /**
+   * The batch must have a valid CRC.
+   *
+   * @throws CorruptDataError, including for a batch that decompresses to more than `maxBytes`.
+   */
   constructor(batch: RecordBatch, maxBytes?: number) {
     this.#left = batch.recordCount;
     this.#baseOffset = batch.baseOffset;
@@ -25,7 +29,11 @@ export class RecordKeys {
     if (this.#left < 0) throw this.#corrupt(`negative record count ${this.#left}`);
   }
 
-  /** Advances to the next record; returns false if there is none. Errors: `CorruptDataError`. */
+  /**
+   * Advances to the next record; returns false if there is none.
+   *
+   * @throws CorruptDataError
+   */
   next(): boolean {
     if (this.#left === 0) return false;
     const size = this.#varint();

@@ -167,7 +167,11 @@ export class LogCleaner {
     return [...this.#uncleanable].filter((log) => !log.state.isClosed);
   }
 
-  /** Returns the number of cleanable bytes in the uncleanable logs of a log directory. Errors: `StorageError`. */
+  /**
+   * Returns the number of cleanable bytes in the uncleanable logs of a log directory.
+   *
+   * @throws StorageError
+   */
   uncleanableBytes(logDir: string): number {
     const nowMs = this.#owner.clock.nowMs();
     const logs = this.uncleanableLogs().filter((log) => log.logDir === logDir);

@@ -68,7 +68,7 @@ export class BatchInspector {
    * 2. If `find` stops at a large batch that may contain the record, searches that batch in slices.
    * 3. If the record is not in the batch, calls `find` again after the batch.
    *
-   * Errors: `CorruptDataError`, and those of `find`.
+   * @throws CorruptDataError, and those of `find`.
    */
   async locate<Found extends TimestampAndOffset | number | null>(
     find: (fromOffset: number) => Found,

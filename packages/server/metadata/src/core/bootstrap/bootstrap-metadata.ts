@@ -34,7 +34,7 @@ export function defaultBootstrap(): BootstrapMetadata {
   return bootstrapFromLevels(LATEST_PRODUCTION_METADATA_VERSION, new Map(), 'the default bootstrap');
 }
 
-/** Errors: `StateError` when the records contain no metadata version. */
+/** @throws StateError when the records contain no metadata version. */
 export function bootstrapFromRecords(records: readonly MetadataRecord[], source: string): BootstrapMetadata {
   const metadataVersion = bootstrapLevel(records, METADATA_VERSION_FEATURE);
   if (metadataVersion === 0) {

@@ -16,7 +16,11 @@ import { type Decision, decide, decideAtomically } from './decision.ts';
 
 const MIN_IN_SYNC_REPLICAS = 'min.insync.replicas';
 
-/** Returns the records to write. The decision's response is the message that JVM Kafka logs on activation. Errors: `StateError` for an open transaction that cannot be aborted. */
+/**
+ * Returns the records to write. The decision's response is the message that JVM Kafka logs on activation.
+ *
+ * @throws StateError for an open transaction that cannot be aborted.
+ */
 export function activationRecords(
   state: ControllerState,
   bootstrap: BootstrapMetadata,

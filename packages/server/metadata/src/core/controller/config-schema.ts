@@ -42,7 +42,11 @@ export interface ConfigSchema {
   isList(type: ConfigResourceType, name: string): boolean;
   /** Returns the default value, or null if there is none. */
   defaultValue(type: ConfigResourceType, name: string): string | null;
-  /** Returns the effective value of one topic configuration. Errors: asserts that it is defined. */
+  /**
+   * Returns the effective value of one topic configuration.
+   *
+   * @throws asserts that it is defined.
+   */
   effectiveTopicConfig(name: string, layers: ConfigLayers): EffectiveConfig;
   /** Returns all effective topic configurations. Internal configurations are included only if the topic sets them. */
   effectiveTopicConfigs(layers: ConfigLayers): readonly EffectiveConfig[];

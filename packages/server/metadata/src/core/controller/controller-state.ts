@@ -42,13 +42,17 @@ export class ControllerState {
     return this.#metadata.transactionStartOffset;
   }
 
-  /** Errors: asserts that this controller is active. */
+  /** @throws asserts that this controller is active. */
   get heartbeats(): BrokerHeartbeats {
     assert(this.#heartbeats !== null, 'the controller is not active');
     return this.#heartbeats;
   }
 
-  /** Level of `metadata.version`. Errors: `StateError` before the bootstrap records. */
+  /**
+   * Level of `metadata.version`.
+   *
+   * @throws StateError before the bootstrap records.
+   */
   get metadataVersion(): number {
     return metadataVersionOrThrow(this.image.features);
   }

@@ -53,7 +53,11 @@ export class ClusterDelta {
     this.replayChange(record.brokerId, record.brokerEpoch, brokerChangeOf(record));
   }
 
-  /** Applies a change to the broker's registration with `epoch`. Errors: `CorruptDataError` if that is not the current one. */
+  /**
+   * Applies a change to the broker's registration with `epoch`.
+   *
+   * @throws CorruptDataError if that is not the current one.
+   */
   replayChange(brokerId: number, epoch: bigint, change: BrokerChange): void {
     const broker = this.broker(brokerId);
     if (broker === undefined) throw new CorruptDataError(`Tried to change broker ${brokerId}, which is not registered`);

@@ -36,7 +36,7 @@ export class MetadataDelta {
     this.image = image;
   }
 
-  /** Errors: `CorruptDataError` for records that contradict the current state. */
+  /** @throws CorruptDataError for records that contradict the current state. */
   replay(record: MetadataRecord): void {
     (replayers[record.type] as Replayer<MetadataRecordType>)(this, record.data);
   }

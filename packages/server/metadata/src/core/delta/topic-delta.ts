@@ -55,7 +55,11 @@ export class TopicDelta {
     if (after !== before) this.partitionChanges.set(id, after);
   }
 
-  /** Returns the new topic. Errors: `CorruptDataError` if a partition ID is missing. */
+  /**
+   * Returns the new topic.
+   *
+   * @throws CorruptDataError if a partition ID is missing.
+   */
   apply(): TopicImage {
     if (this.partitionChanges.size === 0) return this.image;
     const partitions = [...this.image.partitions];

@@ -68,7 +68,8 @@ export function defaultLevel(feature: Feature, metadataVersion: number): number 
 
 /**
  * Validates the level `wanted` of a feature against the `finalized` levels of the others.
- * Errors: `KafkaError` INVALID_FEATURE_LEVEL with Kafka's message.
+ *
+ * @throws KafkaError INVALID_FEATURE_LEVEL with Kafka's message.
  */
 export function validateFeatureLevel(feature: Feature, wanted: number, finalized: ReadonlyMap<string, number>): void {
   const entry = feature.levels.find((candidate) => candidate.level === wanted);

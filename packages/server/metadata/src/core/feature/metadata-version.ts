@@ -82,7 +82,8 @@ export function isProductionMetadataVersion(level: number): boolean {
 
 /**
  * Parses a full name (`3.7-IV2`) or a release (`4.3`, `4.3.1`), which stands for its newest stable level.
- * Errors: `KafkaError` UNKNOWN_METADATA_VERSION.
+ *
+ * @throws KafkaError UNKNOWN_METADATA_VERSION.
  */
 export function parseMetadataVersion(text: string, unstableAllowed = false): number {
   const segments = text.split('.');

@@ -36,7 +36,7 @@ export interface FormatRequest {
 /** The kind of a directory, as the storage tool prints it. */
 type DirectoryKind = 'data' | 'metadata' | 'dynamic metadata' | 'dynamic metadata voter';
 
-/** Errors: `StateError` with Kafka's message for an invalid request. */
+/** @throws StateError with Kafka's message for an invalid request. */
 export function checkFormatRequest({ nodeId, clusterId, directories, metadataLogDir }: FormatRequest): void {
   if (nodeId < 0) throw new StateError('You must specify a valid non-negative node ID.');
   if (clusterId === '') throw new StateError('You must specify the cluster id.');

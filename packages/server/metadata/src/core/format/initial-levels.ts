@@ -27,7 +27,11 @@ type LevelRequest = Pick<
   'releaseVersion' | 'featureLevels' | 'hasDynamicQuorum' | 'unstableFeatureVersionsEnabled'
 >;
 
-/** Returns the levels of all features, including `metadata.version` and `kraft.version`. Errors: `KafkaError` with Kafka's message. */
+/**
+ * Returns the levels of all features, including `metadata.version` and `kraft.version`.
+ *
+ * @throws KafkaError with Kafka's message.
+ */
 export function initialLevels(request: LevelRequest): ReadonlyMap<string, number> {
   const known = [...PRODUCTION_FEATURES.map(({ name }) => name)].sort();
   for (const name of request.featureLevels.keys()) {

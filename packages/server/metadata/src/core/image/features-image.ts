@@ -18,7 +18,11 @@ export interface FeaturesImage {
 
 export const EMPTY_FEATURES: FeaturesImage = { finalizedVersions: new Map(), metadataVersion: null };
 
-/** Returns the metadata version. Errors: `StateError` before the bootstrap records. */
+/**
+ * Returns the metadata version.
+ *
+ * @throws StateError before the bootstrap records.
+ */
 export function metadataVersionOrThrow(features: FeaturesImage): number {
   if (features.metadataVersion === null) throw new StateError('The metadata version is not known yet');
   return features.metadataVersion;

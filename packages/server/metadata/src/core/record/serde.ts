@@ -27,7 +27,7 @@ export function encodeMetadataRecord(record: MetadataRecord): Uint8Array {
   return writer.toBytes();
 }
 
-/** Errors: `CorruptDataError` unless the bytes are exactly one record of a known type and version. */
+/** @throws CorruptDataError unless the bytes are exactly one record of a known type and version. */
 export function decodeMetadataRecord(bytes: Uint8Array): MetadataRecord {
   const reader = new Reader(bytes, 0, MAX_ARRAY_LENGTH);
   const frameVersion = reader.unsignedVarint();

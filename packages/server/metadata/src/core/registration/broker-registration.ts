@@ -70,7 +70,7 @@ export function featureRanges(
   return new Map(features.map((f) => [f.name, { min: f.minSupportedVersion, max: f.maxSupportedVersion }]));
 }
 
-/** Errors: `CorruptDataError` for values that this version doesn't support. */
+/** @throws CorruptDataError for values that this version doesn't support. */
 export function brokerChangeOf(record: BrokerRegistrationChangeRecord): BrokerChange {
   const { fenced, inControlledShutdown } = record;
   if (fenced < -1 || fenced > 1 || inControlledShutdown < 0 || inControlledShutdown > 1) {

@@ -36,7 +36,11 @@ export interface SimulationResult {
   readonly voterChanges: number;
 }
 
-/** Runs one simulation. Errors: rejects with `Violation`. */
+/**
+ * Runs one simulation.
+ *
+ * @throws Violation
+ */
 export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
   const simulation = new RaftSimulation(options);
   return simulation.run();

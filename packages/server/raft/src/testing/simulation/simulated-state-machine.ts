@@ -24,7 +24,11 @@ export class CommittedStates {
     return this.#endOffset;
   }
 
-  /** Records that a replica has committed everything before `offset` with this state. Errors: `Violation` if another replica differs. */
+  /**
+   * Records that a replica has committed everything before `offset` with this state.
+   *
+   * @throws Violation if another replica differs.
+   */
   enter(nodeId: number, offset: number, state: State): void {
     const known = this.#states.get(offset);
     if (known === undefined) {

@@ -30,7 +30,7 @@ export class DiskCache {
   #nextSlot = 0;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
 
-  /** Errors: `ConfigError` if the directory cannot be written. */
+  /** @throws ConfigError if the directory cannot be written. */
   constructor(options: Options) {
     const { storage, directory } = options;
     this.#options = options;

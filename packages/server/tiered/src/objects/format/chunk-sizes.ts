@@ -30,7 +30,7 @@ export function encodeChunkSizes(sizes: readonly number[]): string {
   return zlib().zstdCompressSync(bytes, frameOptions(bytes.length)).toString('base64');
 }
 
-/** Errors: throws unless the string encodes exactly `count` sizes. */
+/** @throws Error unless the string encodes exactly `count` sizes. */
 export function decodeChunkSizes(text: string, count: number): number[] {
   const bytes = Buffer.from(decompress('zstd', Buffer.from(text, 'base64'), HEADER_SIZE + 4 * count));
   if (bytes.readUInt32BE() !== count) throw new Error(`it does not have ${count} chunks`);

@@ -31,7 +31,11 @@ type KeyPairs = ReadonlyMap<string, { readonly publicKey: KeyObject; readonly pr
 export class KeyRing {
   readonly #pairs: KeyPairs;
 
-  /** Reads the RSA key pairs. Errors: `ConfigError` if a file is unreadable, or if a pair cannot decrypt what it encrypts. */
+  /**
+   * Reads the RSA key pairs.
+   *
+   * @throws ConfigError if a file is unreadable, or if a pair cannot decrypt what it encrypts.
+   */
   static async read(files: readonly KeyPairFiles[]): Promise<KeyRing> {
     const pairs = await Promise.all(
       files.map(async ({ id, publicFile, privateFile }) => {
@@ -60,7 +64,11 @@ export class KeyRing {
     return { key, aad, wrapped: { dataKey: `${pairId}:${encrypted.toString('base64')}`, aad: aad.toString('base64') } };
   }
 
-  /** Decrypts a data key. Errors: `ObjectStoreError` if its key pair is not configured; other errors if the key pair cannot decrypt the data key. */
+  /**
+   * Decrypts a data key.
+   *
+   * @throws ObjectStoreError if its key pair is not configured; other errors if the key pair cannot decrypt the data key.
+   */
   unwrap({ dataKey, aad }: WrappedKey): DataKey {
     const [id = '', encrypted = ''] = dataKey.split(':');
     const pair = this.#pairs.get(id);
@@ -105,7 +113,11 @@ export async function* encrypted(
   yield cipher.getAuthTag();
 }
 
-/** Decrypts `[iv, ...ciphertext, tag]` in place, and yields to the event loop after each page. Errors: rejects if the authentication tag does not match. */
+/**
+ * Decrypts `[iv, ...ciphertext, tag]` in place, and yields to the event loop after each page.
+ *
+ * @throws Error if the authentication tag does not match.
+ */
 export async function decrypt(pieces: readonly Uint8Array[], { key, aad }: DataKey, clock: Clock): Promise<void> {
   const cipher = crypto().createDecipheriv('aes-256-gcm', key, pieces[0]!).setAAD(aad).setAuthTag(pieces.at(-1)!);
   for (const piece of pieces.slice(1, -1))

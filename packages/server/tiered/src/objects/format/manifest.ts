@@ -118,7 +118,7 @@ export function decodeSummary(bytes: Buffer, startOffset: number): SegmentSummar
   };
 }
 
-/** Errors: those of `unwrap`; any other error says why the bytes are not a valid manifest for this segment. */
+/** @throws the errors of `unwrap`; any other error says why the bytes are not a valid manifest for this segment. */
 export function decodeManifest(bytes: Buffer, segment: StoredSegment, unwrap: (key: WrappedKey) => DataKey): Manifest {
   const { version, chunkIndex, segmentIndexes, compression, encryption, remoteLogSegmentMetadata } = fieldsOf(
     JSON.parse(bytes.toString()),

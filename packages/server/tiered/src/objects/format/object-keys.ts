@@ -27,7 +27,7 @@ function pathOf(segment: NamedSegment): string {
   return `${directoryOf(segment)}${String(segment.startOffset).padStart(20, '0')}-${segment.id}`;
 }
 
-/** Errors: `DamagedSegmentError` if the custom metadata does not have the format of Aiven's plugin. */
+/** @throws DamagedSegmentError if the custom metadata does not have the format of Aiven's plugin. */
 export function buildObjectKeys(segment: StoredSegment, prefix: string): ObjectKeys {
   const texts = customTextsOf(segment);
   const start = (texts.get(PREFIX_TAG) ?? prefix) + (texts.get(KEY_TAG) ?? pathOf(segment));

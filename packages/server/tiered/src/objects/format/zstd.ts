@@ -28,7 +28,7 @@ export async function* compressed(pieces: AsyncIterable<Uint8Array>, size: numbe
   }
 }
 
-/** Errors: rejects unless the frame fills `targets` exactly. */
+/** @throws Error unless the frame fills `targets` exactly. */
 export function decompressInto(frame: readonly Uint8Array[], targets: readonly Uint8Array[]): Promise<void> {
   let missing = targets.reduce((sum, target) => sum + target.length, 0);
   const write = pieceWriter(targets);

@@ -61,7 +61,11 @@ const NEEDLESS: readonly (readonly [RegExp, string])[] = [
   [/^storage\.overwrite\.enabled$/, 'every copy of a segment has keys of its own'],
 ];
 
-/** Reads the properties that begin with `namePrefix`, such as `rsm.config.`. Errors: `ConfigError`. */
+/**
+ * Reads the properties that begin with `namePrefix`, such as `rsm.config.`.
+ *
+ * @throws ConfigError
+ */
 export function parseStoreSettings(properties: Properties, namePrefix = ''): StoreSettings {
   const found = [...properties].filter(([name]) => name.startsWith(namePrefix));
   try {

@@ -17,7 +17,8 @@ const FORMS = 'must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX, azure://CONTAINER
 
 /**
  * Returns the properties, together with the further properties that the `url` setting implies.
- * Errors: `ConfigError`.
+ *
+ * @throws ConfigError
  */
 export function withUrlExpanded(properties: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const text = properties.get('url')?.trim();

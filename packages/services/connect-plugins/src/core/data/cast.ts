@@ -43,7 +43,11 @@ function toDouble({ schema, value }: Data): number {
   return Number(text);
 }
 
-/** Casts a value to `type`, in the representation used for values with a schema. Errors: `DataError`, which does not quote the value. */
+/**
+ * Casts a value to `type`, in the representation used for values with a schema.
+ *
+ * @throws DataError, which does not quote the value.
+ */
 export function cast(data: Data, type: CastType): unknown {
   const { schema, value } = data;
   if (value === null) return null;

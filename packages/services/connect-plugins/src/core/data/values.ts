@@ -41,7 +41,11 @@ export function timeMsOf(schema: Schema | undefined, value: unknown): number | u
   return schema?.name === LogicalType.time || schema?.name === LogicalType.timestamp ? Number(value) : undefined;
 }
 
-/** Returns the scale of a decimal's schema. Errors: `DataError`. */
+/**
+ * Returns the scale of a decimal's schema.
+ *
+ * @throws DataError
+ */
 export function scaleOf(schema: Schema): number {
   const text = schema.parameters?.['scale'];
   if (text === undefined) throw new DataError('Invalid Decimal schema: scale parameter not found.');
@@ -49,7 +53,11 @@ export function scaleOf(schema: Schema): number {
   return Number(text);
 }
 
-/** Returns the unscaled value of a decimal as bytes. Errors: `DataError` if its scale differs from the schema's `scale`. */
+/**
+ * Returns the unscaled value of a decimal as bytes.
+ *
+ * @throws DataError if its scale differs from the schema's `scale`.
+ */
 export function decimalBytes(value: Decimal, scale: number): Buffer {
   if (value.scale === scale) return value.toBytes();
   throw new DataError(

@@ -19,14 +19,22 @@ interface KnownSchema {
 
 const prefixOf = (schema: string): string => ['{"schema":', schema, ',"payload":'].join('');
 
-/** Decodes UTF-8 bytes from `start` on, and returns a JSON cursor over them. Errors: `DataError`. */
+/**
+ * Decodes UTF-8 bytes from `start` on, and returns a JSON cursor over them.
+ *
+ * @throws DataError
+ */
 export function createCursor(bytes: Buffer, start = 0): JsonCursor {
   const text = bytes.toString('utf8', start);
   if (text.includes('\ufffd') && !isUtf8(bytes)) throw notJson('the bytes are not UTF-8');
   return new JsonCursor(text.startsWith('\ufeff') ? text.slice(1) : text);
 }
 
-/** Returns a function that writes a value in its envelope. Errors: `DataError`. */
+/**
+ * Returns a function that writes a value in its envelope.
+ *
+ * @throws DataError
+ */
 export function envelopeWriter(writer: JsonWriter): (data: Data) => Buffer {
   const prefixes = perSchema((schema: Schema) => Buffer.from(prefixOf(schemaText(schema, writer))));
   const withoutSchema = Buffer.from(prefixOf('null'));
@@ -42,7 +50,11 @@ export function envelopeWriter(writer: JsonWriter): (data: Data) => Buffer {
   };
 }
 
-/** Reads envelopes. Schemas with identical JSON yield the same schema object. Errors: `DataError`. */
+/**
+ * Reads envelopes. Schemas with identical JSON yield the same schema object.
+ *
+ * @throws DataError
+ */
 export class EnvelopeReader {
   readonly #reader: JsonReader;
   readonly #byText: LruCache<string, KnownSchema>;

@@ -35,7 +35,11 @@ const ZERO = /^-?[0.]+(?:[eE]|$)/;
 const NOT_FINITE = new Set(['NaN', 'Infinity', '-Infinity']);
 const BASE64 = /^[\w+/\s-]*={0,2}$/;
 
-/** Reads JSON into Connect values, with one compiled and cached function per schema object. Errors: `DataError`. */
+/**
+ * Reads JSON into Connect values, with one compiled and cached function per schema object.
+ *
+ * @throws DataError
+ */
 export class JsonReader {
   readonly #replacesNull: boolean;
   readonly #onDefault: OnDefault | undefined;
@@ -225,7 +229,11 @@ function schemaless(cursor: JsonCursor): unknown {
   }
 }
 
-/** Parses JSON as JsonConverter does with `schemas.enable=false`. Errors: `DataError`. */
+/**
+ * Parses JSON as JsonConverter does with `schemas.enable=false`.
+ *
+ * @throws DataError
+ */
 export function parseSchemaless(text: string): unknown {
   return schemaless(new JsonCursor(text));
 }

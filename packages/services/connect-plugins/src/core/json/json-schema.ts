@@ -11,7 +11,11 @@ const MAX_SCHEMA_DEPTH = 100;
 const typeName = (type: Schema['type']): string =>
   type === 'float32' ? 'float' : type === 'float64' ? 'double' : type;
 
-/** Serializes a schema as JSON. `writer` serializes its default values. Errors: `DataError`. */
+/**
+ * Serializes a schema as JSON. `writer` serializes its default values.
+ *
+ * @throws DataError
+ */
 export function schemaText(schema: Schema, writer: JsonWriter, field?: string): string {
   const properties = [`"type":"${typeName(schema.type)}"`];
   if (schema.type === 'array') properties.push(`"items":${schemaText(schema.items, writer)}`);
@@ -39,7 +43,11 @@ function parseMembers(text: string | undefined): JsonMembers {
 const parseString = (text: string | undefined): string | undefined =>
   text?.startsWith('"') ? JSON.parse(text) : undefined;
 
-/** Parses a schema from JSON, and returns undefined for `null`. `reader` parses its default values. Errors: `DataError`. */
+/**
+ * Parses a schema from JSON, and returns undefined for `null`. `reader` parses its default values.
+ *
+ * @throws DataError
+ */
 export function parseSchema(text: string, reader: JsonReader): Schema | undefined {
   return text === 'null' ? undefined : buildSchema(parseMembers(text), reader, 0);
 }

@@ -74,7 +74,11 @@ function joined<Item>(items: Iterable<Item>, write: (item: Item) => string): str
   return text;
 }
 
-/** Writes Connect values as JSON, with one compiled and cached function per schema object. Errors: `DataError` if a value does not fit its schema. */
+/**
+ * Writes Connect values as JSON, with one compiled and cached function per schema object.
+ *
+ * @throws DataError if a value does not fit its schema.
+ */
 export class JsonWriter {
   readonly #isNumeric: boolean;
   readonly #replacesNull: boolean;
@@ -198,8 +202,9 @@ const writers = (['base64', 'numeric'] as const).map((decimalFormat) =>
 );
 
 /**
- * Returns a value as JsonConverter writes it without an envelope. Errors: `DataError` if the value does not fit its schema.
+ * Returns a value as JsonConverter writes it without an envelope.
  *
+ * @throws DataError if the value does not fit its schema.
  * @example
  * jsonText({ schema: schemaOf.decimal(2), value: Decimal.parse('1.50') }, { decimalFormat: 'numeric' }); // '1.50'
  */

@@ -124,7 +124,11 @@ function defaultOf(type: AvroType, node: JsonNode | undefined, read: Read): unkn
   }
 }
 
-/** Maps the types of one Avro schema to Connect schemas and readers. Errors: `DataError`. */
+/**
+ * Maps the types of one Avro schema to Connect schemas and readers.
+ *
+ * @throws DataError
+ */
 export class AvroTypeMapper {
   readonly #mapping: AvroMapping;
   readonly #guard = new SchemaExpansionGuard();

@@ -83,7 +83,11 @@ function writeBlock<Item>(output: AvroOutput, size: number, items: Iterable<Item
   output.byte(0);
 }
 
-/** Compiles Avro writer functions. Errors: `DataError`, both when compiling and when writing. */
+/**
+ * Compiles Avro writer functions.
+ *
+ * @throws DataError, both when compiling and when writing.
+ */
 export class AvroWriterCompiler {
   readonly #mapping: AvroMapping;
   readonly #onDefault: OnDefault | undefined;

@@ -51,7 +51,11 @@ const ANYTHING_TYPE = {
   ],
 };
 
-/** Returns the Avro schema as JSON. Errors: `DataError`. */
+/**
+ * Returns the Avro schema as JSON.
+ *
+ * @throws DataError
+ */
 export function avroSchemaText(schema: Schema | undefined, mapping: AvroMapping = {}): string {
   return jsonText({ value: schema === undefined ? ANYTHING_TYPE : new SchemaMapper(mapping).typeOf(schema) });
 }

@@ -34,7 +34,11 @@ function nodeText(node: JsonNode): string {
     : JSON.stringify(node);
 }
 
-/** Maps the nodes of one JSON Schema to Connect schemas. Errors: `DataError` for a schema that Connect's data model cannot express. */
+/**
+ * Maps the nodes of one JSON Schema to Connect schemas.
+ *
+ * @throws DataError for a schema that Connect's data model cannot express.
+ */
 export class JsonSchemaMapper {
   readonly #references = new JsonReferences();
   readonly #guard = new SchemaExpansionGuard();

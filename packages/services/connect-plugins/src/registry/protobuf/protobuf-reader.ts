@@ -100,7 +100,11 @@ function expect(found: WireType, expected: WireType, number: number): void {
   if (found !== expected) throw new DataError(`The field ${number} has another type in the record than in its schema`);
 }
 
-/** Maps one Protobuf message, and the types that it uses, to Connect schemas and readers. Errors: `DataError`. */
+/**
+ * Maps one Protobuf message, and the types that it uses, to Connect schemas and readers.
+ *
+ * @throws DataError
+ */
 export class MessageMapper {
   readonly #settings: ProtobufSettings;
   readonly #guard = new SchemaExpansionGuard();

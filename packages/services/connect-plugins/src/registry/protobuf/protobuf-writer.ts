@@ -47,7 +47,11 @@ const mismatch = (schema: Schema, field: string): DataError =>
     `A value of the type ${schema.name ?? schema.type} does not fit the type in the Protobuf schema${inField(field)}`,
   );
 
-/** Compiles Protobuf writer functions. Errors: `DataError`, both when compiling and when writing. */
+/**
+ * Compiles Protobuf writer functions.
+ *
+ * @throws DataError, both when compiling and when writing.
+ */
 export class ProtobufWriterCompiler {
   readonly #settings: ProtobufSettings;
   readonly #onDefault: OnDefault;

@@ -18,14 +18,22 @@ const WRAPPERS_FILE = `syntax = "proto3";\npackage google.protobuf;\n${Object.en
   .map(([type, name]) => `message ${name} { ${type} value = 1; }`)
   .join('\n')}\n`;
 
-/** Returns the Protobuf identifier for a field or type name, scrubbed if configured. Errors: `DataError` if it is invalid. */
+/**
+ * Returns the Protobuf identifier for a field or type name, scrubbed if configured.
+ *
+ * @throws DataError if it is invalid.
+ */
 export function protoName(name: string, settings: ProtobufSettings): string {
   const result = settings['scrub.invalid.names'] ? scrubbed(name, /^[\d_]/) : name;
   if (/^[A-Za-z_]\w*$/.test(result)) return result;
   throw new DataError(`Protobuf does not allow the name ${name}. Set scrub.invalid.names=true.`);
 }
 
-/** Returns the .proto source for a schema. For a primitive schema, that is Google's wrappers.proto. Errors: `DataError`. */
+/**
+ * Returns the .proto source for a schema. For a primitive schema, that is Google's wrappers.proto.
+ *
+ * @throws DataError
+ */
 export function protoFileText(schema: Schema, settings: ProtobufSettings): string {
   if (schema.type === 'array' || schema.type === 'map' || LOGICAL_MESSAGES.has(schema.name))
     throw new DataError(

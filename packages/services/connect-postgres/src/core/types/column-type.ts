@@ -20,7 +20,11 @@ export interface CatalogType {
 export interface ColumnType {
   /** The field schema for a NOT NULL column without a default. */
   readonly schema: Schema;
-  /** Converts a value from PostgreSQL's text format. Errors: `DataError` if the schema cannot represent it. */
+  /**
+   * Converts a value from PostgreSQL's text format.
+   *
+   * @throws DataError if the schema cannot represent it.
+   */
   readonly parse: (text: string) => unknown;
   /** The type's zero value, in text format. As in Debezium, it fills a NOT NULL column that the old row of a delete omits. */
   readonly zero: string;

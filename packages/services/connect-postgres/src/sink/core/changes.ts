@@ -48,7 +48,11 @@ export class ChangeReader {
     this.#options = options;
   }
 
-  /** Converts a record to a change. Returns undefined if the record is skipped, such as a delete without `delete.enabled`. Errors: `DataError`. */
+  /**
+   * Converts a record to a change. Returns undefined if the record is skipped, such as a delete without `delete.enabled`.
+   *
+   * @throws DataError
+   */
   read(record: SinkRecord): Change | undefined {
     const { kind, row, rowSchema, source } = unwrap(record);
     const { deletes, truncates, tableFormat, replacesDots } = this.#options;

@@ -38,7 +38,11 @@ function hstore(pairs: Iterable<[unknown, unknown]>): string {
   return Array.from(pairs, pair).join(',');
 }
 
-/** Converts a JSON object to an hstore literal. Errors: `DataError`. */
+/**
+ * Converts a JSON object to an hstore literal.
+ *
+ * @throws DataError
+ */
 function hstoreOfJson(json: string): string {
   try {
     return hstore(Object.entries(JSON.parse(json)));

@@ -44,7 +44,11 @@ export function createTarget(shape: TableShape, columns: readonly Column[], time
   return { shape, names: shape.columns.map(({ name }) => quoteIdentifier(name)), literals };
 }
 
-/** Formats the values of a change as SQL literals. Errors: `DataError` if a value cannot be stored. */
+/**
+ * Formats the values of a change as SQL literals.
+ *
+ * @throws DataError if a value cannot be stored.
+ */
 export function formatRow(change: Change, target: Target, isPlaceholder: (value: unknown) => boolean): Row {
   const { keyCount } = target.shape;
   const literals = change.values.map((value, index) =>

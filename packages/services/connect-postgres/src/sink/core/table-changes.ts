@@ -20,7 +20,11 @@ const WIDENING_ORDERS = [
   ['real', 'double precision'],
 ];
 
-/** Returns the DDL statements that the table needs. `columns` is undefined if the table does not exist. Errors: `DataError` if schema evolution is disabled. */
+/**
+ * Returns the DDL statements that the table needs. `columns` is undefined if the table does not exist.
+ *
+ * @throws DataError if schema evolution is disabled.
+ */
 export function tableChanges(
   shape: TableShape,
   columns: readonly Column[] | undefined,

@@ -38,7 +38,9 @@ export class BatchTaker {
 
   /**
    * Resolves with the next batch, or with undefined after `waitMs`, when the signal aborts, or when the consumer is closed. Calls must not overlap, and the
-   * batch must be released before the next call. Errors: ClientError.
+   * batch must be released before the next call.
+   *
+   * @throws ClientError
    */
   async take(waitMs: number, signal: AbortSignal | undefined): Promise<TakenBatch | undefined> {
     const error = this.#error;

@@ -77,7 +77,11 @@ export class ConsumerInstance {
     return this.#consumer.assignment;
   }
 
-  /** Subscribes or assigns. An empty list unsubscribes. Errors: RestError 40903 if the instance has another kind of subscription. */
+  /**
+   * Subscribes or assigns. An empty list unsubscribes.
+   *
+   * @throws RestError 40903 if the instance has another kind of subscription.
+   */
   async select(selection: Selection): Promise<void> {
     const [kind] = Object.keys(selection);
     if (Object.values(selection)[0].length === 0) return this.unsubscribe();
@@ -107,7 +111,12 @@ export class ConsumerInstance {
     }
   }
 
-  /** Returns the next records. Concurrent calls run one after the other. Errors: ClientError; RestError if the next record is not in the instance's format. */
+  /**
+   * Returns the next records. Concurrent calls run one after the other.
+   *
+   * @throws ClientError
+   * @throws RestError if the next record is not in the instance's format.
+   */
   read(limits: ReadLimits): Promise<RecordView[]> {
     const reading = this.#lastRead.then(() => this.#read(limits));
     this.#lastRead = reading.catch(() => {});
@@ -119,7 +128,7 @@ export class ConsumerInstance {
     return this.#consumer.commit(offsets);
   }
 
-  /** Errors: RestError 40903 for a partition that is not assigned to the instance. */
+  /** @throws RestError 40903 for a partition that is not assigned to the instance. */
   async seek(place: number | 'earliest' | 'latest', partitions: readonly TopicPartition[]): Promise<void> {
     const assigned = new Set(this.assignment.map(nameOf));
     const other = partitions.map(nameOf).find((name) => !assigned.has(name));

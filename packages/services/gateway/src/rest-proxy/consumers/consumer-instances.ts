@@ -43,7 +43,7 @@ export class ConsumerInstances {
     return this.#entries.size;
   }
 
-  /** Errors: RestError 40902 if the name is taken; 503 if there are too many instances, or too many of one caller. */
+  /** @throws RestError 40902 if the name is taken; 503 if there are too many instances, or too many of one caller. */
   add(name: InstanceName, owner: string, create: () => ConsumerInstance): void {
     const key = keyOf(name);
     if (this.#entries.has(key))
@@ -59,7 +59,11 @@ export class ConsumerInstances {
     this.#timer ??= this.#startTimer();
   }
 
-  /** Calls `work` with an instance, which does not expire in the meantime. Errors: RestError 40403; any error of `work`. */
+  /**
+   * Calls `work` with an instance, which does not expire in the meantime.
+   *
+   * @throws RestError 40403; any error of `work`.
+   */
   async use<Result>(
     name: InstanceName,
     owner: string,
@@ -75,7 +79,11 @@ export class ConsumerInstances {
     }
   }
 
-  /** Closes and removes an instance. Errors: RestError 40403 if it does not exist or belongs to another caller. */
+  /**
+   * Closes and removes an instance.
+   *
+   * @throws RestError 40403 if it does not exist or belongs to another caller.
+   */
   async delete(name: InstanceName, owner: string): Promise<void> {
     const { instance } = this.#find(name, owner);
     this.#entries.delete(keyOf(name));

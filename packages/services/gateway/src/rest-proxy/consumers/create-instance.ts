@@ -39,7 +39,11 @@ const MAX_NAME_LENGTH = 255;
 /** Limits how many bytes an instance prefetches while its client sends no requests. */
 const FETCH_MAX_BYTES = 1 << 20;
 
-/** Validates the request, and returns the instance's name and a function that creates it. Errors: RestError 422, 42204. */
+/**
+ * Validates the request, and returns the instance's name and a function that creates it.
+ *
+ * @throws RestError 422, 42204.
+ */
 export function createInstance(
   groupId: string,
   fields: Shape<typeof NEW_INSTANCE>,

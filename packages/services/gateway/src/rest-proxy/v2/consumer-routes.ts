@@ -113,7 +113,11 @@ function ownerOf({ caller }: HttpRequest): string {
   return formatPrincipal(caller.principal);
 }
 
-/** Translates a subscription pattern, which has Java's syntax and must match whole names, into the RE2 syntax that brokers evaluate. Errors: RestError 422. */
+/**
+ * Translates a subscription pattern, which has Java's syntax and must match whole names, into the RE2 syntax that brokers evaluate.
+ *
+ * @throws RestError 422.
+ */
 function translatePattern(pattern: string): RegExp {
   try {
     return new RegExp(`^(?:${new JavaPattern(pattern).toTopicRe2()})$`);

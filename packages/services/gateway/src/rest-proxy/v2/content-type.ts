@@ -11,7 +11,11 @@ export const PLAIN_TYPE = 'application/vnd.kafka.v2+json';
 /** The content types of bodies with records. */
 export const RECORD_TYPES = FORMATS.map((format) => `application/vnd.kafka.${format}.v2+json`);
 
-/** Returns the format of records in the body; `binary` if it has no type. Errors: RestError 415. */
+/**
+ * Returns the format of records in the body; `binary` if it has no type.
+ *
+ * @throws RestError 415.
+ */
 export function requestFormat({ headers }: HttpRequest): Format {
   const type = headers['content-type'];
   if (type === undefined) return 'binary';
@@ -26,7 +30,11 @@ export interface ResponseType {
   readonly contentType: string;
 }
 
-/** Chooses the response's content type from the Accept header. Errors: RestError 406. */
+/**
+ * Chooses the response's content type from the Accept header.
+ *
+ * @throws RestError 406.
+ */
 export function responseType({ headers }: HttpRequest): ResponseType {
   const accepted = (headers.accept ?? '*/*')
     .split(',')

@@ -63,7 +63,11 @@ interface FieldEncoder {
   readonly schemaId: number | null;
 }
 
-/** Produces the records of a v2 request. Nothing is written if any record is invalid. Errors: RestError. */
+/**
+ * Produces the records of a v2 request. Nothing is written if any record is invalid.
+ *
+ * @throws RestError
+ */
 export async function produce(
   { client, request }: ClientCall,
   readBody: () => Promise<Records>,
@@ -132,7 +136,11 @@ function written({ partition, offset }: { readonly partition: number; readonly o
   return { partition, offset, error_code: null, error: null };
 }
 
-/** Returns the entry for a failed record. Errors: rethrows an error that concerns the caller or the topic, and so all records. */
+/**
+ * Returns the entry for a failed record.
+ *
+ * @throws an error that concerns the caller or the topic, and so all records.
+ */
 function failed(error: unknown): Written {
   if (!(error instanceof KafkaError) || REQUEST_WIDE_ERRORS.test(error.code)) throw error;
   const code = error.code.endsWith('AUTHORIZATION_FAILED') ? NOT_AUTHORIZED : error.retriable ? 50003 : 50002;

@@ -74,7 +74,7 @@ export function topicRoutes({ clients, clock }: GatewayContext, formats: RecordF
   ];
 }
 
-/** Errors: RestError 40402 if the topic has no such partition. */
+/** @throws RestError 40402 if the topic has no such partition. */
 async function findPartition({ client, request: { params } }: ClientCall): Promise<PartitionDescription> {
   const wanted = pathNumber(params['partition']!);
   const { partitions } = await client.admin().describeTopics(params['topic']!);

@@ -71,7 +71,7 @@ async function clusterResource({ admin, resources }: V3Call) {
   });
 }
 
-/** Errors: RestError 404 if the broker in the path does not exist. */
+/** @throws RestError 404 if the broker in the path does not exist. */
 export async function findBroker(call: V3Call): Promise<DescribedNode> {
   const wanted = call.param('broker');
   const { nodes } = await call.admin.describeCluster();

@@ -147,7 +147,11 @@ function configResource(
   });
 }
 
-/** Rejects unknown configuration names. Kafka itself rejects a misspelled name only when a topic's value is set. Errors: RestError 404. */
+/**
+ * Rejects unknown configuration names. Kafka itself rejects a misspelled name only when a topic's value is set.
+ *
+ * @throws RestError 404.
+ */
 async function checkKnown(
   { admin, resources }: V3Call,
   resource: ConfigResource,
@@ -160,7 +164,7 @@ async function checkKnown(
   throw new RestError(404, `Config ${unknown} cannot be found for ${owner}.`);
 }
 
-/** Errors: RestError 40002 if the configuration has no value. */
+/** @throws RestError 40002 if the configuration has no value. */
 export function givenValue(name: string, value: string | undefined): string {
   if (value === undefined) throw new RestError(40002, `Null value not supported for : ${name}`);
   return value;

@@ -120,7 +120,7 @@ export function addConsumerGroupRoutes(routes: V3Routes): void {
   });
 }
 
-/** Errors: RestError 404 if the group in the path does not exist. */
+/** @throws RestError 404 if the group in the path does not exist. */
 async function findGroup({ admin, param }: V3Call): Promise<ConsumerGroupDescription> {
   const group = await admin.describeConsumerGroups(param('group'));
   if (group.state === 'Dead') throw new RestError(404, `Consumer group ${group.groupId} cannot be found.`);

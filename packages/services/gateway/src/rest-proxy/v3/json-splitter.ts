@@ -24,7 +24,11 @@ export class JsonSplitter {
     return this.#depth === 0;
   }
 
-  /** Yields the text of each object that ends in this chunk. Errors: RestError 400 for a value that is not an object, 413 for an object that is too large. */
+  /**
+   * Yields the text of each object that ends in this chunk.
+   *
+   * @throws RestError 400 for a value that is not an object, 413 for an object that is too large.
+   */
   *split(chunk: Uint8Array): Generator<string> {
     let start = 0;
     for (let at = 0; at < chunk.length; at++) {

@@ -34,7 +34,7 @@ export const RECORD_FIELDS = {
 };
 export const NEW_RECORD = object(RECORD_FIELDS);
 
-/** Errors: RestError 400 for a key or value whose fields contradict each other. */
+/** @throws RestError 400 for a key or value whose fields contradict each other. */
 export function buildRecord(topic: string, fields: v.InferOutput<typeof NEW_RECORD>): NewRecord {
   const { partition_id: partition, headers = [], key, value, timestamp } = fields;
   return {

@@ -99,7 +99,10 @@ async function listReassignments({ admin, resources }: V3Call, topic?: string) {
   );
 }
 
-/** Errors: RestError with `errorCode` for a missing partition; AdminError for a missing topic. */
+/**
+ * @throws RestError with `errorCode` for a missing partition.
+ * @throws AdminError for a missing topic.
+ */
 async function findPartition({ admin, param }: V3Call, errorCode = 404): Promise<PartitionDescription> {
   const { partitions } = await admin.describeTopics(param('topic'));
   const found = partitions.find(({ partition }) => String(partition) === param('partition'));

@@ -46,7 +46,7 @@ export const WRITTEN_FIELD = v.object({
   schema_version: v.nullish(COUNT),
 });
 
-/** Errors: RestError 400 for fields that contradict each other. */
+/** @throws RestError 400 for fields that contradict each other. */
 export function parseField(topic: string, name: 'key' | 'value', fields: Fields): NewField {
   const { data, type, schema, schema_id: id, schema_version: version } = fields;
   const format = type?.toLowerCase() as (typeof TYPES)[number] | undefined;
@@ -63,7 +63,12 @@ export function parseField(topic: string, name: 'key' | 'value', fields: Fields)
   return { data, choice: { id, version, definition, subjectOf: subjectNamer(topic, name, fields) } };
 }
 
-/** Serializes a key or value, and fetches or registers its schema if it has one. Errors: RestError; RegistryError. */
+/**
+ * Serializes a key or value, and fetches or registers its schema if it has one.
+ *
+ * @throws RestError
+ * @throws RegistryError
+ */
 export async function encodeField(
   formats: RecordFormats,
   field: NewField,

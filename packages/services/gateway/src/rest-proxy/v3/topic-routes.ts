@@ -77,7 +77,11 @@ async function findTopic({ admin, resources, param }: V3Call, includeAuthorizedO
   return topicResource(resources, await admin.describeTopics(param('topic'), { includeAuthorizedOperations }));
 }
 
-/** Validates a request to create a topic. Errors: RestError 40002, 42206. */
+/**
+ * Validates a request to create a topic.
+ *
+ * @throws RestError 40002, 42206.
+ */
 function newTopic(fields: Shape<typeof NEW_TOPIC>): NewTopic {
   const { topic_name: name, configs = [], replicas_assignments: brokers = {} } = fields;
   if (!TOPIC_NAME.test(name)) throw new RestError(42206, 'Payload error. Invalid topic name.');

@@ -57,7 +57,11 @@ export async function observePods(resource: KafkaResource, context: ReconcileCon
   };
 }
 
-/** Combines `live` with the cluster's Kubernetes objects. The objects are read last, so that they are no older than `live`. Errors: InvalidResourceError. */
+/**
+ * Combines `live` with the cluster's Kubernetes objects. The objects are read last, so that they are no older than `live`.
+ *
+ * @throws InvalidResourceError
+ */
 export async function observe(spec: ClusterSpec, live: LiveState, context: ReconcileContext): Promise<ObservedState> {
   const listenerKeys = await readListenerKeys(spec, context);
   const strimziObjects = readClusterState(context.objects, spec.names)?.isTakingOver
@@ -127,7 +131,11 @@ async function readStrimziObjects(
   );
 }
 
-/** Whether the current minute lies in a maintenance window, or no window is configured. Windows are Quartz cron expressions in UTC. Errors: InvalidResourceError. */
+/**
+ * Whether the current minute lies in a maintenance window, or no window is configured. Windows are Quartz cron expressions in UTC.
+ *
+ * @throws InvalidResourceError
+ */
 export function isInWindow(windows: readonly string[], nowMs: number): boolean {
   const minuteMs = nowMs - (nowMs % 60_000);
   const matches = windows.map((window) => {

@@ -12,7 +12,13 @@ import { checkOwner } from '../../core/ownership.ts';
 import { secretData, secretText } from '../../core/secrets.ts';
 import type { ReconcileContext } from '../../host/controller.ts';
 
-/** Performs one action. Resolves with true if it was a request to Kafka, and with false if it went to Kubernetes. Errors: InvalidResourceError; ApiError; KafkaError. */
+/**
+ * Performs one action. Resolves with true if it was a request to Kafka, and with false if it went to Kubernetes.
+ *
+ * @throws InvalidResourceError
+ * @throws ApiError
+ * @throws KafkaError
+ */
 export async function perform(action: Action, resource: KafkaResource, context: ReconcileContext): Promise<boolean> {
   const { objects, namespace } = context;
   context.signal.throwIfAborted();

@@ -12,7 +12,11 @@ import { parsePodTemplate, renderConfigMap } from './render/node.ts';
 import type { ClusterSpec } from './spec/cluster-spec.ts';
 import { metadataVersionOf } from './spec/versions.ts';
 
-/** Returns one sentence for each change. `before` is the spec that is currently applied. Errors: InvalidResourceError. */
+/**
+ * Returns one sentence for each change. `before` is the spec that is currently applied.
+ *
+ * @throws InvalidResourceError
+ */
 export function planChanges(
   spec: ClusterSpec,
   before: ClusterSpec | undefined,

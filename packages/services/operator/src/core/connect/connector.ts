@@ -27,7 +27,11 @@ export interface ConnectorStatus {
 /** What a worker shows in place of a secret. */
 const MASK = '[hidden]';
 
-/** Builds the desired connector from its spec. Errors: InvalidResourceError. */
+/**
+ * Builds the desired connector from its spec.
+ *
+ * @throws InvalidResourceError
+ */
 export function buildConnector(name: string, spec: ConnectorSpec = {}): Connector {
   if (!spec.class) throw new InvalidResourceError('The connector needs spec.class.');
   const config = {

@@ -28,7 +28,10 @@ export const clustersOf = ({ spec }: MirrorResource): (ClientSpec & { alias: str
 
 const fileOf = (alias: string): string => `cluster-${digestOf(alias)}.properties`;
 
-/** Errors: InvalidResourceError if two clusters have the same alias; those of `buildSecurityConfig`. */
+/**
+ * @throws InvalidResourceError if two clusters have the same alias.
+ * @throws the errors of `buildSecurityConfig`.
+ */
 export function buildMirrorMaker(
   resource: MirrorResource,
   secrets: Secrets,

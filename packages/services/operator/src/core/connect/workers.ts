@@ -44,7 +44,11 @@ export function allowedConfig({ config }: Pick<GroupSpec, 'config'>, warnings: N
 export const rackOf = ({ rack }: WorkersSpec): StringMap =>
   rack?.envVarName ? { 'consumer.client.rack': `\${strimzienv:${rack.envVarName}}` } : {};
 
-/** Builds the worker configuration. Errors: those of `buildSecurityConfig`. */
+/**
+ * Builds the worker configuration.
+ *
+ * @throws the errors of `buildSecurityConfig`.
+ */
 export function workerProperties(
   spec: WorkersSpec,
   group: GroupSpec,
@@ -87,7 +91,11 @@ export function workerProperties(
   );
 }
 
-/** Checks the plugins in `spec.build`, and returns the worker properties that they need. Errors: InvalidResourceError if a plugin is not built in. */
+/**
+ * Checks the plugins in `spec.build`, and returns the worker properties that they need.
+ *
+ * @throws InvalidResourceError if a plugin is not built in.
+ */
 function buildProperties(build: Build | undefined): StringMap {
   const artifacts = (build?.plugins ?? []).flatMap(({ name, artifacts: parts }) =>
     parts.map(({ artifact, url = '' }) => {
@@ -104,7 +112,7 @@ function buildProperties(build: Build | undefined): StringMap {
 
 export const usesConnectorResources = (connect: KubeObject): boolean => isAnnotated(connect, USES_RESOURCES);
 
-/** Errors: those of `buildSecurityConfig`. */
+/** @throws the errors of `buildSecurityConfig`. */
 export function connectWorkload(resource: ConnectResource, secrets: Secrets): Workload {
   const [spec, warnings] = [resource.spec!, []];
   const files = {

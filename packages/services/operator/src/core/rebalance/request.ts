@@ -4,7 +4,7 @@ import { logDirOf } from '../cluster/names.ts';
 import { InvalidResourceError } from '../conditions.ts';
 import type { RebalanceSpec } from './resource.ts';
 
-/** Errors: InvalidResourceError for an unknown strategy, or if a field that the mode needs is missing. */
+/** @throws InvalidResourceError for an unknown strategy, or if a field that the mode needs is missing. */
 export function buildRebalanceRequest(spec: RebalanceSpec = {}, strategies: typeof STRATEGIES): RebalanceRequest {
   const priorities = (spec.replicaMovementStrategies ?? []).flatMap((name) => {
     const simple = name.slice(name.lastIndexOf('.') + 1);

@@ -24,7 +24,7 @@ export function conflictingResources(resource: TopicResource, all: readonly Topi
 const rankOf = ({ status, metadata }: TopicResource): string =>
   `${status?.topicId === undefined ? 1 : 0} ${metadata.creationTimestamp} ${metadata.name}`;
 
-/** Errors: InvalidResourceError if the resource tries to rename its topic, or another KafkaTopic manages that topic. */
+/** @throws InvalidResourceError if the resource tries to rename its topic, or another KafkaTopic manages that topic. */
 export function checkTopicOwnership(resource: TopicResource, all: readonly TopicResource[]): void {
   const [name, former] = [topicNameOf(resource), resource.status?.topicName];
   if (former !== undefined && former !== name)

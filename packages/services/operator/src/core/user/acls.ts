@@ -8,7 +8,11 @@ const QUOTAS = ['producerByteRate', 'consumerByteRate', 'requestPercentage', 'co
 
 const snakeCase = (name: string): string => name.replace(/(?<=[a-z])[A-Z]/g, '_$&').toLowerCase();
 
-/** Converts a KafkaUser's ACL rules into one ACL binding per operation. Errors: InvalidResourceError. */
+/**
+ * Converts a KafkaUser's ACL rules into one ACL binding per operation.
+ *
+ * @throws InvalidResourceError
+ */
 export function buildAclBindings(username: string, rules: readonly AclRule[] = []): AclBinding[] {
   return rules.flatMap(({ type = 'allow', resource, host = '*', operations }) => {
     const isCluster = resource.type === 'cluster';

@@ -43,7 +43,12 @@ function matches(pattern: string, key: string): boolean {
   return ends.includes(key.length);
 }
 
-/** Returns `security.protocol`, `ssl.*` and `sasl.*`, with passwords and keys in plain text. Errors: InvalidResourceError; Error if a Secret is missing. */
+/**
+ * Returns `security.protocol`, `ssl.*` and `sasl.*`, with passwords and keys in plain text.
+ *
+ * @throws InvalidResourceError
+ * @throws Error if a Secret is missing.
+ */
 export function buildSecurityConfig(spec: ClientSpec, secrets: Secrets): StringMap {
   const trusted = (spec.tls?.trustedCertificates ?? []).flatMap(({ secretName, certificate, pattern }) => {
     const wanted = certificate ?? pattern;

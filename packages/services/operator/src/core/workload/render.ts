@@ -71,7 +71,7 @@ export const renderFiles = ({ files }: Workload): StringMap =>
 export const isStrimziImage = (image = ''): boolean =>
   /(^|\/)(strimzi\/kafka|amq-streams\/kafka[^:@]*)([:@]|$)/.test(image);
 
-/** Errors: InvalidResourceError if the name or a volume mount is invalid. */
+/** @throws InvalidResourceError if the name or a volume mount is invalid. */
 export function checkWorkload(workload: Workload): void {
   const name = nameOf(workload.resource, workload);
   // Kubernetes appends 11 characters to a StatefulSet's name to form a label value, which may have at most 63.

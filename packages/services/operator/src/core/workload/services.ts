@@ -59,7 +59,10 @@ export const BRIDGE_FIELDS: FieldSupportMap = {
   ),
 };
 
-/** Errors: InvalidResourceError if `spec.config` has a property that the operator sets; those of `buildSecurityConfig`. */
+/**
+ * @throws InvalidResourceError if `spec.config` has a property that the operator sets.
+ * @throws the errors of `buildSecurityConfig`.
+ */
 export function serviceWorkload(service: ServiceKind, resource: ServiceResource, secrets: Secrets): Workload {
   const spec = resource.spec!;
   const own = {

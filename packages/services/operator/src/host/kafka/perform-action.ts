@@ -7,7 +7,10 @@ import { SCALING } from './read-kafka.ts';
 
 const LIMITS = { timeoutMs: 10_000 };
 
-/** Errors: KafkaError; RebalanceError. */
+/**
+ * @throws KafkaError
+ * @throws RebalanceError
+ */
 export async function performAction(
   action: KafkaAction,
   connection: ClusterConnection,

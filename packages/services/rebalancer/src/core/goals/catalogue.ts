@@ -13,7 +13,11 @@ import { preferredLeaderGoal } from './preferred-leaders.ts';
 import { RackGoal } from './racks.ts';
 import { TopicReplicaGoal } from './topic-replicas.ts';
 
-/** Returns the names of the topics that fully match a regular expression. Errors: RebalanceError. */
+/**
+ * Returns the names of the topics that fully match a regular expression.
+ *
+ * @throws RebalanceError
+ */
 export type TopicMatcher = (pattern: string) => ReadonlySet<string>;
 
 type GoalFactory = (model: ClusterModel, settings: GoalSettings, matching: TopicMatcher) => Goal;
@@ -56,7 +60,11 @@ export const GOALS: Readonly<Record<string, GoalFactory>> = {
   IntraBrokerDiskUsageDistributionGoal: diskDistributionGoal,
 };
 
-/** Returns a goal's canonical name. The given name may be in any letter case, or be Cruise Control's full Java class name. Errors: RebalanceError. */
+/**
+ * Returns a goal's canonical name. The given name may be in any letter case, or be Cruise Control's full Java class name.
+ *
+ * @throws RebalanceError
+ */
 export function resolveGoalName(given: string): string {
   const simple = given.slice(given.lastIndexOf('.') + 1);
   const names = Object.keys(GOALS);

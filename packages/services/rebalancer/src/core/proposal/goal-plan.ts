@@ -18,7 +18,11 @@ const DISK_DISTRIBUTION = 'IntraBrokerDiskUsageDistributionGoal';
 /** This goal is always hard: a user who names it prefers a failure to two replicas in one rack. */
 const ALWAYS_HARD = 'RackAwareGoal';
 
-/** Returns the operation's goals as `[name, isHard]` pairs, hard goals first. Errors: RebalanceError. */
+/**
+ * Returns the operation's goals as `[name, isHard]` pairs, hard goals first.
+ *
+ * @throws RebalanceError
+ */
 function resolveGoalNames(
   { operation, goals, skipsHardGoals }: RebalanceRequest,
   settings: GoalSettings,
@@ -34,7 +38,11 @@ function resolveGoalNames(
     .sort((a, b) => Number(b[1]) - Number(a[1]));
 }
 
-/** Returns the `[name, isHard]` pairs for an intra-broker operation. Errors: RebalanceError if a goal is not an intra-broker goal. */
+/**
+ * Returns the `[name, isHard]` pairs for an intra-broker operation.
+ *
+ * @throws RebalanceError if a goal is not an intra-broker goal.
+ */
 function resolveDiskGoalNames(goals: readonly string[]): [string, boolean][] {
   const names = [...new Set([DISK_CAPACITY, ...goals.map(resolveGoalName)])];
   const other = names.find((name) => name !== DISK_CAPACITY && name !== DISK_DISTRIBUTION);
@@ -45,7 +53,7 @@ function resolveDiskGoalNames(goals: readonly string[]): [string, boolean][] {
   return names.map((name) => [name, name === DISK_CAPACITY]);
 }
 
-/** Errors: RebalanceError if a goal is unknown, or does not suit the operation. */
+/** @throws RebalanceError if a goal is unknown, or does not suit the operation. */
 export function* buildGoalPlan(
   model: ClusterModel,
   request: RebalanceRequest,

@@ -12,7 +12,7 @@ interface OptionSettings {
   readonly stateTopic: string;
 }
 
-/** Errors: RebalanceError if the request names an unknown broker, disk or topic, or contradicts itself. */
+/** @throws RebalanceError if the request names an unknown broker, disk or topic, or contradicts itself. */
 export function* buildOptimizationOptions(
   snapshot: ClusterSnapshot,
   request: RebalanceRequest,

@@ -16,7 +16,11 @@ import { type Move, nameOf } from './proposal.ts';
 
 type Placements = Map<PartitionState, Placement>;
 
-/** Applies new replication factors: adds replicas that have no broker yet, or drops the least valuable ones. Errors: RebalanceError. */
+/**
+ * Applies new replication factors: adds replicas that have no broker yet, or drops the least valuable ones.
+ *
+ * @throws RebalanceError
+ */
 export function* factorPlacements(
   { brokers, topics }: ClusterSnapshot,
   factors: ReadonlyMap<string, number>,
@@ -86,7 +90,11 @@ function replicaValue(
   return Number(id === leader) * 1e15 + Number(isr.includes(id)) * 1e12 - inRack * 1e8 - counts.get(id)!;
 }
 
-/** Returns the original placement of each partition that is still as its move left it. Errors: RebalanceError. */
+/**
+ * Returns the original placement of each partition that is still as its move left it.
+ *
+ * @throws RebalanceError
+ */
 export function* undoPlacements({ brokers, topics }: ClusterSnapshot, moves: readonly Move[]): Steps<Placements> {
   const byId = new Map(topics.map((topic) => [topic.id, topic]));
   const open = new Set(

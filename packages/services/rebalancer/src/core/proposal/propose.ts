@@ -39,7 +39,8 @@ const BALANCING_OPERATIONS: readonly Operation['kind'][] = ['rebalance', 'rebala
 /**
  * Computes a proposal. The same inputs always give the same proposal.
  * Code path: rebalance, step 2 — builds the cluster model, optimizes the goals in priority order, and orders the moves so that each fits on its disk.
- * Errors: RebalanceError.
+ *
+ * @throws RebalanceError
  */
 export function* propose(given: ProposalInputs): Steps<Proposal> {
   const inputs = { ...given, snapshot: withoutStateTopic(given) };
@@ -82,7 +83,11 @@ export function* propose(given: ProposalInputs): Steps<Proposal> {
   }
 }
 
-/** Checks that the brokers being removed are really empty, since users take a proposal without moves as proof of that. Errors: RebalanceError. */
+/**
+ * Checks that the brokers being removed are really empty, since users take a proposal without moves as proof of that.
+ *
+ * @throws RebalanceError
+ */
 function* checkEmpty({ brokers, topics }: ClusterSnapshot, leaving: ReadonlySet<number>): Steps<void> {
   for (const { id: brokerId, unknownReplicas = 0 } of brokers.filter(({ id }) => leaving.has(id))) {
     const reject = (count: number, what: string, advice: string): void => {
@@ -101,7 +106,11 @@ function* checkEmpty({ brokers, topics }: ClusterSnapshot, leaving: ReadonlySet<
   }
 }
 
-/** Returns how far the cluster currently is from meeting each goal, without running the search. Errors: RebalanceError. */
+/**
+ * Returns how far the cluster currently is from meeting each goal, without running the search.
+ *
+ * @throws RebalanceError
+ */
 export function* assessGoals(given: ProposalInputs): Steps<ReadonlyMap<string, GoalState>> {
   const snapshot = withoutStateTopic(given);
   const options = yield* buildOptimizationOptions(snapshot, given.request, given.settings, given.matching);
@@ -121,7 +130,11 @@ function* assess(model: ClusterModel, { request, settings, matching }: ProposalI
   return { goals, loads: model.brokers.map(({ index }) => loadOf(model, index)) };
 }
 
-/** Runs the search on the model, and returns each goal's state before and after. Errors: RebalanceError if a hard goal is not met. */
+/**
+ * Runs the search on the model, and returns each goal's state before and after.
+ *
+ * @throws RebalanceError if a hard goal is not met.
+ */
 function* optimize(
   model: ClusterModel,
   { request, settings, matching }: ProposalInputs,

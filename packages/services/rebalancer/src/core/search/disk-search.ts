@@ -19,7 +19,11 @@ interface DiskMove {
   readonly back?: number;
 }
 
-/** Empties the disks that are being removed, largest replica first. Errors: RebalanceError if a broker has no other usable disk. */
+/**
+ * Empties the disks that are being removed, largest replica first.
+ *
+ * @throws RebalanceError if a broker has no other usable disk.
+ */
 export function* evacuateDisks(model: ClusterModel): Steps<void> {
   for (const disk of model.disks.filter(({ isLeaving }) => isLeaving)) {
     const broker = model.brokers[disk.broker]!;

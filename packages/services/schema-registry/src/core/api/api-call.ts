@@ -45,13 +45,21 @@ export class ApiCall<Body = unknown> {
     this.#state = state;
   }
 
-  /** The validated query parameters. Errors: RestError 404 for an invalid value. */
+  /**
+   * The validated query parameters.
+   *
+   * @throws RestError 404 for an invalid value.
+   */
   get query(): Query {
     this.#query ??= parseQuery(this.#declaration.query ?? {}, this.#request.query);
     return this.#query;
   }
 
-  /** The validated body. Errors: RestError 422 if there is no body, 400 if it does not match its schema; any error that the schema itself throws. */
+  /**
+   * The validated body.
+   *
+   * @throws RestError 422 if there is no body, 400 if it does not match its schema; any error that the schema itself throws.
+   */
   get body(): Body {
     this.#body ??= check(this.#declaration.body!, this.#request.body, refuse);
     return this.#body;
@@ -82,7 +90,11 @@ export class ApiCall<Body = unknown> {
     return this.pathPart('version');
   }
 
-  /** The schema ID in the path. Errors: RestError 404 unless it is a 32-bit integer. */
+  /**
+   * The schema ID in the path.
+   *
+   * @throws RestError 404 unless it is a 32-bit integer.
+   */
   get id(): number {
     return parseInteger(this.pathPart('id'));
   }

@@ -39,7 +39,11 @@ export interface RequestedAssociation extends AssociationSettings {
   readonly normalize: boolean;
 }
 
-/** Returns the resource in the body. Only a dry run may omit the resource ID, which is then ''. Errors: RestError 400, 42212. */
+/**
+ * Returns the resource in the body. Only a dry run may omit the resource ID, which is then ''.
+ *
+ * @throws RestError 400, 42212.
+ */
 export function parseResource(call: AssociationCall): Resource {
   const [resourceName, resourceNamespace] = [nameIn(call, 'resourceName'), nameIn(call, 'resourceNamespace')];
   const resourceId = textIn(call, 'resourceId', call.query.dryRun);
@@ -48,7 +52,11 @@ export function parseResource(call: AssociationCall): Resource {
   return { resourceName, resourceNamespace, resourceId, resourceType };
 }
 
-/** Returns the associations in the body: one for keys, one for values, or both. Errors: RestError 400, 42212. */
+/**
+ * Returns the associations in the body: one for keys, one for values, or both.
+ *
+ * @throws RestError 400, 42212.
+ */
 export function parseAssociations(call: AssociationCall): RequestedAssociation[] {
   const list = call.body.associations ?? [];
   if (list.length === 0) throw invalidAssociation('associations', 'cannot be null or empty');

@@ -34,7 +34,11 @@ interface Change {
   readonly normalize: boolean;
 }
 
-/** Creates or updates the associations of a resource. With `isCreate`, changing an existing association is an error. The response lists the new and changed associations. Errors: RestError. */
+/**
+ * Creates or updates the associations of a resource. With `isCreate`, changing an existing association is an error. The response lists the new and changed associations.
+ *
+ * @throws RestError
+ */
 export function* associate(
   dependencies: RegistryDependencies,
   call: AssociationCall,

@@ -59,7 +59,11 @@ const RULE_SET = withSingleMessage(
   ),
 );
 
-/** A rule set that is about to be stored, so its rules are validated too. Errors: RestError 42210. */
+/**
+ * A rule set that is about to be stored, so its rules are validated too.
+ *
+ * @throws RestError 42210.
+ */
 export const NEW_RULE_SET = v.pipe(
   RULE_SET,
   v.transform((ruleSet) => {
@@ -93,7 +97,11 @@ const SCHEMA_FIELDS = {
   version: INT32,
 };
 
-/** The body of a lookup or a compatibility check. Errors: RestError 42201 for an unknown schema type. */
+/**
+ * The body of a lookup or a compatibility check.
+ *
+ * @throws RestError 42201 for an unknown schema type.
+ */
 export const SCHEMA = titled('Schema', tolerantObject(SCHEMA_FIELDS));
 export type SchemaBody = v.InferOutput<typeof SCHEMA>;
 

@@ -72,7 +72,11 @@ export function parameters(...names: readonly (keyof Query)[]): v.ObjectEntries 
   return Object.fromEntries(names.map((name) => [name, PARAMETERS[name]]));
 }
 
-/** Parses the query. Parameters that the endpoint does not declare count as missing. Errors: RestError 404 for an invalid value, as in Confluent's registry. */
+/**
+ * Parses the query. Parameters that the endpoint does not declare count as missing.
+ *
+ * @throws RestError 404 for an invalid value, as in Confluent's registry.
+ */
 export function parseQuery(declared: v.ObjectEntries, query: URLSearchParams): Query {
   if (query.size === 0) return ABSENT;
   return { ...ABSENT, ...checkQuery(declared, query, () => new RestError(404, 'HTTP 404 Not Found')) };

@@ -177,7 +177,8 @@ function hasRule({ ruleSet = {} }: StoredSchema, ruleType: string): boolean {
 /**
  * Returns a version whose schema has the requested ID. Deserializers name a record's subject but not its context, so the search first tries that subject in
  * every context.
- * Errors: RestError 40403, with `shownId` in its message, if there is no such schema or the caller may read none of its subjects.
+ *
+ * @throws RestError 40403, with `shownId` in its message, if there is no such schema or the caller may read none of its subjects.
  */
 function findVersionById(state: RegistryState, call: ApiCall, shownId?: number): SubjectVersion {
   const { id, subjectParameter: given } = call;
@@ -203,7 +204,11 @@ function firstReadableVersion(versions: Iterable<SubjectVersion>, call: ApiCall)
   return deleted;
 }
 
-/** Returns the versions that use the schema with the requested ID, sorted by subject. Errors: RestError 40403, whose message omits the ID. */
+/**
+ * Returns the versions that use the schema with the requested ID, sorted by subject.
+ *
+ * @throws RestError 40403, whose message omits the ID.
+ */
 function versionsById(state: RegistryState, call: ApiCall): SubjectVersion[] {
   return [...findVersionById(state, call).stored.versions]
     .filter((version) => call.query.deleted || !version.isDeleted)

@@ -12,8 +12,8 @@ import { checkOperation } from './subject-access.ts';
 
 /**
  * Returns the schema in the body of a request.
- * Errors: RestError 40301 unless the caller may read every referenced subject, because a response could reveal their schemas; 42201 if a reference to the
- * version -1 names an unknown subject.
+ *
+ * @throws RestError 40301 unless the caller may read every referenced subject, because a response could reveal their schemas; 42201 if a reference to the version -1 names an unknown subject.
  */
 export function parseRequestSchema(state: RegistryState, call: ApiCall<SchemaBody>, subject = call.subject): NewSchema {
   const newSchema = toNewSchema(call.body);
@@ -21,14 +21,16 @@ export function parseRequestSchema(state: RegistryState, call: ApiCall<SchemaBod
   return withReferencedVersions(state, contextOf(subject), newSchema);
 }
 
-/** Errors: RestError 40301 unless the caller may read every subject that the schema references directly. */
+/** @throws RestError 40301 unless the caller may read every subject that the schema references directly. */
 export function checkReferencedSubjects({ access }: ApiCall, subject: string, { references }: SchemaContent): void {
   for (const used of references) checkOperation(access, 'Read', inContext(contextOf(subject), used.subject));
 }
 
 /**
  * Returns the schema to register. If the request has no schema text, its metadata and rules apply to the subject's latest schema.
- * Errors: the same as for `parseRequestSchema`; RestError 42210 for invalid rules; 40301 if the request has an ID and the caller may not write to the whole context.
+ *
+ * @throws the same errors as `parseRequestSchema`.
+ * @throws RestError 42210 for invalid rules; 40301 if the request has an ID and the caller may not write to the whole context.
  */
 export function schemaToRegister(state: RegistryState, call: ApiCall<SchemaBody>): NewSchema {
   const given = parseRequestSchema(state, call);

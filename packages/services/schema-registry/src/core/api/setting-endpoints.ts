@@ -55,7 +55,11 @@ const FIELDS = {
   defaultRuleSet: NEW_RULE_SET,
   overrideRuleSet: NEW_RULE_SET,
 };
-/** The body of a config update. A null removes a setting, and becomes a field whose value is undefined. Errors: RestError 42203 for an unknown level, 422 for an unsupported setting. */
+/**
+ * The body of a config update. A null removes a setting, and becomes a field whose value is undefined.
+ *
+ * @throws RestError 42203 for an unknown level, 422 for an unsupported setting.
+ */
 const SETTINGS = v.pipe(ANY_OBJECT, v.transform(withoutUnchangedFields), tolerantObject(FIELDS));
 const MODE = tolerantObject({ mode: v.optional(describedAs(v.nullable(v.picklist(MODES)), v.unknown())) });
 
@@ -160,7 +164,11 @@ const ALL_SETTINGS = inContext(GLOBAL_CONTEXT, '');
 /** Whether the subject stands for the default context or for the global settings, both of which always have settings. */
 const hasDefaults = (subject: string): boolean => subject === '' || subject === ALL_SETTINGS;
 
-/** Drops the null fields that don't mean "remove this setting". Some clients send every setting that they know, with null for those that they do not mean to change. Errors: RestError 422. */
+/**
+ * Drops the null fields that don't mean "remove this setting". Some clients send every setting that they know, with null for those that they do not mean to change.
+ *
+ * @throws RestError 422.
+ */
 function withoutUnchangedFields(body: Readonly<Record<string, unknown>>): unknown {
   const fields = Object.entries(body).filter(
     ([name, value]) => value !== null || (Object.hasOwn(FIELDS, name) && name !== 'compatibilityLevel'),
@@ -181,7 +189,11 @@ function onlyFalse(value: unknown): unknown {
   return value;
 }
 
-/** Parses the mode in a request. Returns undefined for null, which removes the mode. Errors: RestError 42204. */
+/**
+ * Parses the mode in a request. Returns undefined for null, which removes the mode.
+ *
+ * @throws RestError 42204.
+ */
 function parseMode(subject: string, value: unknown): Mode | undefined {
   if (value === null) return undefined;
   const name = wordIn(value);

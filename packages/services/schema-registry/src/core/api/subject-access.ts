@@ -32,7 +32,7 @@ interface SubjectCall {
 
 export const fullAccess: SubjectAccess = () => true;
 
-/** Errors: RestError 40301 unless the caller may perform the operation of the endpoint. */
+/** @throws RestError 40301 unless the caller may perform the operation of the endpoint. */
 export function checkAccess(
   { method, path }: { readonly method: string; readonly path: string },
   call: SubjectCall,
@@ -48,7 +48,7 @@ export function checkAccess(
   checkOperation(call.access, operation, subject);
 }
 
-/** Errors: RestError 40301 unless the caller may perform the operation on the subject. */
+/** @throws RestError 40301 unless the caller may perform the operation on the subject. */
 export function checkOperation(access: SubjectAccess, operation: SubjectOperation, subject: string): void {
   if (access(operation, subject)) return;
   const resource = subject === '' ? 'the global settings' : `Subject: ${subject}`;

@@ -167,7 +167,11 @@ function* registration(dependencies: RegistryDependencies, call: ApiCall, schema
   return { records, result: registeredView(dependencies, result, call) };
 }
 
-/** Finds the requested version in any searched context. Errors: RestError 42202; 40401 or 40402 for the request's own subject if no context has it. */
+/**
+ * Finds the requested version in any searched context.
+ *
+ * @throws RestError 42202; 40401 or 40402 for the request's own subject if no context has it.
+ */
 function requireVersion(state: RegistryState, call: ApiCall, withDeleted = call.query.deleted): SubjectVersion {
   let failure: unknown;
   for (const subject of searchedSubjects(state, call, call.subject))
@@ -179,7 +183,11 @@ function requireVersion(state: RegistryState, call: ApiCall, withDeleted = call.
   throw failure;
 }
 
-/** Finds the version that has the schema in the request's body. Errors: RestError 42201, 40401, 40403. */
+/**
+ * Finds the version that has the schema in the request's body.
+ *
+ * @throws RestError 42201, 40401, 40403.
+ */
 function* requireSchema(dependencies: RegistryDependencies, call: ApiCall<SchemaBody>): Steps<SubjectVersion> {
   const { state } = dependencies;
   const options = { normalize: isNormalizing(state, call), withDeleted: call.query.deleted };

@@ -13,7 +13,9 @@ import { checkReferencedSubjects, schemaToRegister } from './selection.ts';
 
 /**
  * Returns the schema to register, with `schemaTagsToAdd` and `schemaTagsToRemove` applied. `propagateSchemaTags` then adds the tags of the latest version.
- * Errors: the same as for `schemaToRegister`; RestError 42201 for a path that the schema does not have.
+ *
+ * @throws the same errors as `schemaToRegister`.
+ * @throws RestError 42201 for a path that the schema does not have.
  */
 export function taggedSchemaToRegister(dependencies: RegistryDependencies, call: ApiCall<Registration>): NewSchema {
   const { state, parser } = dependencies;
@@ -27,7 +29,11 @@ export function taggedSchemaToRegister(dependencies: RegistryDependencies, call:
   return { ...given, schema: textAfter(changes, dependencies, subject, given), version };
 }
 
-/** Applies a request to `/tags` to `source`, and returns the schema to register. Errors: RestError 400, 40301, 42201. */
+/**
+ * Applies a request to `/tags` to `source`, and returns the schema to register.
+ *
+ * @throws RestError 400, 40301, 42201.
+ */
 export function retaggedSchema(
   dependencies: RegistryDependencies,
   call: ApiCall<Retagging>,

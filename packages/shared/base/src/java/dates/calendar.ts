@@ -43,7 +43,11 @@ export function dateOf(days: number): CalendarDate {
 /** Returns the weekday of a day since 1970-01-01, where Sunday is 0. */
 export const weekdayOf = (days: number): number => modulo(days + 4, 7);
 
-/** Returns a function that gives the zone's UTC offset at a time, in milliseconds. Errors: `StateError` for an unknown zone. */
+/**
+ * Returns a function that gives the zone's UTC offset at a time, in milliseconds.
+ *
+ * @throws StateError for an unknown zone.
+ */
 export function zoneOffsets(timeZone: string | undefined): (timeMs: number) => number {
   if (timeZone === 'UTC') return () => 0;
   if (timeZone === undefined) return (timeMs) => -new Date(timeMs).getTimezoneOffset() * MINUTE_MS;
@@ -59,7 +63,11 @@ export function zoneOffsets(timeZone: string | undefined): (timeMs: number) => n
   };
 }
 
-/** Returns a function that gives the zone's English name at a time. Errors: `StateError` for an unknown zone. */
+/**
+ * Returns a function that gives the zone's English name at a time.
+ *
+ * @throws StateError for an unknown zone.
+ */
 export function zoneNames(
   timeZone: string | undefined,
   timeZoneName: 'short' | 'long' | 'longOffset',

@@ -79,8 +79,9 @@ const FIELDS: Readonly<Record<string, Print>> = {
 };
 
 /**
- * Returns a function that formats milliseconds since 1970, within the range of a `Date`. Errors: `StateError` for an invalid pattern or an unknown zone.
+ * Returns a function that formats milliseconds since 1970, within the range of a `Date`.
  *
+ * @throws StateError for an invalid pattern or an unknown zone.
  * @example
  * dateFormat('yyyy-MM-dd HH:mm', { timeZone: 'Europe/Berlin' })(0); // '1970-01-01 01:00'
  */

@@ -79,8 +79,9 @@ function daysOf(fields: ReadonlyMap<string, number>): number {
 }
 
 /**
- * Returns a function that parses a time into milliseconds since 1970, or returns undefined if the string does not begin as the pattern says. As in Java, the rest of the string is ignored, and a number beyond its range rolls over. Errors: `StateError` for an invalid pattern or an unknown zone.
+ * Returns a function that parses a time into milliseconds since 1970, or returns undefined if the string does not begin as the pattern says. As in Java, the rest of the string is ignored, and a number beyond its range rolls over.
  *
+ * @throws StateError for an invalid pattern or an unknown zone.
  * @example
  * dateParser('yyyy-MM-dd', { timeZone: 'UTC', nowMs: clock.nowMs() })('1970-01-02'); // 86400000
  */

@@ -11,7 +11,11 @@ export interface DateField {
   readonly width: number;
 }
 
-/** Splits a pattern into fields and literal strings. Errors: `StateError`. */
+/**
+ * Splits a pattern into fields and literal strings.
+ *
+ * @throws StateError
+ */
 export function parseDatePattern(pattern: string): (DateField | string)[] {
   return [...pattern.matchAll(PART)].map(([text, quoted, letter]) => {
     if (text === "'") throw new StateError('Unterminated quote');

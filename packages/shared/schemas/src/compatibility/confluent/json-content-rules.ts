@@ -12,7 +12,11 @@ interface RuleEvaluator {
   readonly knowsUnevaluated: boolean;
   readonly shapes: JsonShapes;
   readonly accepts: (reader: JsonShape, writer: JsonShape) => boolean;
-  /** Counts the steps of a search. Errors: TooComplexError. */
+  /**
+   * Counts the steps of a search.
+   *
+   * @throws TooComplexError
+   */
   readonly search: (steps: number) => void;
 }
 

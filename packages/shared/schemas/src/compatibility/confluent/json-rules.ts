@@ -50,7 +50,7 @@ export class ConfluentJsonRules {
     });
   }
 
-  /** Errors: TooComplexError. */
+  /** @throws TooComplexError */
   accepts(reader: JsonSchema, writer: JsonSchema): boolean {
     this.#references.add(reader);
     this.#references.add(writer);

@@ -15,7 +15,7 @@ export class ConfluentProtobufRules {
   /** Pairs of messages to compare, by the writer's name. */
   readonly #pairs = new Map<string, readonly [reader: DescMessage, writer: DescMessage]>();
 
-  /** Errors: SchemaError if a type is missing. */
+  /** @throws SchemaError if a type is missing. */
   accepts(reader: ProtobufSchema, writer: ProtobufSchema): boolean {
     if (reader.file.package !== writer.file.package) return false;
     const messagesOf = (schema: ProtobufSchema): DescMessage[] =>

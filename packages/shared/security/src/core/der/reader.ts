@@ -38,7 +38,11 @@ const INDEFINITE = 0x80;
 const END_OF_CONTENT_BYTES = 2;
 const MAX_UNTRUSTED_VALUES = 100;
 
-/** Reads the value that starts at `position`. Views of `bytes` are returned, not copies. Errors: CorruptDataError. */
+/**
+ * Reads the value that starts at `position`. Views of `bytes` are returned, not copies.
+ *
+ * @throws CorruptDataError
+ */
 export function readDer(bytes: Buffer, position = 0): DerValue {
   const isIndefinite = byteAt(bytes, position + 1) === INDEFINITE;
   return isIndefinite ? readIndefinite(bytes, position, byteAt(bytes, position)) : readDefinite(bytes, position);
@@ -83,18 +87,30 @@ export function readUntrustedDer(bytes: Uint8Array): DerValue[] {
   return readAllDer(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), readDefinite, MAX_UNTRUSTED_VALUES);
 }
 
-/** Returns the elements of a sequence or set, some of which may be missing. Errors: CorruptDataError. */
+/**
+ * Returns the elements of a sequence or set, some of which may be missing.
+ *
+ * @throws CorruptDataError
+ */
 export function readElements(value: DerValue | undefined): (DerValue | undefined)[] {
   return value === undefined ? [] : readAllDer(value.content);
 }
 
-/** Returns the bytes of an octet string, which BER may split into several. Errors: CorruptDataError if it is missing. */
+/**
+ * Returns the bytes of an octet string, which BER may split into several.
+ *
+ * @throws CorruptDataError if it is missing.
+ */
 export function readOctets(value: DerValue | undefined): Buffer {
   if (value === undefined) throw new CorruptDataError('missing ASN.1 octet string');
   return (value.tag & CONSTRUCTED) === 0 ? value.content : Buffer.concat(readAllDer(value.content).map(readOctets));
 }
 
-/** Returns an object identifier as text, such as `2.5.4.3`. Errors: CorruptDataError if it is missing. */
+/**
+ * Returns an object identifier as text, such as `2.5.4.3`.
+ *
+ * @throws CorruptDataError if it is missing.
+ */
 export function readObjectId(value: DerValue | undefined): string {
   if (value?.tag !== DerTag.OBJECT_ID) throw new CorruptDataError('missing ASN.1 object identifier');
   const numbers: number[] = [];
@@ -111,7 +127,11 @@ export function readObjectId(value: DerValue | undefined): string {
   return numbers.join('.');
 }
 
-/** Returns a small integer. Errors: CorruptDataError. */
+/**
+ * Returns a small integer.
+ *
+ * @throws CorruptDataError
+ */
 export function readInteger(value: DerValue | undefined): number {
   if (value?.tag !== DerTag.INTEGER || value.content.length === 0 || value.content.length > 6)
     throw new CorruptDataError('missing ASN.1 integer');

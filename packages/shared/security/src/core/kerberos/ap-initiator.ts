@@ -73,7 +73,11 @@ export function apRequest(
   });
 }
 
-/** Verifies the service's AP-REP. `nowMs` is the time that was sent in the request. Errors: StateError, CorruptDataError if the service does not know the ticket's session key. */
+/**
+ * Verifies the service's AP-REP. `nowMs` is the time that was sent in the request.
+ *
+ * @throws StateError, CorruptDataError if the service does not know the ticket's session key.
+ */
 export function readServiceResponse(bytes: Uint8Array, { key }: ServiceTicket, nowMs: number): InitiatedContext {
   const response = readFields(bytes, Application.AP_RESPONSE);
   const plain = decrypt(key, KeyUsage.AP_RESPONSE, readEncrypted(requiredField(response, 2)).bytes);

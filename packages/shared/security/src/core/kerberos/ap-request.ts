@@ -46,7 +46,7 @@ const MUTUAL_REQUIRED = 0x20;
 /** How much the clocks of client and server may differ. */
 export const MAX_CLOCK_SKEW_MS = 300_000;
 
-/** Errors: CorruptDataError if the request is malformed, outdated, or not for this service. */
+/** @throws CorruptDataError if the request is malformed, outdated, or not for this service. */
 export function acceptRequest(message: Uint8Array, options: AcceptorOptions): KerberosPeer {
   const request = readFields(message, Application.AP_REQUEST);
   const ticket = readFields(encoded(requiredField(request, 3)), Application.TICKET);

@@ -5,7 +5,11 @@ import { CorruptDataError } from '@skarab/base';
 import { DerTag, type DerValue, readUntrustedDer } from '../der/reader.ts';
 import { encodeDer } from '../der/writer.ts';
 
-/** Reads a sequence inside of an application type, and returns its fields by number. Errors: CorruptDataError for another type. */
+/**
+ * Reads a sequence inside of an application type, and returns its fields by number.
+ *
+ * @throws CorruptDataError for another type.
+ */
 export function readFields(bytes: Uint8Array, application?: number): ReadonlyMap<number, DerValue> {
   let [value] = readUntrustedDer(bytes);
   if (application !== undefined) {
@@ -19,7 +23,11 @@ export function readFields(bytes: Uint8Array, application?: number): ReadonlyMap
   );
 }
 
-/** Returns a field that must exist. Errors: CorruptDataError. */
+/**
+ * Returns a field that must exist.
+ *
+ * @throws CorruptDataError
+ */
 export function requiredField(fields: ReadonlyMap<number, DerValue>, number: number): DerValue {
   const field = fields.get(number);
   if (field === undefined) throw new CorruptDataError(`no field ${number} in a DER sequence`);

@@ -36,7 +36,7 @@ const BLOCK_BYTES = 16;
 const NO_IV = Buffer.alloc(BLOCK_BYTES);
 const Purpose = { ENCRYPTION: 0xaa, INTEGRITY: 0x55, CHECKSUM: 0x99 } as const;
 
-/** Errors: CorruptDataError if the bytes were not encrypted with this key for this usage, or the type is not supported. */
+/** @throws CorruptDataError if the bytes were not encrypted with this key for this usage, or the type is not supported. */
 export function decrypt(key: KerberosKey, usage: number, bytes: Uint8Array): Uint8Array {
   const { digest, checksumBytes } = typeOf(key);
   const end = bytes.length - checksumBytes;

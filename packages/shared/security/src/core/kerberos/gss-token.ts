@@ -24,7 +24,11 @@ export function contextToken(id: number, message: Uint8Array): Uint8Array {
   return encodeDer(DerTag.APPLICATION, KERBEROS, Buffer.of(id >> 8, id & 0xff), message);
 }
 
-/** Returns the message in a context token. Errors: CorruptDataError for a token of another kind or mechanism. */
+/**
+ * Returns the message in a context token.
+ *
+ * @throws CorruptDataError for a token of another kind or mechanism.
+ */
 export function readContextToken(id: number, token: Uint8Array): Uint8Array {
   const [outer] = readUntrustedDer(token);
   const content = Buffer.from(outer?.content ?? []);
@@ -58,7 +62,7 @@ export function wrap(
   return Buffer.concat([header, message, sum]);
 }
 
-/** Errors: CorruptDataError for an altered or encrypted message. */
+/** @throws CorruptDataError for an altered or encrypted message. */
 export function unwrap({ key, sentBy }: WrapSettings, token: Uint8Array): Uint8Array {
   const header = Buffer.from(token.subarray(0, HEADER_BYTES));
   const flags = header[2] ?? 0;

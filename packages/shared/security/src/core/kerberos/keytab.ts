@@ -16,7 +16,7 @@ export interface KeytabEntry {
 
 const FORMAT = 0x0502;
 
-/** Errors: CorruptDataError. */
+/** @throws CorruptDataError */
 export function parseKeytab(bytes: Uint8Array): KeytabEntry[] {
   const file = Buffer.from(bytes);
   if (file.length < 2 || file.readUInt16BE(0) !== FORMAT) throw new CorruptDataError('not a keytab file');
@@ -30,7 +30,11 @@ export function parseKeytab(bytes: Uint8Array): KeytabEntry[] {
   return entries;
 }
 
-/** Returns a principal's key with the highest key version. If several keys have that version, it returns the strongest. Errors: StateError if the principal has no key. */
+/**
+ * Returns a principal's key with the highest key version. If several keys have that version, it returns the strongest.
+ *
+ * @throws StateError if the principal has no key.
+ */
 export function newestKey(entries: readonly KeytabEntry[], principal: string): KerberosKey {
   const own = entries.filter((entry) => entry.principal === principal);
   const newest = Math.max(...own.map(({ version }) => version));

@@ -15,7 +15,8 @@ const PRINCIPAL = /^([^/@]*)(?:\/([^/@]*))?@([^/@]*)$/;
 
 /**
  * Returns a function that maps a principal such as `kafka/host@REALM` to a user name. That function returns undefined if the principal is malformed or no rule applies.
- * Errors: StateError with Kafka's text.
+ *
+ * @throws StateError with Kafka's text.
  */
 export function principalRules(
   defaultRealm: string,

@@ -11,7 +11,11 @@ import type { ServiceTicket } from './ap-initiator.ts';
 
 const FORMAT = 0x0504;
 
-/** Returns the ticket-granting ticket for the user's own realm; undefined if there is none. Errors: CorruptDataError. */
+/**
+ * Returns the ticket-granting ticket for the user's own realm; undefined if there is none.
+ *
+ * @throws CorruptDataError
+ */
 export function grantingTicketIn(bytes: Uint8Array): ServiceTicket | undefined {
   const file = Buffer.from(bytes);
   if (file.length < 4 || file.readUInt16BE(0) !== FORMAT) throw new CorruptDataError('not a ticket cache');

@@ -97,7 +97,11 @@ export function realmGrantedBy({ ticket }: ServiceTicket): string {
   return readName(requiredField(readFields(ticket, Application.TICKET), 2)).replace(/^krbtgt\//, '');
 }
 
-/** Returns the ticket in the KDC's response. Errors: StateError if the request was rejected, CorruptDataError for a response that the KDC cannot have sent. */
+/**
+ * Returns the ticket in the KDC's response.
+ *
+ * @throws StateError if the request was rejected, CorruptDataError for a response that the KDC cannot have sent.
+ */
 export function readTicketResponse(bytes: Uint8Array, { credential, nonce }: TicketRequestOptions): ServiceTicket {
   if (readUntrustedDer(bytes)[0]?.tag === DerTag.APPLICATION + Application.ERROR) {
     const error = readFields(bytes, Application.ERROR);

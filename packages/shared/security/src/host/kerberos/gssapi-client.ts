@@ -21,7 +21,11 @@ import { sendToKdc } from './kdc.ts';
 import type { Krb5Conf } from './krb5-conf.ts';
 
 export interface GssapiClientOptions {
-  /** Returns the client's current key, or its ticket-granting ticket. Errors: StateError if there is none. */
+  /**
+   * Returns the client's current key, or its ticket-granting ticket.
+   *
+   * @throws StateError if there is none.
+   */
   readonly credential: () => KeyCredential | ServiceTicket;
   /** `sasl.kerberos.service.name`. */
   readonly serviceName: string;

@@ -10,7 +10,11 @@ export interface KdcAddress {
 
 const TIMEOUT_MS = 5_000;
 
-/** Tries the KDCs in order, and returns the first response. Errors: StateError if none responds. */
+/**
+ * Tries the KDCs in order, and returns the first response.
+ *
+ * @throws StateError if none responds.
+ */
 export async function sendToKdc(kdcs: readonly KdcAddress[], request: Uint8Array): Promise<Uint8Array> {
   let failure = 'no KDC is configured for the realm';
   for (const { host, port } of kdcs) {

@@ -34,7 +34,7 @@ export class KerberosLogin {
   readonly #principal: string;
   readonly #keytab: () => KeytabEntry[];
 
-  /** Errors: `ConfigError` if the keytab has no keys of the principal. */
+  /** @throws ConfigError if the keytab has no keys of the principal. */
   constructor(module: LoginModule | undefined, options: KerberosLoginOptions) {
     const file = module?.options.get('keyTab')?.replace(/^FILE:/i, '');
     const principal = module?.options.get('principal');
@@ -56,7 +56,8 @@ export class KerberosLogin {
 
   /**
    * Returns a function that begins the exchange with a client. `rules` are those of `sasl.kerberos.principal.to.local.rules`.
-   * Errors: `ConfigError` for a malformed rule.
+   *
+   * @throws ConfigError for a malformed rule.
    */
   exchanges(rules: readonly string[]): () => SaslExchange {
     const { clock, random, logger } = this.#options;
@@ -73,7 +74,11 @@ export class KerberosLogin {
       });
   }
 
-  /** Returns the SASL client for connections to nodes. `serviceName` is `sasl.kerberos.service.name`. Errors: `ConfigError` if no service name is configured. */
+  /**
+   * Returns the SASL client for connections to nodes. `serviceName` is `sasl.kerberos.service.name`.
+   *
+   * @throws ConfigError if no service name is configured.
+   */
   client(serviceName: string | null): SaslClient {
     const [client = '', realm = ''] = this.#principal.split('@');
     return gssapiClient({
@@ -85,7 +90,11 @@ export class KerberosLogin {
   }
 }
 
-/** Returns the first part of the brokers' principal. `configured` is `sasl.kerberos.service.name`. Errors: `ConfigError` if it is missing. */
+/**
+ * Returns the first part of the brokers' principal. `configured` is `sasl.kerberos.service.name`.
+ *
+ * @throws ConfigError if it is missing.
+ */
 export function resolveServiceName(module: LoginModule | undefined, configured: string | null): string {
   const name = configured ?? module?.options.get('serviceName');
   if (name !== undefined) return name;

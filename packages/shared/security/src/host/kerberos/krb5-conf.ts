@@ -41,7 +41,11 @@ export class Krb5Conf {
     return realm;
   }
 
-  /** Returns the KDCs of a realm. Errors: a DNS error if the file lists none and the lookup fails. */
+  /**
+   * Returns the KDCs of a realm.
+   *
+   * @throws a DNS error if the file lists none and the lookup fails.
+   */
   async kdcsOf(realm: string): Promise<readonly KdcAddress[]> {
     const blocks = this.#text.matchAll(/^\s*(\S+)\s*=\s*\{([^}]*)\}/gm);
     const block = [...blocks].find(([, name]) => name === realm)?.[2] ?? '';

@@ -20,7 +20,11 @@ export function usesTicketCache({ options }: LoginModule): boolean {
   return options.get('useTicketCache')?.toLowerCase() === 'true' && !options.has('keyTab');
 }
 
-/** Returns a SASL client that uses the ticket cache. `serviceName` is `sasl.kerberos.service.name`. Errors: `ConfigError` if no service name is configured. */
+/**
+ * Returns a SASL client that uses the ticket cache. `serviceName` is `sasl.kerberos.service.name`.
+ *
+ * @throws ConfigError if no service name is configured.
+ */
 export function ticketCacheClient(
   module: LoginModule,
   serviceName: string | null,

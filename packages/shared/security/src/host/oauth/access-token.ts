@@ -36,7 +36,11 @@ export class AccessToken {
     this.#options = options;
   }
 
-  /** Returns a token that has not expired. Errors: those of `retrieve`. */
+  /**
+   * Returns a token that has not expired.
+   *
+   * @throws the errors of `retrieve`.
+   */
   async current(): Promise<string> {
     const { clock, logger } = this.#options;
     const token = this.#token;

@@ -24,7 +24,7 @@ interface BearerLoginOptions {
 const PACKAGE = 'org.apache.kafka.common.security.oauthbearer';
 const EXTENSION = 'extension_';
 
-/** Errors: `ConfigError`. */
+/** @throws ConfigError */
 export function bearerLogin(configs: OAuthConfigs, { clock, random, logger }: BearerLoginOptions): SaslClient {
   const extensions = [...configs.options]
     .filter(([option]) => option.startsWith(EXTENSION))

@@ -48,7 +48,11 @@ export class KeySet {
     this.#options = options;
   }
 
-  /** Finds the key that signed a token. Errors: those of jose; the last failure to load the keys if there are none. */
+  /**
+   * Finds the key that signed a token.
+   *
+   * @throws the errors of jose; the last failure to load the keys if there are none.
+   */
   readonly find: JWTVerifyGetKey = async (header, token) => {
     const { errors } = await import('jose');
     if (this.#keys === undefined) await this.#load();

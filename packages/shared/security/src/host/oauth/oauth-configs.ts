@@ -53,7 +53,7 @@ export class OAuthConfigs {
     return this.#context.original?.(`sasl.oauthbearer.allow.unverified.${claim}`)?.trim().toLowerCase() === 'true';
   }
 
-  /** Errors: `ConfigError` if the URL is missing, malformed or not allowed. */
+  /** @throws ConfigError if the URL is missing, malformed or not allowed. */
   url(name: 'sasl.oauthbearer.jwks.endpoint.url' | 'sasl.oauthbearer.token.endpoint.url'): URL {
     const text = this.get(name)?.trim() ?? '';
     if (text === '') throw optionError(name, `The OAuth configuration option ${name} value is required`);
@@ -64,7 +64,11 @@ export class OAuthConfigs {
     return url;
   }
 
-  /** Returns the path of a file, or null if none is configured. Errors: `ConfigError` if it is not allowed. */
+  /**
+   * Returns the path of a file, or null if none is configured.
+   *
+   * @throws ConfigError if it is not allowed.
+   */
   file(
     name:
       | 'sasl.oauthbearer.assertion.file'

@@ -17,7 +17,11 @@ export type ProviderFetch = (
 /** The timeout here is only a fallback. Each request also has an abort signal with the configured timeout, which is usually much shorter. */
 const LIMITS = { timeoutMs: 3_600_000, maxResponseBytes: 16 << 20 };
 
-/** `options` are those of the login module. Errors: `ConfigError` if its stores cannot be used. */
+/**
+ * `options` are those of the login module.
+ *
+ * @throws ConfigError if its stores cannot be used.
+ */
 export function providerFetch(url: URL, options: ReadonlyMap<string, string>): ProviderFetch {
   const isConfigured = [...options.keys()].some((name) => name.startsWith('ssl.'));
   if (url.protocol !== 'https:' || !isConfigured) return fetch;

@@ -73,7 +73,7 @@ export function isUnverified(claims: Readonly<Record<string, unknown>>, name: st
   return String(claims[`${name}_verified`] ?? true) !== 'true';
 }
 
-/** Errors: throws if the claim is malformed. */
+/** @throws Error if the claim is malformed. */
 function scopesOf(payload: JWTPayload, claim: string): readonly string[] {
   const value = payload[claim];
   const scopes = Array.isArray(value) ? value.map((scope) => String(scope).trim()) : [];

@@ -8,7 +8,11 @@ import { signedTokenCheck } from './signed-token-check.ts';
 
 const VALIDATORS = /^org\.apache\.kafka\.common\.security\.oauthbearer\.(Default|Broker)JwtValidator$/;
 
-/** Tokens without all `requiredScopes` are rejected; Kafka requires none. Errors: `ConfigError`. */
+/**
+ * Tokens without all `requiredScopes` are rejected; Kafka requires none.
+ *
+ * @throws ConfigError
+ */
 export function signedTokens(
   configs: OAuthConfigs,
   clock: Clock,

@@ -34,7 +34,11 @@ const JWT_BEARER = 'urn:ietf:params:oauth:grant-type:jwt-bearer';
 /** The HTTP 4xx statuses that are retried. All other 4xx statuses are permanent failures. */
 const RETRIABLE: ReadonlySet<number> = new Set([408, 425, 429]);
 
-/** Resolves with the access token. Errors: StateError. */
+/**
+ * Resolves with the access token.
+ *
+ * @throws StateError
+ */
 export async function requestToken(options: TokenEndpointOptions): Promise<string> {
   const { grant, scope, retry } = options;
   const deadlineMs = performance.now() + retry.maxMs;

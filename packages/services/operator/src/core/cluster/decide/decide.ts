@@ -27,7 +27,11 @@ export interface Decision {
 /** The steps that the current reconciliation must not repeat, keyed by step text. The value is the step's error message, or '' if it succeeded but its effect is not visible yet. */
 export type Attempts = ReadonlyMap<string, string>;
 
-/** Returns the next step, or the reasons to wait. Errors: InvalidResourceError, before any step is taken, if the resources ask for a dangerous change. */
+/**
+ * Returns the next step, or the reasons to wait.
+ *
+ * @throws InvalidResourceError, before any step is taken, if the resources ask for a dangerous change.
+ */
 export function decide(
   spec: ClusterSpec,
   clusterState: ClusterState | undefined,

@@ -31,7 +31,11 @@ export function newNode(id: number, { name, roles, volumes, metadataVolume }: Po
   };
 }
 
-/** Returns the initial state for a cluster that has no state ConfigMap. Errors: InvalidResourceError if PVCs or pods exist but their cluster ID is unknown. */
+/**
+ * Returns the initial state for a cluster that has no state ConfigMap.
+ *
+ * @throws InvalidResourceError if PVCs or pods exist but their cluster ID is unknown.
+ */
 export function initialClusterState(spec: ClusterSpec, observed: ObservedState): ClusterState {
   const pvcs = findAll(observed, PVC).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   const objects = [

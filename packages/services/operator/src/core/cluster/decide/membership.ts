@@ -21,7 +21,11 @@ import { buildInitialVoters, clusterStateOnPvc, hasLostAllData, newNode } from '
 export const desiredRoles = ({ spec }: ClusterView, node: NodeState): readonly Role[] =>
   node.isLeaving ? [] : (spec.pools.get(node.pool)?.roles ?? []);
 
-/** Returns the cluster state with the nodes, roles and volumes that the pools ask for added. Errors: InvalidResourceError. */
+/**
+ * Returns the cluster state with the nodes, roles and volumes that the pools ask for added.
+ *
+ * @throws InvalidResourceError
+ */
 export function desiredClusterState(view: ClusterView): ClusterState {
   const { spec, clusterState } = view;
   const nodes = new Map(clusterState.nodes.map((node): [number, NodeState] => [node.id, { ...node, isLeaving: true }]));

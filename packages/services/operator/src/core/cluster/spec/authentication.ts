@@ -26,7 +26,11 @@ const OTHER_ACCEPTED_OPTIONS =
 export const usesSasl = ({ authentication }: Listener): boolean =>
   authentication?.type === 'scram-sha-512' || (authentication?.type === 'custom' && authentication.sasl === true);
 
-/** Returns the broker configurations for a listener's authentication. Errors: InvalidResourceError. */
+/**
+ * Returns the broker configurations for a listener's authentication.
+ *
+ * @throws InvalidResourceError
+ */
 export function authenticationConfig({ name, authentication }: Listener, warnings: Notice[]): StringMap {
   if (authentication === undefined) return {};
   if (authentication.type === 'tls') return { 'ssl.client.auth': 'required' };

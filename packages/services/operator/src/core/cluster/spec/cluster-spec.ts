@@ -40,7 +40,7 @@ export interface ClusterSpec {
 export const DAY_MS = 86_400_000;
 const poolValidator = new FieldValidator(POOL_FIELDS);
 
-/** Errors: InvalidResourceError if the Kafka or one of its pools is invalid. */
+/** @throws InvalidResourceError if the Kafka or one of its pools is invalid. */
 export function buildClusterSpec(
   resource: KafkaResource,
   poolResources: readonly PoolResource[],
@@ -112,7 +112,11 @@ function checkPools(pools: readonly Pool[], names: Names): void {
     );
 }
 
-/** Applies the defaults to `clusterCa` or `clientsCa`. Errors: InvalidResourceError unless `renewalDays` is less than `validityDays`. */
+/**
+ * Applies the defaults to `clusterCa` or `clientsCa`.
+ *
+ * @throws InvalidResourceError unless `renewalDays` is less than `validityDays`.
+ */
 export function buildCaPolicy(section: CaSection = {}): CaPolicy {
   const { validityDays = 365, renewalDays = 30 } = section;
   if (renewalDays >= validityDays)

@@ -32,7 +32,7 @@ const OAUTH_PRINCIPALS = 'io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuild
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 const PROVIDERS = 'org.apache.kafka.common.config.provider';
 
-/** Errors: InvalidResourceError if Kafka would reject the configuration, or if ignoring a part of it would weaken security. */
+/** @throws InvalidResourceError if Kafka would reject the configuration, or if ignoring a part of it would weaken security. */
 export function buildBrokerConfig(kafka: KafkaSection, names: Names, warnings: Notice[]): Configuration {
   const given = Object.entries(toConfigStrings(kafka.config)).filter(([name, value]) => {
     const reason = RESERVED.test(name) && !ALLOWED.test(name) ? 'the operator sets it' : inertReason(name);

@@ -30,7 +30,7 @@ const LISTENER_TYPES_BY_FIELD: { readonly [Field in keyof ListenerConfiguration]
 
 export const isRouted = ({ type }: Listener): boolean => ROUTED.includes(type);
 
-/** Errors: InvalidResourceError for the first invalid listener. */
+/** @throws InvalidResourceError for the first invalid listener. */
 export function checkListeners(listeners: readonly Listener[]): void {
   for (const listener of listeners) {
     const problem = findProblem(listener, listeners);
@@ -59,7 +59,11 @@ function findProblem(listener: Listener, all: readonly Listener[]): string | und
 export const fillTemplate = (template: string, names: Names, node: NodeName): string =>
   template.replaceAll('{nodeId}', String(node.id)).replaceAll('{nodePodName}', names.pod(node));
 
-/** Returns a listener's settings for one broker, with `{nodeId}` and `{nodePodName}` filled in. Errors: InvalidResourceError. */
+/**
+ * Returns a listener's settings for one broker, with `{nodeId}` and `{nodePodName}` filled in.
+ *
+ * @throws InvalidResourceError
+ */
 export function brokerExposure(listener: Listener, names: Names, node: NodeName) {
   const { configuration: config = {} } = listener;
   const own = config.brokers?.find(({ broker }) => broker === node.id);

@@ -26,7 +26,7 @@ export interface Pool {
 
 const MAX_NODES = 1000;
 
-/** Errors: InvalidResourceError if the pool is invalid. */
+/** @throws InvalidResourceError if the pool is invalid. */
 export function buildPool(resource: PoolResource, kafka: KafkaSection): Pool {
   const { name } = resource.metadata;
   const invalid = (problem: string) => new InvalidResourceError(`The pool ${name} ${problem}.`);

@@ -11,7 +11,7 @@ const NAMES = new Set(Object.values(engineSettings).map(({ kafkaName }) => kafka
   new Set(['state.topic']),
 );
 
-/** Errors: InvalidResourceError if a setting is invalid. */
+/** @throws InvalidResourceError if a setting is invalid. */
 export function parseRebalancerSettings(resource: KafkaResource | undefined, warnings: Notice[] = []) {
   const given = Object.entries(toConfigStrings(resource?.spec?.cruiseControl?.config));
   const unknown = given.map(([name]) => name).filter((name) => !NAMES.has(name));

@@ -13,7 +13,11 @@ const NAMES = Object.entries(RELEASES).flatMap(([release, length]) =>
 
 export const metadataVersionOf = (level: number): string | undefined => NAMES[level - FIRST_LEVEL];
 
-/** Returns the level of `metadata.version` that the resource asks for. Errors: InvalidResourceError. */
+/**
+ * Returns the level of `metadata.version` that the resource asks for.
+ *
+ * @throws InvalidResourceError
+ */
 export function resolveMetadataLevel(
   { version = KAFKA_VERSION, metadataVersion }: KafkaSection,
   warnings: Notice[],
